@@ -17,6 +17,13 @@ const SETTINGS = {
   TimeZone: 'UTC',
 } as const;
 
+/**
+ * The writer finds all rows by their keys, with statements that are planned once. A plan that was made while a table was small, as in a
+ * young chain or after a snapshot, would read all of it for every payment. Servers before 18 take what is switched off for very dear,
+ * and would compile a statement that cannot do without it.
+ */
+const BY_INDEX = { enable_seqscan: 'off', jit: 'off' } as const;
+
 export interface SessionOptions {
   readonly url: string;
   readonly schema: string;
@@ -41,6 +48,7 @@ export function sessionOf(options: SessionOptions): Session {
       application_name: options.application,
       ...settings,
       ...SETTINGS,
+      ...(!options.isReadOnly && BY_INDEX),
       search_path: `"${options.schema}"`,
       default_transaction_read_only: options.isReadOnly ? 'on' : 'off',
       statement_timeout: timeout,

@@ -41,7 +41,7 @@ export class ChainAudit {
     for (const end = performance.now() + 60_000; performance.now() < end; await sleep(1)) {
       const [row] = await this.#sql`
         select 1 from pg_stat_activity where application_name = 'potoroo persistence' and backend_xid is not null
-          and (state = 'idle in transaction' or query ~ '(insert into block|copy|delete from (journal|proposal)|commit)')`;
+          and (state = 'idle in transaction' or query ~ '(insert into "|copy|delete from (journal|proposal)|commit)')`;
       if (row) return;
     }
     throw new Error('no block was written within a minute');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
+import { until } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -56,6 +57,31 @@ describe('persistence', () => {
   after(async () => {
     for (const actor of actors) await actor.stop();
     await server.stop();
+  });
+
+  it('reads no more of the transactions for a block as they get more, though it planned when they were few', async () => {
+    const actor = await startFresh();
+    const sql = connect(server.url, `test_${schemas}`);
+    const [blocks, payments] = [30, Array.from({ length: 10 }, (_, index) => pay(index + 1, 5n))];
+    try {
+      for (let block = 0; block < blocks; block++) {
+        await actor.ask.journal(draft(await actor.ask.tip({}), { payments }));
+        await advance(actor, { payments });
+        if (block === 0) await sql`analyze tx, journal`;
+      }
+      // Sessions report what they have read when they end.
+      await actor.stop();
+      const read = await until('the statistics', async () => {
+        const [tx, journal] = await sql`
+          select n_tup_ins::int as written, seq_tup_read::int + (
+            select sum(idx_tup_read)::int from pg_stat_user_indexes i where i.relid = t.relid) as read
+          from pg_stat_user_tables t where relid in ('tx'::regclass, 'journal'::regclass) order by relname desc`;
+        return [tx, journal].every((table) => table?.written === blocks * payments.length) ? tx?.read : undefined;
+      });
+      assert.ok(read <= 2 * blocks * payments.length, `${read} rows read`);
+    } finally {
+      await sql.end();
+    }
   });
 
   it('begins with the genesis state as block 0', async () => {

@@ -95,7 +95,7 @@ class Persistence {
   /** Another one after a snapshot was restored. */
   #chain: ChainState;
   readonly #metrics: PersistenceMetrics;
-  #cache = new BalanceCache();
+  #cache = emptyCaches();
   #restoring = false;
   /** Settles with the latest commit. */
   #committing: Promise<unknown> = Promise.resolve();
@@ -163,8 +163,8 @@ class Persistence {
     const done = this.#metrics.readSeconds.startTimer();
     const [chain, cache] = [this.#chain, this.#cache];
     const view = chain.view(request.at);
-    const accounts = new Lookup(request.accounts, view.overlay.account, cache);
-    const pools = new Lookup(request.pools, view.overlay.pool);
+    const accounts = new Lookup(request.accounts, view.overlay.account, cache.accounts);
+    const pools = new Lookup(request.pools, view.overlay.pool, cache.pools);
     this.#metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length - accounts.missing.length);
     this.#metrics.cacheLookups.inc({ result: 'miss' }, accounts.missing.length);
     // Before the wait: a commit meanwhile releases the tries of the view.
@@ -177,8 +177,8 @@ class Persistence {
       if (chain !== this.#chain) return this.read(request, envelope);
       // A block that was committed meanwhile may have changed them.
       const isLatest = chain.tip.header.height === height;
-      accounts.fill(rows.accounts, (key, amount) => isLatest && cache.put(key, amount));
-      pools.fill(rows.pools, () => undefined);
+      accounts.fill(rows.accounts, (key, amount) => isLatest && cache.accounts.put(key, amount));
+      pools.fill(rows.pools, (key, amount) => isLatest && cache.pools.put(key, amount));
     }
     done();
     return {
@@ -317,7 +317,7 @@ class Persistence {
       });
       this.#chain.release();
       this.#chain = restored;
-      this.#cache = new BalanceCache();
+      this.#cache = emptyCaches();
     } finally {
       this.#restoring = false;
     }
@@ -360,7 +360,8 @@ class Persistence {
     const before = this.#chain.tip.validators;
     this.#chain.commit(block, commitQc);
     this.#snapshots.committed(block.header.height);
-    this.#cache.apply(block.changes.accounts);
+    this.#cache.accounts.apply(block.changes.accounts);
+    this.#cache.pools.apply(block.changes.pools);
     const { header, hash, receipts, changes } = block;
     const facts = {
       height: header.height,
@@ -444,10 +445,10 @@ class Lookup {
   readonly rows: AccountRow[] = [];
   readonly missing: Uint8Array[] = [];
 
-  constructor(addresses: readonly Uint8Array[], overlay: (key: string) => bigint | undefined, cache?: BalanceCache) {
+  constructor(addresses: readonly Uint8Array[], overlay: (key: string) => bigint | undefined, cache: BalanceCache) {
     for (const address of addresses) {
       const key = toHex(address);
-      const amount = overlay(key) ?? cache?.get(key);
+      const amount = overlay(key) ?? cache.get(key);
       if (amount === undefined) this.missing.push(address);
       else if (amount !== null) this.rows.push({ address, amount });
     }
@@ -459,6 +460,10 @@ class Lookup {
     const amounts = amountsByAddress(found);
     for (const address of this.missing) remember(toHex(address), amounts.get(toHex(address)) ?? null);
   }
+}
+
+function emptyCaches(): Record<'accounts' | 'pools', BalanceCache> {
+  return { accounts: new BalanceCache(), pools: new BalanceCache() };
 }
 
 function proofLimits({ database }: PersistenceStart): ProofLimits {

@@ -5,7 +5,7 @@ import type { AccountRow } from '../protocol.ts';
 /** About 10 MB. Most reads are for the senders of waiting transactions, again and again. */
 const MAX_ENTRIES = 25_000;
 
-/** The latest committed balances of accounts that were asked for, by hex address; null for one that is absent. */
+/** The latest committed balances of accounts, or of pools, that were asked for or changed, by hex address; null for one that is absent. */
 export class BalanceCache {
   readonly #amounts = new LruMap<string, bigint | null>(MAX_ENTRIES);
 
@@ -20,9 +20,6 @@ export class BalanceCache {
 
   /** Brings what is cached to the state of the next block. */
   apply(changes: readonly AccountRow[]): void {
-    for (const { address, amount } of changes) {
-      const key = toHex(address);
-      if (this.#amounts.get(key) !== undefined) this.#amounts.set(key, amount);
-    }
+    for (const { address, amount } of changes) this.#amounts.set(toHex(address), amount);
   }
 }

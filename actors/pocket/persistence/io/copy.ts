@@ -3,8 +3,8 @@ import type { Writable } from 'node:stream';
 import type { Sql } from './client.ts';
 import type { Transaction } from './database.ts';
 
-/** What a column of a COPY holds; null in a row is SQL null. */
-type ColumnType = 'bytea' | 'text' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';
+/** What a column of a COPY holds; JSON is given as its text, and null in a row is SQL null. */
+type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';
 export type ColumnValue = Uint8Array | string | number | bigint | boolean | readonly string[] | null;
 
 /** "PGCOPY", the marker bytes, no flags, no extension. */
@@ -12,7 +12,7 @@ const SIGNATURE = Buffer.from('5047434f50590aff0d0a000000000000000000', 'hex');
 const END = Buffer.from([0xff, 0xff]);
 /** Flushed at this size: large enough for few writes, small enough for the socket. */
 const CHUNK_BYTES = 262_144;
-/** Most tables get a few rows a block. */
+/** Some hundred balances. */
 const FIRST_BYTES = 16_384;
 const TEXT_OID = 25;
 /** PostgreSQL's numeric counts in base 10000. */
@@ -43,7 +43,7 @@ class RowWriter {
 
   row(types: readonly ColumnType[], values: readonly ColumnValue[]): void {
     this.#int16(types.length);
-    for (const [index, type] of types.entries()) this.#value(type, values[index] ?? null);
+    for (let index = 0; index < types.length; index++) this.#value(types[index]!, values[index] ?? null);
   }
 
   #value(type: ColumnType, value: ColumnValue): void {
@@ -57,13 +57,19 @@ class RowWriter {
 
   #content(type: ColumnType, value: NonNullable<ColumnValue>): void {
     if (type === 'bytea') this.raw(value as Uint8Array);
-    else if (type === 'text') this.raw(Buffer.from(value as string, 'utf8'));
+    else if (type === 'text' || type === 'json') this.#text(value as string);
     else if (type === 'int2') this.#int16(value as number);
     else if (type === 'int4') this.#int32(value as number);
     else if (type === 'int8') this.#int64(value as bigint);
     else if (type === 'bool') this.raw(Uint8Array.of(value === true ? 1 : 0));
     else if (type === 'numeric') this.#numeric(value as bigint);
     else this.#textArray(value as readonly string[]);
+  }
+
+  #text(value: string): void {
+    // A unit of UTF-16 has three bytes at most.
+    this.#reserve(3 * value.length);
+    this.#length += this.#buffer.write(value, this.#length);
   }
 
   /** Digits in base 10000, most significant first; scale 0. */
@@ -118,6 +124,13 @@ export interface CopyTarget {
   readonly columns: Readonly<Record<string, ColumnType>>;
 }
 
+/** As a statement lists them. */
+export function columnsOf({ columns }: CopyTarget): string {
+  return Object.keys(columns)
+    .map((name) => `"${name}"`)
+    .join(', ');
+}
+
 /** Writes rows by binary COPY inside a transaction. */
 export async function copyRows(
   tx: Transaction,
@@ -125,8 +138,7 @@ export async function copyRows(
   rows: Iterable<readonly ColumnValue[]>,
 ): Promise<void> {
   const types = Object.values(target.columns);
-  const columns = Object.keys(target.columns).map((name) => `"${name}"`);
-  const command = `copy "${target.table}" (${columns.join(', ')}) from stdin (format binary)`;
+  const command = `copy "${target.table}" (${columnsOf(target)}) from stdin (format binary)`;
   const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
   // postgres.js tells the command why the server refused the rows (a broken constraint, a full disk), although its promise
   // was kept when the stream began.

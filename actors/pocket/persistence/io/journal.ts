@@ -105,13 +105,14 @@ export class Journal {
     const deadline_ms = Math.max(...group.map((waiting) => waiting.deadline_ms));
     const hashes = byteaArray(transactions.map(transactionHash));
     const bytes = byteaArray(transactions);
-    // A transaction may be committed between its admission and this write: nothing would take it out again.
+    // A transaction may be committed between its admission and this write: nothing would take it out again. No
+    // `not exists`: of that the server makes a join, which may go through all of `tx`.
     const insert = (sql: Sql) => sql`
       insert into journal (hash, bytes)
       select hash, bytes
       from unnest(${hashes}::text::bytea[], ${bytes}::text::bytea[]) with ordinality t(hash, bytes, place)
-      where not exists (select from tx where tx.hash = t.hash)
-        and not exists (select from remembered r where r.hash = t.hash) order by place
+      where (select true from tx where tx.hash = t.hash) is null
+        and (select true from remembered r where r.hash = t.hash limit 1) is null order by place
       on conflict (hash) do nothing`;
     const { count } = await this.#database.run(deadline_ms, insert);
     this.#size += count;

@@ -11,10 +11,27 @@ import type { ValueRow } from '../core/relays/value-rows.ts';
 import type { RememberedRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
-import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
+import type { ColumnValue, CopyTarget } from './copy.ts';
 import type { Transaction } from './database.ts';
+import { insertAbsent, insertRows, type TableRows } from './insert.ts';
+import { readHashAt } from './read-chain.ts';
 import { termsText } from './terms.ts';
 
+const BLOCKS: CopyTarget = {
+  table: 'block',
+  columns: {
+    height: 'int8',
+    hash: 'bytea',
+    header: 'bytea',
+    state_hash: 'bytea',
+    parent_hash: 'bytea',
+    proposer: 'bytea',
+    timestamp_ms: 'int8',
+    commit_qc: 'bytea',
+    transactions: 'int4',
+    size_bytes: 'int4',
+  },
+};
 const TRANSACTIONS: CopyTarget = {
   table: 'tx',
   columns: {
@@ -54,17 +71,21 @@ const ACTORS: CopyTarget = {
 const PARAMS: CopyTarget = { table: 'param', columns: { name: 'text', height: 'int8', value: 'text' } };
 const VALUES: CopyTarget = {
   table: 'state_value',
-  columns: { tree: 'text', key: 'bytea', height: 'int8', value: 'bytea', facts: 'text', gone_height: 'int8' },
+  columns: { tree: 'text', key: 'bytea', height: 'int8', value: 'bytea', facts: 'json', gone_height: 'int8' },
 };
 const REMEMBERED: CopyTarget = {
   table: 'remembered',
   columns: { replay_key: 'bytea', hash: 'bytea', valid_until_height: 'int8', bytes: 'bytea' },
 };
 
-/** Rows for one table. */
-interface TableRows {
-  readonly target: CopyTarget;
-  readonly rows: readonly ColumnValue[][];
+/** What table `block` is told. */
+interface BlockEntry {
+  readonly header: Header;
+  readonly hash: Uint8Array;
+  /** Null for genesis. */
+  readonly commitQc: Uint8Array | null;
+  /** Null where only the header is here. */
+  readonly transactions: readonly Uint8Array[] | null;
 }
 
 export interface DecidedBlock {
@@ -86,28 +107,21 @@ export interface Written {
  * @throws COMMIT_CONFLICT
  */
 export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<Written> {
-  const fresh: StagedBlock[] = [];
-  for (const { block, commitQc } of decided) {
-    const { header, hash, transactions } = block;
-    const bodyBytes = transactions.reduce((sum, transaction) => sum + transaction.length, 0);
-    const isNew = await insertBlock(tx, { header, hash, commitQc, transactions: transactions.length, bodyBytes });
-    if (isNew) fresh.push(block);
-  }
+  const fresh = await insertBlocks(
+    tx,
+    decided.map(({ block, commitQc }) => ({ ...block, commitQc })),
+  );
   if (fresh.length === 0) return { isNew: false, rows: 0, unjournaled: 0 };
   const tables = tablesOf(fresh);
-  await writeTables(tx, tables);
+  await insertRows(tx, tables);
   const removed = fresh.flatMap(({ header, changes }) => changes.removedActors.map((key) => ({ key, header })));
   for (const { key, header } of removed) await removeActor(tx, header.height, key);
   const [first, last] = [fresh[0]!.header.height, fresh.at(-1)!.header.height];
   const gone = await tx()`
     with settled as (delete from proposal where height <= ${last})
-    delete from journal using tx where tx.height between ${first} and ${last} and journal.hash = tx.hash`;
+    delete from journal where hash = any(array(select hash from tx where height between ${first} and ${last}))`;
   const rows = tables.reduce((sum, table) => sum + table.rows.length, fresh.length + removed.length);
   return { isNew: true, rows, unjournaled: gone.count };
-}
-
-async function writeTables(tx: Transaction, tables: readonly TableRows[]): Promise<void> {
-  for (const { target, rows } of tables) if (rows.length > 0) await copyRows(tx, target, rows);
 }
 
 function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {
@@ -130,10 +144,10 @@ export async function writeGenesis(
   state: { accounts: AccountRow[]; pools: AccountRow[]; actors: Actor[]; params: ReadonlyMap<string, string> },
 ): Promise<void> {
   const { header, hash } = genesis;
-  await insertBlock(tx, { header, hash, commitQc: null, transactions: 0, bodyBytes: 0 });
+  await insertBlocks(tx, [{ header, hash, commitQc: null, transactions: [] }]);
   await tx()`insert into genesis (hash, json) values (${header.parentHash}, ${genesis.json})`;
   const params = [...state.params].map(([name, value]) => ({ name, value, height: 0n }));
-  await writeTables(tx, [
+  await insertRows(tx, [
     { target: balancesOf('account'), rows: balanceRows(0n, state.accounts) },
     { target: balancesOf('pool'), rows: balanceRows(0n, state.pools) },
     { target: ACTORS, rows: state.actors.map((actor) => actorRow(0n, actor)) },
@@ -146,13 +160,13 @@ export async function writeBeginning(
   tx: Transaction,
   block: { header: Header; hash: Uint8Array; commitQc: Uint8Array; voters: Uint8Array },
 ): Promise<void> {
-  await insertBlock(tx, { ...block, transactions: null, bodyBytes: null });
+  await insertBlocks(tx, [{ ...block, transactions: null }]);
   await tx()`insert into beginning (height, voters) values (${block.header.height}, ${block.voters})`;
 }
 
 /** Writes rows of a state that is not built from blocks. */
 export function writeRows(tx: Transaction, height: bigint, rows: SnapshotRows): Promise<void> {
-  return writeTables(tx, [snapshotTable(height, rows)]);
+  return insertRows(tx, [snapshotTable(height, rows)]);
 }
 
 function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows {
@@ -163,34 +177,30 @@ function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows
   return { target: balancesOf(table), rows: balanceRows(height, rows) };
 }
 
-/** @returns false if the same block is there already @throws COMMIT_CONFLICT */
-async function insertBlock(
-  tx: Transaction,
-  block: {
-    header: Header;
-    hash: Uint8Array;
-    commitQc: Uint8Array | null;
-    transactions: number | null;
-    bodyBytes: number | null;
-  },
-): Promise<boolean> {
-  const { header, hash } = block;
-  const bytes = encodeHeader(header);
-  const size = block.bodyBytes === null ? null : bytes.length + block.bodyBytes;
-  const inserted = await tx()`
-    insert into block (height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions,
-      size_bytes)
-    values (${header.height}, ${hash}, ${bytes}, ${header.stateHash}, ${header.parentHash}, ${header.proposerAddress},
-      ${header.timestamp_ms}, ${block.commitQc}, ${block.transactions}, ${size})
-    on conflict (height) do nothing`;
-  if (inserted.count === 1) return true;
-  const [row] = await tx()<{ hash: Uint8Array }[]>`select hash from block where height = ${header.height}`;
-  if (row !== undefined && equalBytes(row.hash, hash)) return false;
+/** @returns those that were not there already @throws COMMIT_CONFLICT */
+async function insertBlocks<Block extends BlockEntry>(tx: Transaction, blocks: readonly Block[]): Promise<Block[]> {
+  const heights = await insertAbsent<bigint>(tx, { target: BLOCKS, rows: blocks.map(blockRow) }, 'height');
+  for (const block of blocks) if (!heights.includes(block.header.height)) await requireStored(tx, block);
+  return blocks.filter(({ header }) => heights.includes(header.height));
+}
+
+/** @throws COMMIT_CONFLICT */
+async function requireStored(tx: Transaction, { header, hash }: BlockEntry): Promise<void> {
+  const stored = await readHashAt(tx(), header.height);
+  if (stored !== null && equalBytes(stored, hash)) return;
   throw new CodedError(
     'COMMIT_CONFLICT',
     `the database has another block at height ${header.height}: does another node write into this schema?`,
-    { height: header.height, ours: toHex(hash), theirs: row === undefined ? '' : toHex(row.hash) },
+    { height: header.height, ours: toHex(hash), theirs: stored === null ? '' : toHex(stored) },
   );
+}
+
+function blockRow({ header, hash, commitQc, transactions }: BlockEntry): ColumnValue[] {
+  const { height, stateHash, parentHash, proposerAddress, timestamp_ms } = header;
+  const bytes = encodeHeader(header);
+  const count = transactions?.length ?? null;
+  const size = transactions?.reduce((sum, { length }) => sum + length, bytes.length) ?? null;
+  return [height, hash, bytes, stateHash, parentHash, proposerAddress, timestamp_ms, commitQc, count, size];
 }
 
 function balancesOf(table: 'account' | 'pool'): CopyTarget {

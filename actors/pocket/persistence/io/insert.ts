@@ -1,0 +1,56 @@
+import { toHex } from '../../chain/encoding/hex.ts';
+import { type ColumnValue, type CopyTarget, columnsOf, copyRows } from './copy.ts';
+import type { Transaction } from './database.ts';
+
+/** From so many rows on, what COPY saves on each outweighs its three round trips. */
+const COPIED_ROWS = 128;
+
+/** Rows for one table. */
+export interface TableRows {
+  readonly target: CopyTarget;
+  readonly rows: readonly (readonly ColumnValue[])[];
+}
+
+/** Writes rows inside a transaction. Tables that get few, as most do from most blocks, share one statement. */
+export async function insertRows(tx: Transaction, tables: readonly TableRows[]): Promise<void> {
+  for (const { target, rows } of tables) if (rows.length >= COPIED_ROWS) await copyRows(tx, target, rows);
+  const few = tables.filter(({ rows }) => rows.length > 0 && rows.length < COPIED_ROWS);
+  if (few.length === 0) return;
+  const inserts = few.map(({ target }, index) => `t${index} as (${insertOf(target, index + 1)})`);
+  await tx().unsafe(`with ${inserts.join(', ')} select`, few.map(jsonOf), { prepare: true });
+}
+
+/** Writes those rows whose value of a unique column is not there yet, and returns these values. */
+export async function insertAbsent<Key>(tx: Transaction, table: TableRows, column: string): Promise<Key[]> {
+  const statement = `${insertOf(table.target, 1)} on conflict ("${column}") do nothing returning "${column}" as key`;
+  const rows = await tx().unsafe<{ key: Key }[]>(statement, [jsonOf(table)], { prepare: true });
+  return rows.map(({ key }) => key);
+}
+
+/** @param parameter number of the one that has the rows */
+function insertOf(target: CopyTarget, parameter: number): string {
+  const columns = Object.entries(target.columns);
+  const given = columns.map(([name, type]) => `"${name}" ${type === 'json' ? 'text' : type}`);
+  const values = columns.map(([name, type]) => `"${name}"::${type}`);
+  return `insert into "${target.table}" (${columnsOf(target)})
+    select ${values.join(', ')} from json_to_recordset($${parameter}::text::json) as given (${given.join(', ')})`;
+}
+
+function jsonOf({ target, rows }: TableRows): string {
+  const names = Object.keys(target.columns);
+  const records: Record<string, unknown>[] = [];
+  for (const row of rows) {
+    const record: Record<string, unknown> = {};
+    for (const [index, name] of names.entries()) record[name] = jsonValue(row[index] ?? null);
+    records.push(record);
+  }
+  return JSON.stringify(records);
+}
+
+function jsonValue(value: ColumnValue): unknown {
+  if (value instanceof Uint8Array) return `\\x${toHex(value)}`;
+  if (typeof value === 'bigint') return String(value);
+  // Half a surrogate pair is replaced, as by COPY: in JSON the server would refuse it.
+  if (typeof value === 'string') return value.toWellFormed();
+  return Array.isArray(value) ? value.map(jsonValue) : value;
+}
