@@ -1,13 +1,15 @@
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { Decided } from './effect.ts';
-import { ask, known, mayAsk, type State } from './state.ts';
+import { ask, type KnownBlock, known, mayAsk, type State } from './state.ts';
 import type { Arrival } from './sync-state.ts';
 import { currentSetHash } from './sync-window.ts';
 
-/** Fetched blocks that may be executed above the one that is decided: persistence stages twice as many. */
-const MAX_AHEAD = 8;
+/** Fetched blocks that may be executed above the one that is decided: with it, as many as persistence stages. */
+const MAX_AHEAD = 15;
+/** Blocks of so many bytes, some hundred payments, are worth a commit of their own. */
+const RUN_BYTES = 256_000;
 
-/** While a block is being committed, those after it are executed on it. */
+/** Once the decided block is executed, those after it are executed on it. */
 export function executeAhead(s: State) {
   const found = s.decided && known(s, s.decided.qc.blockHash);
   if (!found?.executed || !mayAsk(s, 'execute')) return;
@@ -15,6 +17,16 @@ export function executeAhead(s: State) {
   // What has failed is tried again when its turn comes, and then it counts.
   if (next?.ahead !== 'waiting') return;
   ask(s, { kind: 'execute', block: next.block, blockHash: next.hash, isDecided: true });
+}
+
+/** True while a small block should wait for those after it, which are here: to commit it costs more than to execute it. */
+export function isRunGrowing(s: State, first: KnownBlock): boolean {
+  let bytes = first.bytes.length;
+  for (const { ahead, block } of followersOf(s, first.hash)) {
+    if (ahead !== 'executed') return ahead === 'waiting' && bytes < RUN_BYTES && !s.paused.has('execute');
+    bytes += block.length;
+  }
+  return false;
 }
 
 /** A block of the window was executed before its turn, or could not be. */

@@ -1,7 +1,7 @@
 import { STEP_DECIDE } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import { executedAfter, forgetAhead } from './ahead.ts';
+import { executedAfter, forgetAhead, isRunGrowing } from './ahead.ts';
 import { isExecuted, obtain } from './blocks.ts';
 import type { Decided } from './effect.ts';
 import { enterHeight, learnPace } from './pacemaker.ts';
@@ -34,7 +34,7 @@ function contradict(s: State, decided: Certified, other: Uint8Array) {
 export function commitDecided(s: State) {
   if (!s.decided) return;
   const found = obtain(s, s.decided.qc.blockHash);
-  if (!found || !isExecuted(s, found) || !mayAsk(s, 'commit')) return;
+  if (!found || !isExecuted(s, found) || !mayAsk(s, 'commit') || isRunGrowing(s, found)) return;
   const after = executedAfter(s, found.hash);
   const { qc, bytes } = after.at(-1)?.certified ?? s.decided;
   ask(s, { kind: 'commit', blockHash: qc.blockHash, commitQc: bytes, after });

@@ -74,7 +74,7 @@ describe('catching up with blocks', () => {
     }
   });
 
-  it('executes the next blocks while others are committed, and commits them together', () => {
+  it('executes small blocks one on the other, and commits them together', () => {
     const chain = new Chain(200);
     const one = world({ chain });
     assert.ok(one.run(60_000, () => one.height > 0n));
@@ -82,7 +82,7 @@ describe('catching up with blocks', () => {
     catchesUp(one, chain);
     // One after the other they would take 10 ms each, 6 ms where only the commits stood in line.
     assert.ok(one.now_ms - began_ms < 200 * 5, `${one.now_ms - began_ms} ms`);
-    assert.ok(one.commits < 150, `${one.commits} commits`);
+    assert.ok(one.commits < 25, `${one.commits} commits`);
   });
 
   it('executes again what persistence has lost with its life', () => {

@@ -9,7 +9,7 @@ import type { ValueRow } from './relays/value-rows.ts';
 import type { StateTries } from './tries.ts';
 import type { Validators } from './validators.ts';
 
-/** Heights that may be staged above the tip: consensus needs one, block sync a few. */
+/** Heights that may be staged above the tip: consensus needs one, block sync a run of them. */
 const MAX_DEPTH = 16n;
 /** Every round of a height may bring a block: this is more rounds than a partition of hours has. */
 const MAX_BLOCKS = 128;
@@ -35,6 +35,8 @@ export interface StagedBlock {
 /** A staged block with what makes lookups in it quick. */
 class Entry {
   readonly block: StagedBlock;
+  /** Hex hash. */
+  readonly parent: string;
   readonly accounts: ReadonlyMap<string, bigint>;
   readonly pools: ReadonlyMap<string, bigint>;
   readonly bytes: number;
@@ -43,6 +45,7 @@ class Entry {
 
   constructor(block: StagedBlock) {
     this.block = block;
+    this.parent = toHex(block.header.parentHash);
     this.accounts = amountsByAddress(block.changes.accounts);
     this.pools = amountsByAddress(block.changes.pools);
     this.bytes = block.transactions.reduce((sum, transaction) => sum + transaction.length, 0);
@@ -114,11 +117,15 @@ export class StagingTree {
 
   /** After `hash` was committed: drops it and whatever does not stand on it. Returns what was dropped. */
   settle(hash: Uint8Array): StagedBlock[] {
-    const committed = toHex(hash);
-    const dropped = [...this.#entries.values()].filter((entry) => {
-      if (toHex(entry.block.hash) === committed) return true;
-      return !this.#branch(entry.block.hash).some(({ block }) => toHex(block.header.parentHash) === committed);
-    });
+    const standing = new Set([toHex(hash)]);
+    const dropped: Entry[] = [];
+    const parentsFirst = [...this.#entries].sort(([, a], [, b]) =>
+      Number(a.block.header.height - b.block.header.height),
+    );
+    for (const [key, entry] of parentsFirst) {
+      if (standing.has(entry.parent)) standing.add(key);
+      else dropped.push(entry);
+    }
     for (const entry of dropped) this.#remove(entry);
     return dropped.map(({ block }) => block);
   }
@@ -128,14 +135,14 @@ export class StagingTree {
     let entry = this.#entries.get(toHex(hash));
     while (entry !== undefined) {
       branch.push(entry);
-      entry = this.#entries.get(toHex(entry.block.header.parentHash));
+      entry = this.#entries.get(entry.parent);
     }
     return branch;
   }
 
   /** Not the newcomer, and none that another stands on. */
   #leastUsedLeaf(newcomer: Entry): Entry | undefined {
-    const parents = new Set([...this.#entries.values()].map(({ block }) => toHex(block.header.parentHash)));
+    const parents = new Set([...this.#entries.values()].map(({ parent }) => parent));
     let least: Entry | undefined;
     for (const [hash, entry] of this.#entries) {
       if (entry === newcomer || parents.has(hash)) continue;
