@@ -17,8 +17,11 @@ import {
 
 const PAGE_BYTES: usize = 65536;
 const CHUNK_BYTES: usize = 65536;
-/** Memory is asked for in steps of 1 MiB: the host makes its views anew after each. */
-const GROWTH_PAGES: u32 = 16;
+/**
+ * Memory doubles, by 32 MiB at most. V8 takes all of it for new after each step, and collects the heap of the thread; pages that nobody
+ * has written cost nothing.
+ */
+const GROWTH_PAGES: u32 = 512;
 
 /** First byte that nothing uses yet. */
 let top: usize = 0;
@@ -75,7 +78,7 @@ function takeTop(bytes: usize): usize {
   const present = <u32>memory.size();
   if (pages > present) {
     const atMost = max<u32>(pages, <u32>(limit / PAGE_BYTES));
-    const wanted = min<u32>(max<u32>(pages, present + GROWTH_PAGES), atMost);
+    const wanted = min<u32>(max<u32>(pages, present + min<u32>(present, GROWTH_PAGES)), atMost);
     if (memory.grow(wanted - present) < 0) unreachable();
   }
   return at;
