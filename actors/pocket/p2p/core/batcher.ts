@@ -2,8 +2,8 @@ import { encodeList, LENGTH_BYTES, type ListLimits } from './list.ts';
 
 /** A gossiped message costs about the same whatever its size (FACTS: unbatched gossip takes four times the CPU). */
 export const BATCH_BYTES = 64 * 1024;
-/** A transaction waits for company at most this long: a tenth of the shortest sensible block interval. */
-export const BATCH_DELAY_ms = 20;
+/** A transaction waits for company at most this long: a fifth of the usual time between blocks. */
+export const BATCH_DELAY_ms = 100;
 
 export interface Batch {
   readonly bytes: Uint8Array;
