@@ -17,7 +17,7 @@ export interface ThreadLimits {
   /** V8 heap, old generation, MB. */
   readonly maxHeap_mb: number;
   /** Space for new objects, MB; absent: what suits most. Whoever has thousands of things under way needs more. */
-  readonly youngHeap_mb?: number;
+  readonly youngHeap_mb?: number | undefined;
   /** ArrayBuffers and WebAssembly memories outside of the heap, MB: V8's own limit does not count them. */
   readonly maxExternal_mb: number;
   /** Time in which the event loop must turn once, ms. */

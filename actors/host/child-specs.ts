@@ -14,6 +14,12 @@ const SHUTDOWN_ms = 2_500;
 /** A group that serves people and not the chain tries again after this, ms: long enough for a port to be freed. */
 const REST_ms = 30_000;
 
+/**
+ * Space for new objects of those actors that need less than most, MB. Every thread fills what it is given in the end, and frees the
+ * frames that it has read only then.
+ */
+const YOUNG_HEAP_mb: Readonly<Record<string, number>> = { signer: 3, telemetry: 3, consensus: 3, p2p: 6, rpc: 6 };
+
 /** @param folder of the actor, below `actors/`. @param dependents who holds state derived from it */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
@@ -33,7 +39,12 @@ export function childSpec(
     dependents,
     start_timeout_ms: START_TIMEOUT_ms,
     shutdown_ms: SHUTDOWN_ms,
-    limits: { maxHeap_mb: max_heap_mb, maxExternal_mb: max_external_mb, stall_ms: stall_timeout_ms },
+    limits: {
+      maxHeap_mb: max_heap_mb,
+      youngHeap_mb: YOUNG_HEAP_mb[name],
+      maxExternal_mb: max_external_mb,
+      stall_ms: stall_timeout_ms,
+    },
   };
 }
 
