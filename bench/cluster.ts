@@ -11,12 +11,12 @@ import { prepareNetwork } from '../cli/localnet/network.ts';
 import { catchUp } from './cluster/catch-up.ts';
 import { type Load, underLoad, WARM_UP_s } from './cluster/loaded.ts';
 import { type Accounts, accountsOf, signedPayments } from './cluster/payments.ts';
-import { profileOf, type Row, tableOf } from './cluster/table.ts';
+import { profileOf, type Row, sharesOf, tableOf } from './cluster/table.ts';
 import { cometBft, potoroo, type System } from './cluster/validator.ts';
 import { inWords, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** So many payments a second are signed in advance for a load without a rate: more than are committed. */
-const MOST = 3_000;
+const MOST = 4_000;
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },
   light: { rate: 50, others: 0 },
@@ -105,7 +105,10 @@ const text = `# Cluster
 
 Four validators on one machine: ${inWords(began)}; ${today()}. Windows of ${seconds} s, after ${WARM_UP_s} s of warm-up.
 
-${tableOf(rows)}`;
+${tableOf(rows)}
+Where the processor time of Potoroo goes, in percent. Helper threads compile and collect garbage for all actors.
+
+${sharesOf(rows.filter(({ system }) => system === 'Potoroo'))}`;
 // A part is for who works on it; the result is of one whole run.
 if (wanted.length === EVERYTHING.length && measured.size === 2)
   writeResult(flags.out, 'cluster', { date: today(), machine: began, rows }, text);

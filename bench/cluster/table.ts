@@ -18,13 +18,29 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
 };
 
 export function tableOf(rows: readonly Row[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |\n`;
   const titles = ['', ...Object.keys(COLUMNS)];
   const body = rows.map((row) => {
     const cells = Object.values(COLUMNS).map((text) => text(row)?.replace('Infinity', '–') ?? '');
-    return line([`${row.measurement}, ${row.system}`, ...cells]);
+    return [`${row.measurement}, ${row.system}`, ...cells];
   });
-  return [line(titles), line(titles.map(() => '---')), ...body].join('');
+  return markdown(titles, body);
+}
+
+/** Percent of the processor time by actor; helper threads and the processes of PostgreSQL are one part each. */
+export function sharesOf(rows: readonly Row[]): string {
+  const partOf = (thread: string): string => thread.split(' ')[0]!;
+  const profiled = rows.filter(({ threads }) => threads !== undefined);
+  const parts = [...new Set(profiled.flatMap(({ threads = {} }) => Object.keys(threads).map(partOf)))].sort();
+  const body = profiled.map(({ measurement, threads = {}, cores = 0 }) => {
+    const coresOf = (part: string): number =>
+      Object.entries(threads).reduce((sum, [thread, used]) => sum + (partOf(thread) === part ? used : 0), 0);
+    return [measurement, ...parts.map((part) => ((100 * coresOf(part)) / cores).toFixed(0))];
+  });
+  return markdown(['', ...parts], body);
+}
+
+function markdown(titles: readonly string[], body: readonly string[][]): string {
+  return [titles, titles.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
 /** Cores by thread, of all nodes together; what uses almost nothing is left out. */
