@@ -17,7 +17,7 @@ const filters = process.argv.slice(2);
  * work.
  */
 const BUSY = 'test/cluster';
-/** Whole nodes that wait as much as they compute: two at a time. */
+/** Whole nodes that wait as much as they compute: three at a time. */
 const CALM = 'test/node';
 
 /** Cores and formats do no I/O, so their tests may share a process: to start one takes longer than most of them. */
@@ -82,6 +82,6 @@ const codes = [
   // Two more than there are processors: many of them wait, for a process to start or for a peer to give up.
   await run([...shared(files.filter(isPure)), ...others], availableParallelism() + 2),
   await run(inFolder(BUSY), 1),
-  await run(inFolder(CALM), 2),
+  await run(inFolder(CALM), 3),
 ];
 process.exit(codes.find((code) => code !== 0) ?? 0);
