@@ -88,7 +88,7 @@ export class Mailbox {
     this.#busy[letter.lane]++;
     const done = (): void => {
       this.#busy[letter.lane]--;
-      this.#wake();
+      if (this.depth(letter.lane) > 0) this.#wake();
     };
     pending.then(done, done);
   }

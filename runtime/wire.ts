@@ -125,8 +125,9 @@ export function weigh(body: unknown): number {
 }
 
 function payload(value: unknown, depth: number): number {
-  if (value instanceof Uint8Array) return value.byteLength;
-  if (typeof value !== 'object' || value === null || depth === 0) return 8;
+  if (typeof value !== 'object' || value === null) return 8;
+  if (value instanceof Uint8Array) return value.length;
+  if (depth === 0) return 8;
   let sum = 0;
   for (const item of Array.isArray(value) ? value : Object.values(value)) sum += payload(item, depth - 1);
   return sum;

@@ -10,18 +10,22 @@ export { crc32 } from 'node:zlib';
  * Buffer is not deeply equal to the Uint8Array that a decoder returns.
  */
 export function sha256(bytes: Uint8Array): Uint8Array {
-  return plain(hash('sha256', bytes, 'buffer'));
+  return digestOf('sha256', bytes);
 }
 
 export function sha512(bytes: Uint8Array): Uint8Array {
-  return plain(hash('sha512', bytes, 'buffer'));
+  return digestOf('sha512', bytes);
 }
 
 /** SHA3-256 (FIPS 202), not the Keccak of Ethereum. */
 export function sha3_256(bytes: Uint8Array): Uint8Array {
-  return plain(hash('sha3-256', bytes, 'buffer'));
+  return digestOf('sha3-256', bytes);
 }
 
-function plain(digest: Buffer): Uint8Array {
-  return new Uint8Array(digest.buffer, digest.byteOffset, digest.byteLength);
+/** By way of a text: a Buffer has memory outside the heap, and to get and free that costs as much as the hash. */
+function digestOf(algorithm: string, bytes: Uint8Array): Uint8Array {
+  const text = hash(algorithm, bytes, 'binary');
+  const digest = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) digest[i] = text.charCodeAt(i);
+  return digest;
 }

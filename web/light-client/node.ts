@@ -12,8 +12,9 @@ export { Buffer };
 const HASHES = { sha256, sha512, 'sha3-256': sha3_256 };
 type Algorithm = keyof typeof HASHES;
 
-export function hash(algorithm: Algorithm, message: Uint8Array): Uint8Array {
-  return HASHES[algorithm](message);
+export function hash(algorithm: Algorithm, message: Uint8Array, encoding: 'buffer' | 'binary'): Uint8Array | string {
+  const digest = HASHES[algorithm](message);
+  return encoding === 'binary' ? String.fromCharCode(...digest) : digest;
 }
 
 export function createHash(algorithm: Algorithm) {

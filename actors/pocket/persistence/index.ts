@@ -322,7 +322,11 @@ class Persistence {
       this.#restoring = false;
     }
     const { voters, commitQc, ...block } = this.tip();
-    this.#context.emit('committed', { ...block, hashes: [], replayKeys: [], accounts: [] }, trace);
+    this.#context.emit(
+      'committed',
+      { ...block, hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] },
+      trace,
+    );
     await this.#journal.count(deadline_ms);
     this.#measure();
     return { ...block, voters, commitQc };
@@ -384,8 +388,8 @@ class Persistence {
         blockHash: hash,
         stateHash: header.stateHash,
         timestamp_ms: header.timestamp_ms,
-        hashes: receipts.map((receipt) => receipt.hash),
-        replayKeys: receipts.map((receipt) => receipt.replayKey),
+        hashes: Buffer.concat(receipts.map((receipt) => receipt.hash)),
+        replayKeys: Buffer.concat(receipts.map((receipt) => receipt.replayKey)),
         accounts: changes.accounts,
         validators: block.validators === before ? null : [...block.validators.active.list],
       },

@@ -327,7 +327,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
   emit: {
     /**
      * A block is durable; of the heights between it and the last event nothing is told (a snapshot was restored, or events
-     * were lost). Replay keys are those of its transactions, in order; accounts its changes; validators those
+     * were lost). Hashes and replay keys are those of its transactions, one after the other; accounts its changes; validators those
      * that decide the next height, or null where they are the same as before.
      */
     committed: message<{
@@ -335,8 +335,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       blockHash: Uint8Array;
       stateHash: Uint8Array;
       timestamp_ms: bigint;
-      hashes: Uint8Array[];
-      replayKeys: Uint8Array[];
+      hashes: Uint8Array;
+      replayKeys: Uint8Array;
       accounts: AccountRow[];
       validators: Validator[] | null;
     }>('consensus', [

@@ -254,12 +254,20 @@ export class Intake {
     for (const [i, one] of prepared.entries()) {
       if (one !== null && this.#admit(one, tip, results[i]!, source)) accepted.push(this.#noted(one));
     }
+    // The next batch is judged by this height or a later one.
+    this.#keeper.recent.forgetUpTo(tip.height);
     this.#keeper.announce();
     if (source === 'submit') this.spread(await this.#journal(results));
     if (source === 'journal') this.spread(accepted.map(({ bytes }) => bytes));
-    for (const { code } of results) this.#metrics.admissions.inc({ source, code: String(code) });
+    this.#count(results, source);
     this.#note(results, source, since_ns);
     return results;
+  }
+
+  #count(results: readonly SubmitResult[], source: Source): void {
+    const counts = new Map<number, number>();
+    for (const { code } of results) counts.set(code, (counts.get(code) ?? 0) + 1);
+    for (const [code, count] of counts) this.#metrics.admissions.inc({ source, code: String(code) }, count);
   }
 
   /** Notes this part of the way of each transaction, where traces are recorded. It begins here where no client of ours brought it. */

@@ -2,6 +2,7 @@ import type { Context } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/protocol.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
@@ -44,12 +45,12 @@ export class MempoolKeeper {
   committed(event: Committed): boolean {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
-    const replayKeys = event.replayKeys.map(toHex);
+    const replayKeys = hexHashes(event.replayKeys);
     this.recent.add(event.height, replayKeys, event.accounts);
     const removed = this.mempool.removeCommitted(replayKeys);
     // The journal forgets what stands in the block by itself, but not what was signed twice and stands there otherwise.
-    const hashes = new Set(event.hashes.map(toHex));
-    this.#forgetAll(removed.filter(({ hash }) => !hashes.has(toHex(hash))));
+    const hashes = new Set(hexHashes(event.hashes));
+    this.#forgetAll(removed.filter(({ hash, journaled }) => journaled && !hashes.has(toHex(hash))));
     this.#moveTo(event.height);
     for (const { address, amount } of event.accounts) this.#dropUnpayable(toHex(address), amount);
     this.#left('unfunded', this.mempool.dropUnfunded());
@@ -126,4 +127,12 @@ export class MempoolKeeper {
   #forgetAll(dropped: readonly Dropped[]): void {
     this.forget(dropped.filter(({ journaled }) => journaled).map(({ hash }) => hash));
   }
+}
+
+/** @param hashes one after the other */
+function hexHashes(hashes: Uint8Array): string[] {
+  const all = Buffer.from(hashes.buffer, hashes.byteOffset, hashes.length);
+  const texts: string[] = [];
+  for (let at = 0; at < all.length; at += HASH_BYTES) texts.push(all.toString('hex', at, at + HASH_BYTES));
+  return texts;
 }

@@ -11,7 +11,7 @@ import { Verifier } from './verifier.ts';
 function payments(): Prepared[] {
   const [from, to] = [testKey(1), testKey(2)];
   const prepared = Array.from({ length: 30 }, (_, i) => prepare(send(from, to.address, 5n, `n${i}`)));
-  return prepared.with(7, { ...prepared[7]!, signed: prepared[6]!.signed });
+  return prepared.with(7, { ...prepared[7]!, bytes: prepared[6]!.bytes });
 }
 
 for (const threads of [0, 2]) {

@@ -7,13 +7,14 @@ import { type SignedMessage, VerifyPool } from '../../../wasm/verify-pool.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { type Evidence, verifyEvidence } from '../chain/transactions/evidence.ts';
+import { signedPart } from '../chain/transactions/transaction.ts';
 import { evidenceIn, type Prepared } from './core/prepared.ts';
 import { lookAtRecord } from './core/relays/claims.ts';
 import type { RelayBook } from './core/relays/relay-book.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
-/** Verdicts remembered, by transaction hash: some blocks' worth beyond the mempool. About 10 MB. */
-const REMEMBERED = 32_768;
+/** Verdicts remembered, by transaction hash: two blocks' worth, for what is in the mempool knows its own. About 1 MB. */
+const REMEMBERED = 4_096;
 /** Work done before the thread looks at its ports again, in single verifications (80 µs each): about 3 ms. */
 const SLICE = 40;
 /** Signatures verified at once where they arrive: 4 ms. Each costs a quarter less than in batches of 64. */
@@ -182,7 +183,7 @@ export class Verifier {
   }
 }
 
-function signedMessage({ transaction, signed }: Prepared): SignedMessage {
+function signedMessage({ transaction, bytes }: Prepared): SignedMessage {
   const { publicKey, signature } = transaction;
-  return { publicKey, message: signed, signature };
+  return { publicKey, message: signedPart(bytes), signature };
 }

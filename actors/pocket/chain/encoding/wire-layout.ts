@@ -13,6 +13,8 @@ export interface WireField {
   readonly isList: boolean;
   /** Of a nested message. */
   readonly layout: WireLayout | null;
+  /** What the reader found here last: types and network ids come again and again, and need no string each. */
+  lastText: string;
 }
 
 /** What reader and writer need to know of a schema. */
@@ -68,12 +70,21 @@ function fieldOf(field: DescField): WireField | null {
   const isList = field.fieldKind === 'list';
   if (field.message) {
     const layout = field.fieldKind === 'map' ? null : wireLayout(field.message);
-    return layout && { tag: (field.number << 3) | 2, name: field.localName, kind: 'message', isList, layout };
+    return (
+      layout && { tag: (field.number << 3) | 2, name: field.localName, kind: 'message', isList, layout, lastText: '' }
+    );
   }
   const kind = field.fieldKind === 'scalar' || isList ? KINDS[field.scalar ?? ScalarType.BOOL] : undefined;
   if (!kind) return null;
   const isDelimited = kind === 'string' || kind === 'bytes';
   // Numbers of a list are packed.
   if (isList && !isDelimited) return null;
-  return { tag: (field.number << 3) | (isDelimited ? 2 : 0), name: field.localName, kind, isList, layout: null };
+  return {
+    tag: (field.number << 3) | (isDelimited ? 2 : 0),
+    name: field.localName,
+    kind,
+    isList,
+    layout: null,
+    lastText: '',
+  };
 }

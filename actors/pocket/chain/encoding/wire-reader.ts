@@ -1,12 +1,17 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
+import { sharedBytes } from './shared-bytes.ts';
 import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 
 /** Thrown and caught here only, so it needs no stack. */
 const GIVE_UP = Symbol('not read');
 
+const MAX_TEXT_bytes = 8_192;
+/** Where texts are made. The mark lets bundles for browsers, which have no Buffer, leave it out where nobody needs it. */
+const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_bytes);
+
 /**
  * Reads canonical bytes in one pass, many times as quickly as decoding and encoding again. It is allowed to give up, never
- * to be wrong: null is for everything that is not canonical, and for what is rare (texts beyond ASCII, kinds of fields
+ * to be wrong: null is for everything that is not canonical, and for what is rare (long texts, those beyond ASCII, kinds of fields
  * that WireKind leaves out). Byte fields of the result are views into `bytes`.
  */
 export function readCanonical<D extends DescMessage>(schema: D, bytes: Uint8Array): MessageShape<D> | null {
@@ -26,7 +31,7 @@ export function withoutField(bytes: Uint8Array, tag: number): Uint8Array {
   for (let start = 0; start < bytes.length; ) {
     const end = reader.skip();
     if (bytes[start] === tag) {
-      const rest = new Uint8Array(bytes.length - (end - start));
+      const rest = sharedBytes(bytes.length - (end - start));
       rest.set(bytes.subarray(0, start));
       rest.set(bytes.subarray(end), start);
       return rest;
@@ -38,8 +43,6 @@ export function withoutField(bytes: Uint8Array, tag: number): Uint8Array {
 
 class Reader {
   readonly #bytes: Uint8Array;
-  /** The same memory, made for the first text. */
-  #buffer: Buffer | undefined;
   #at = 0;
 
   constructor(bytes: Uint8Array) {
@@ -101,14 +104,21 @@ class Reader {
     if (end > limit) throw GIVE_UP;
     if (field.layout) return this.message(field.layout, end);
     this.#at = end;
-    return field.kind === 'bytes' ? this.#bytes.subarray(start, end) : this.#text(start, end);
+    return field.kind === 'bytes' ? this.#bytes.subarray(start, end) : this.#text(field, start, end);
   }
 
-  #text(start: number, end: number): string {
-    const bytes = this.#bytes;
-    for (let i = start; i < end; i++) if (bytes[i]! > 0x7f) throw GIVE_UP;
-    this.#buffer ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    return this.#buffer.toString('latin1', start, end);
+  #text(field: WireField, start: number, end: number): string {
+    const length = end - start;
+    if (length > MAX_TEXT_bytes) throw GIVE_UP;
+    let isSame = length === field.lastText.length;
+    for (let i = 0; i < length; i++) {
+      const code = this.#bytes[start + i]!;
+      if (code > 0x7f) throw GIVE_UP;
+      isSame &&= code === field.lastText.charCodeAt(i);
+      letters[i] = code;
+    }
+    if (!isSame) field.lastText = letters.toString('latin1', 0, length);
+    return field.lastText;
   }
 
   /** Seven bits a byte, the lowest first, in as few bytes as hold it. */

@@ -1,4 +1,5 @@
 import type { DescMessage, MessageInitShape } from '@bufbuild/protobuf';
+import { sharedBytes } from './shared-bytes.ts';
 import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 
 /** Thrown and caught here only, so it needs no stack. */
@@ -7,12 +8,6 @@ const GIVE_UP = Symbol('not written');
 /** Longer messages are blocks and snapshots: the general encoder writes them. */
 const ROOM_bytes = 65_536;
 const room = new Uint8Array(ROOM_bytes);
-
-/** Short messages share their memory: an ArrayBuffer for each costs three times as much as to write most of them. */
-const SHORT_bytes = 1_024;
-const SHARED_bytes = 16_384;
-let shared = new ArrayBuffer(SHARED_bytes);
-let taken_bytes = 0;
 
 /** Up to here a number is exact. */
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
@@ -34,15 +29,8 @@ export function writeCanonical<D extends DescMessage>(schema: D, init: MessageIn
 }
 
 function copyFrom(start: number): Uint8Array {
-  const length = ROOM_bytes - start;
-  if (length > SHORT_bytes) return room.slice(start);
-  if (taken_bytes + length > SHARED_bytes) {
-    shared = new ArrayBuffer(SHARED_bytes);
-    taken_bytes = 0;
-  }
-  const copy = new Uint8Array(shared, taken_bytes, length);
+  const copy = sharedBytes(ROOM_bytes - start);
   copy.set(room.subarray(start));
-  taken_bytes += length;
   return copy;
 }
 

@@ -25,8 +25,6 @@ export interface Prepared {
   readonly transaction: Transaction;
   readonly hash: Uint8Array;
   readonly hashHex: string;
-  /** What the signature is over. */
-  readonly signed: Uint8Array;
   readonly replayKey: Uint8Array;
   readonly replayHex: string;
   /** Who signs and pays, 20 bytes; null for evidence. */
@@ -47,15 +45,13 @@ export interface Prepared {
 /** Decodes a transaction, in the bytes that it keeps, and checks its form. @throws CodedError TX_* of chain */
 export function prepare(bytes: Uint8Array, hash = transactionHash(bytes)): Prepared {
   const transaction = decodeTransaction(bytes, true);
-  const signed = signedPart(bytes);
-  const replayKey = sha3_256(signed);
+  const replayKey = sha3_256(signedPart(bytes));
   const payer = signerOf(transaction.message);
   return {
     bytes,
     transaction,
     hash,
     hashHex: toHex(hash),
-    signed,
     replayKey,
     replayHex: toHex(replayKey),
     payer,

@@ -2,10 +2,10 @@ import { amountsByAddress } from '../../chain/state/account.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
 
 /**
- * Blocks remembered: an answer of persistence is at most some hundred ms old when it is used, and heights are
- * at least that far apart.
+ * Blocks remembered: an answer of persistence is at most some hundred ms old when it is used, and a node that catches
+ * up commits 16 at a time.
  */
-const RECENT_BLOCKS = 16;
+const RECENT_BLOCKS = 32;
 
 interface RecentBlock {
   readonly height: bigint;
@@ -29,6 +29,11 @@ export class RecentBlocks {
     if (this.#blocks.length > RECENT_BLOCKS) this.#blocks.shift();
   }
 
+  /** No answer is to come that is older than this height. */
+  forgetUpTo(height: bigint): void {
+    while (this.#blocks.length > 0 && this.#blocks[0]!.height <= height) this.#blocks.shift();
+  }
+
   /** True if the transaction was committed after the height. */
   replayedSince(height: bigint, replayKey: string): boolean {
     return this.#blocks.some((block) => block.height > height && block.replayKeys.has(replayKey));
@@ -36,11 +41,8 @@ export class RecentBlocks {
 
   /** The balance at the last block after the height that changed it. */
   balanceSince(height: bigint, address: string): bigint | undefined {
-    for (const block of [...this.#blocks].reverse()) {
-      if (block.height <= height) return undefined;
-      const amount = block.accounts.get(address);
-      if (amount !== undefined) return amount;
-    }
-    return undefined;
+    return this.#blocks
+      .findLast((block) => block.height > height && block.accounts.has(address))
+      ?.accounts.get(address);
   }
 }

@@ -174,8 +174,8 @@ function persistenceOf(store: Store) {
             blockHash: hash,
             stateHash: stateHash(store.tip),
             timestamp_ms,
-            hashes: staged!.receipts.map((receipt) => receipt.hash),
-            replayKeys: staged!.receipts.map((receipt) => receipt.replayKey),
+            hashes: Buffer.concat(staged!.receipts.map((receipt) => receipt.hash)),
+            replayKeys: Buffer.concat(staged!.receipts.map((receipt) => receipt.replayKey)),
             accounts: staged!.changes.accounts,
             validators: null,
           });
