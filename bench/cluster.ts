@@ -106,7 +106,7 @@ const text = `# Cluster
 Four validators on one machine: ${inWords(began)}; ${today()}. Windows of ${seconds} s, after ${WARM_UP_s} s of warm-up.
 
 ${tableOf(rows)}
-Where the processor time of Potoroo goes, in percent. Helper threads compile and collect garbage for all actors.
+Where the processor time of Potoroo goes, in percent. V8's workers (in Node 20: helpers) compile and collect garbage for all actors.
 
 ${sharesOf(rows.filter(({ system }) => system === 'Potoroo'))}`;
 // A part is for who works on it; the result is of one whole run.
