@@ -14,7 +14,7 @@ import { mayLeadLater, takeProof } from './election.ts';
 import { watch } from './evidence.ts';
 import { receiveNewRound, receiveVote } from './leader.ts';
 import { enterView, noteRound } from './pacemaker.ts';
-import { isEnlarged, relay } from './relay.ts';
+import { isEnlarged, isWantedNewRound, relay } from './relay.ts';
 import type { HeardMessage } from './relay-state.ts';
 import { receiveDecide, receiveProposal } from './replica.ts';
 import { drop, emit, isOpen, placeOf, report, type State } from './state.ts';
@@ -67,7 +67,9 @@ function receiveOwn(s: State, { type, height, round, step, signature }: Consensu
 export function isStale(s: State, message: ConsensusMessage): boolean {
   if (message.height === s.tip.height && isCommitVote(message)) return false;
   if (message.height < s.height) return message.height !== s.lastDecide?.height;
-  return message.height === s.height && message.round < s.view.round && !isDecide(message);
+  return (
+    message.height === s.height && message.round < s.view.round && !isDecide(message) && !isWantedNewRound(s, message)
+  );
 }
 
 /** A message of this view, of others or our own. */

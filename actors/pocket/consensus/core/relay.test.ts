@@ -16,6 +16,7 @@ import {
   replica,
   vote,
 } from '../testing/four-validators.ts';
+import { isStale } from './inbox.ts';
 import { memoryOf, recover } from './recovery.ts';
 import { isSpare, relay } from './relay.ts';
 import type { HeardMessage } from './relay-state.ts';
@@ -44,6 +45,17 @@ test('what a peer wants is passed on once, whoever brings it, and again when it 
   assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
   assert.ok(isSpare(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
   assert.ok(!isSpare(node.state, said, NOW_MS + node.state.settings.resend_ms), 'said again');
+});
+
+test('who is a round ahead still passes on that another is in the round before, but not what that one has left behind', () => {
+  const node = new Harness(replica!, { height: 1n, round: 2, step: STEP_NEWROUND });
+  const said = message({ step: STEP_NEWROUND, round: 1 });
+  assert.ok(isStale(node.state, said), 'nobody wants it');
+  node.input({ kind: 'wanted', addresses: [leader] });
+  assert.ok(!isStale(node.state, said));
+  node.take(said);
+  assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
+  assert.ok(isStale(node.state, message({ step: STEP_NEWROUND, round: 0 })));
 });
 
 test('a vote counts and a proposal is voted for when others bring them', () => {

@@ -1,4 +1,9 @@
-import { type ConsensusMessage, MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  STEP_NEWROUND,
+  STEP_PREPARE,
+} from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { admit } from './blocks.ts';
 import { expose, isRoundDue } from './certificates.ts';
@@ -52,6 +57,15 @@ export function relay(s: State, message: HeardMessage): boolean {
   if (taken.size > MAX_TAKEN) taken.delete(taken.keys().next().value!);
   if (verdict === 'whole') passOn(s, message);
   return true;
+}
+
+/**
+ * True for the latest NEWROUND of an author that a peer misses. It is passed on even if its round is over here: those who are still in
+ * it start their clocks only when they have heard of a quorum, and may hear of each other through this node alone.
+ */
+export function isWantedNewRound(s: State, { address, round, step }: ConsensusMessage): boolean {
+  const author = toHex(address);
+  return step === STEP_NEWROUND && s.relay.wanted.has(author) && round >= (s.rounds.get(author) ?? 0);
 }
 
 /** Has it anything but what its author signed? */
