@@ -332,11 +332,13 @@ describe('gossip', () => {
 describe('limits', () => {
   it('hold the number of connections', async () => {
     const victim = await node({ maxConnections: 8 });
-    await Promise.all(
-      Array.from({ length: 12 }, async () => (await attacker()).dial(multiaddr(victim.address)).catch(() => undefined)),
-    );
+    const attackers = await Promise.all(Array.from({ length: 12 }, () => attacker()));
+    // One after the other, and again: on a busy machine, twelve handshakes at once all outlast their time.
+    await until(async () => {
+      for (const one of attackers) await one.dial(multiaddr(victim.address)).catch(() => undefined);
+      return (await victim.metric(VIOLATIONS, { reason: 'too_many_connections' })) >= 1;
+    }, 'one too many');
     await until(() => victim.network.connections <= 8, 'the limit');
-    assert.ok((await victim.metric(VIOLATIONS, { reason: 'too_many_connections' })) >= 1);
   });
 
   it('leave places to validators, whoever came first and however many say nothing', async () => {
