@@ -140,7 +140,7 @@ export class ByronLocalnet {
     const { magic, k } = this.genesis;
     try {
       for await (const event of followChain({ socket: node.status.socket, magic, k, from: ORIGIN }))
-        this.payments.included(view.take(event));
+        this.payments.included(view.take(event), this.slot);
     } catch (error) {
       const { code, message } = toErrorRecord(error);
       this.#note(`node ${node.number} is no longer followed: ${code}: ${message}`);

@@ -25,7 +25,16 @@ test('two payments at once are not made of the same money', () => {
 test('a payment that is in a block before its node answers is not waited for again', () => {
   const payments = paymentsOfOne();
   const payment = payments.make(wish, state, 0n);
-  payments.included([payment.id]);
+  payments.included([payment.id], 0n);
   payments.submitted(payment, 1n);
   assert.deepEqual([payments.pending, payments.confirmed], [0, 1]);
+});
+
+test('what a block of one node has spent is not spent again at a node that is behind, until it may be taken back', () => {
+  const payments = paymentsOfOne();
+  const first = payments.make(wish, state, 0n);
+  payments.included([first.id], 1n);
+  assert.throws(() => payments.make(wish, state, 1n), { code: 'BYRON_NO_MONEY', data: { from: 1, isSpending: true } });
+  payments.included([], 20n);
+  assert.equal(payments.make(wish, state, 20n).spent, first.spent);
 });

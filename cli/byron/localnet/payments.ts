@@ -38,6 +38,11 @@ export class Payments {
   readonly #accounts: readonly Account[];
   readonly #genesis: Genesis;
   readonly #pending = new Map<string, Pending>();
+  /**
+   * Outputs that a block has spent, with the slot in which that was seen: a node that is behind still shows them. They are not kept for
+   * long, for the block may be taken back.
+   */
+  readonly #justSpent = new Map<string, bigint>();
   #confirmed = 0;
 
   constructor(accounts: readonly Account[], genesis: Genesis) {
@@ -67,7 +72,7 @@ export class Payments {
     ];
     const spent = new Set([...this.#pending.values()].map((one) => one.spent));
     const purses = [...outputs].filter(([, one]) => equalBytes(one.address, own) && one.lovelace >= lovelace + FEE);
-    const purse = purses.find(([key]) => !spent.has(key));
+    const purse = purses.find(([key]) => !spent.has(key) && !this.#justSpent.has(key));
     if (purse === undefined) {
       const isSpending = purses.length > 0;
       const advice = isSpending ? ' that is not being spent: wait for the next block' : ': pay less';
@@ -98,9 +103,16 @@ export class Payments {
     this.#pending.delete(latin1(id));
   }
 
-  /** These transactions are in a block. */
-  included(ids: readonly Uint8Array[]): void {
-    for (const id of ids) if (this.#pending.delete(latin1(id))) this.#confirmed++;
+  /** A node has a new block, with these transactions. */
+  included(ids: readonly Uint8Array[], slot: bigint): void {
+    for (const [output, seen] of this.#justSpent) if (seen + PATIENCE_slots < slot) this.#justSpent.delete(output);
+    for (const id of ids.map(latin1)) {
+      const payment = this.#pending.get(id);
+      if (payment === undefined) continue;
+      this.#pending.delete(id);
+      this.#justSpent.set(payment.spent, slot);
+      this.#confirmed++;
+    }
   }
 
   /** Payments to be submitted again. */
