@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { decodeTransaction, signedBytes, transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { until } from '../../test/support/command.ts';
 import { verify } from '../../wasm/ed25519.ts';
 import { LoadDriver } from './driver.ts';
 import { Ledger } from './ledger.ts';
@@ -142,22 +142,20 @@ describe('a load driver', () => {
   after(() => chain.close());
 
   for (const rate of [400, 'max'] as const) {
-    it(`at ${rate} repeats what is unanswered, identical, until all is committed`, async () => {
+    it(`at ${rate} repeats what is unanswered, identical, until all is committed`, async (t) => {
       const driver = new LoadDriver({ ...NETWORK, urls, rate, remember: true });
+      t.after(() => driver.close());
+      const began = performance.now();
       await driver.start();
-      await sleep(1_000);
+      await until('enough payments', () => driver.figures().submitted >= (rate === 'max' ? 4_000 : rate));
       driver.halt();
-      for (let tries = 0; tries < 100; tries++) {
+      const elapsed_s = (performance.now() - began) / 1_000;
+      await until('all are committed', () => {
         const { submitted, committed, unanswered } = driver.figures();
-        if (unanswered === 0 && submitted === committed) break;
-        await sleep(50);
-      }
-      const { submitted, committed, unanswered, refused, latency_ms } = driver.figures();
-      driver.close();
-      assert.equal(unanswered, 0);
-      assert.equal(committed, submitted);
-      assert.ok(submitted > 50, `${submitted} submitted`);
-      if (rate !== 'max') assert.ok(submitted <= 2 * rate, `${submitted} submitted`);
+        return unanswered === 0 && submitted === committed;
+      });
+      const { submitted, refused, latency_ms } = driver.figures();
+      if (rate !== 'max') assert.ok(submitted <= 2 * rate * elapsed_s, `${submitted} submitted`);
       assert.ok(latency_ms.p50 > 0);
       assert.deepEqual(
         Object.keys(refused).filter((reason) => reason !== 'MEMPOOL_FULL'),

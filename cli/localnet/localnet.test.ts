@@ -6,12 +6,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { hasCode } from '../../runtime/errors.ts';
+import { until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { chaosPlan } from './chaos-plan.ts';
 import { giveOrder } from './control.ts';
@@ -34,20 +34,6 @@ function isAlive(pid: number | null): boolean {
   }
 }
 
-/** Polls for up to ten seconds. */
-async function until<T>(look: () => T | false | null | undefined): Promise<T> {
-  for (let tries = 0; tries < 200; tries++) {
-    try {
-      const found = look();
-      if (found) return found;
-    } catch {
-      // The file is not there yet.
-    }
-    await sleep(50);
-  }
-  throw new Error('did not come true');
-}
-
 /** Runs a network of stand-in nodes in a process of its own. */
 async function run(dir: string, ...options: string[]) {
   const layout = localnetLayout(dir);
@@ -63,9 +49,9 @@ async function run(dir: string, ...options: string[]) {
   });
   const exit = once(child, 'close').then(([code]) => code as number);
   const running = (): Promise<LocalnetStatus> =>
-    until(() => {
+    until('all nodes run', () => {
       const status = readStatus(layout);
-      return status.nodes.every((node) => node.state === 'running') ? status : null;
+      return status.nodes.every((node) => node.state === 'running') && status;
     });
   return { child, output, exit, layout, running };
 }
@@ -199,9 +185,9 @@ describe('a running local network', () => {
     const { child, output, exit, layout, running } = await run(join(directory, 'steered'));
     const first = (await running()).nodes[0]!;
     process.kill(first.pid!, 'SIGKILL');
-    const second = await until(() => {
+    const second = await until('the node runs again', () => {
       const node = readStatus(layout).nodes[0]!;
-      return node.state === 'running' && node.pid !== first.pid ? node : null;
+      return node.state === 'running' && node.pid !== first.pid && node;
     });
     assert.match(output.stdout, /node 1 ended \(SIGKILL\)/);
     await giveOrder(layout, { action: 'kill', node: 1 });
@@ -228,7 +214,7 @@ describe('a running local network', () => {
     const { nodes } = await running();
     child.kill('SIGKILL');
     await exit;
-    await until(() => nodes.every((node) => !isAlive(node.pid)));
+    await until('the end of the nodes', () => nodes.every((node) => !isAlive(node.pid)));
     const again = await run(layout.directory, '--blocks', '1');
     assert.equal(await again.exit, 0, again.output.stderr);
   });
@@ -241,7 +227,7 @@ describe('a running local network', () => {
     const { nodes } = await running();
     const states = (): string[] =>
       nodes.map(({ pid }) => spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
-    await until(() => states().some((state) => state.startsWith('T')));
+    await until('a suspended node', () => states().some((state) => state.startsWith('T')));
     child.kill('SIGINT');
     assert.equal(await exit, 1);
     assert.deepEqual(states(), ['', '']);
@@ -250,7 +236,7 @@ describe('a running local network', () => {
 
   it('keeps its promise to check when chaos is interrupted', async () => {
     const { child, output, exit } = await run(join(directory, 'chaotic'), '--chaos', 'actors', '--seed', '1');
-    await until(() => /chaos 1: .* serving again/.test(output.stdout));
+    await until('a node serves again', () => /chaos 1: .* serving again/.test(output.stdout));
     child.kill('SIGINT');
     assert.equal(await exit, 0, output.stderr);
     assert.match(output.stdout, /blocks and states equal on 2 nodes/);

@@ -11,16 +11,16 @@ const LIMIT_ms = 60_000;
 /** A node waits 25 s for its database before it gives up. */
 const COMMAND_LIMIT_ms = 45_000;
 
-/** Looks until there is something to see. */
+/** Looks until there is something to see: anything but `undefined` and `false`. */
 export async function until<T>(
   what: string,
-  look: () => T | undefined | Promise<T | undefined>,
+  look: () => T | false | undefined | Promise<T | false | undefined>,
   limit_ms = LIMIT_ms,
 ): Promise<T> {
   const end = performance.now() + limit_ms;
   for (;;) {
     const found = await look();
-    if (found !== undefined) return found;
+    if (found !== undefined && found !== false) return found;
     if (performance.now() > end) throw new Error(`not within ${limit_ms} ms: ${what}`);
     await sleep(POLL_ms);
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { after, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { addressOf, delegateOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../chain/testing.ts';
 import { record } from '../../chain/writer.ts';
@@ -22,13 +22,6 @@ async function node(options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
 async function stop(node: TestNode): Promise<void> {
   nodes.delete(node);
   await node.stop();
-}
-
-/** Looks until it is so; the limit is for a machine that does ten other things. */
-async function until(what: string, look: () => Promise<boolean>): Promise<void> {
-  for (const end = performance.now() + 30_000; !(await look()); await sleep(10)) {
-    if (performance.now() > end) throw new Error(`not within 30 s: ${what}`);
-  }
 }
 
 const add = ({ storage }: TestNode, blocks: readonly Uint8Array[]) => storage.ask('add', { blocks: [...blocks] });

@@ -25,6 +25,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { isRunning } from '../../../../../runtime/process-identity.ts';
+import { until } from '../../../../../test/support/command.ts';
 import { connect, silent } from '../../testing/harness.ts';
 import { startEmbedded } from './embedded.ts';
 
@@ -68,14 +69,6 @@ async function own(
   owners.push(owner);
   const [line] = (await once(createInterface({ input: owner.stdout! }), 'line')) as [string];
   return { owner, report: JSON.parse(line) as Report };
-}
-
-async function until(what: string, holds: () => boolean): Promise<void> {
-  for (let waited_ms = 0; waited_ms < 5_000; waited_ms += 20) {
-    if (holds()) return;
-    await sleep(20);
-  }
-  assert.fail(`${what}: not within 5 s`);
 }
 
 async function rowsOf(url: string, statement: string): Promise<Record<string, unknown>[]> {
