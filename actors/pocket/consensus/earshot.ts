@@ -14,6 +14,8 @@ export class Earshot {
   readonly #silent_ns: bigint;
   /** When a message of another was brought last, by its author. */
   readonly #heard_ns = new Map<string, bigint>();
+  /** When this node was last seen to be no validator. */
+  #followed_ns: bigint | null = null;
 
   constructor(clock: Clock, blockInterval_ms: number) {
     this.#clock = clock;
@@ -26,9 +28,15 @@ export class Earshot {
     this.#heard_ns.set(toHex(author), this.#clock.monotonic_ns());
   }
 
+  /** This node only follows, so no validator seeks it. Once it is one of them, they have their time to be heard. */
+  follows(): void {
+    this.#followed_ns = this.#clock.monotonic_ns();
+  }
+
   /** Are there enough to decide anything? Strangers have no power, so it does not matter who else is connected. */
   hasQuorum(validators: ValidatorSet, self: Uint8Array): boolean {
     const since_ns = this.#clock.monotonic_ns() - this.#silent_ns;
+    if (this.#followed_ns !== null && this.#followed_ns >= since_ns) return true;
     for (const [author, at_ns] of this.#heard_ns) if (at_ns < since_ns) this.#heard_ns.delete(author);
     const here = [self, ...this.connected, ...[...this.#heard_ns.keys()].map(fromHex)];
     return isQuorumOf(

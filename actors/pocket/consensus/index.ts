@@ -214,6 +214,7 @@ class Shell {
   input(input: Input) {
     const state = this.#state;
     if (this.#stopped || !state) return;
+    if (!state.isValidator) this.#earshot.follows();
     const now_ms = this.#context.clock.now();
     this.#journal?.append(state, input, now_ms);
     const effects = step(state, input, now_ms);
