@@ -14,3 +14,11 @@ test('the latest height is known as long as consensus goes on telling it', () =>
   tip.heard(8n);
   assert.equal(tip.height, 8n);
 });
+
+test('late word of consensus takes back no height that the database has shown', () => {
+  const tip = new KnownTip(new VirtualClock());
+  tip.heard(7n);
+  tip.saw(9n);
+  tip.heard(8n);
+  assert.equal(tip.height, 9n);
+});

@@ -15,8 +15,14 @@ export class KnownTip {
 
   /** The block of this height is committed. */
   heard(height: bigint): void {
+    if (height < (this.height ?? 0n)) return;
     this.#height = height;
     this.#until_ms = this.#clock.monotonic_ms() + TRUSTED_ms;
+  }
+
+  /** The database has shown this height: it has a block a moment before consensus tells of it. */
+  saw(height: bigint): void {
+    if (height > this.#height) this.#height = height;
   }
 
   /** Null where nothing was heard lately. */

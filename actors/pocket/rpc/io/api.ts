@@ -32,7 +32,7 @@ export interface ApiParts extends ServerParts {
   readonly crashes: string;
   readonly tracer?: Tracer | undefined;
   readonly database: Database;
-  readonly tip: Pick<KnownTip, 'height'>;
+  readonly tip: Pick<KnownTip, 'height' | 'saw'>;
   readonly utility: Peer<UtilityProtocol>;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;

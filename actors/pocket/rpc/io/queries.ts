@@ -82,16 +82,17 @@ export interface TransactionRow {
 }
 
 /** @param known the latest height, where it is known without the database */
-export function queries(database: Database, known: Pick<KnownTip, 'height'>) {
+export function queries(database: Database, known: Pick<KnownTip, 'height' | 'saw'>) {
   const tip = async (): Promise<bigint> => {
-    if (known.height !== null) return known.height;
     const [row] = await database.query(
       'tip',
       (sql) => sql<{ tip: bigint | null }[]>`
       select max(height) as tip from v_blocks`,
       TIP_PATIENCE_MS,
     );
-    return present(row?.tip);
+    const height = present(row?.tip);
+    known.saw(height);
+    return height;
   };
 
   const extent = async (): Promise<Extent> => {
