@@ -73,10 +73,9 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     await network.reaches(BLOCKS);
     await network.stopNode(LATE);
     network.wipe(LATE);
-    const before = await network.top();
+    await network.goesOn(1);
     await network.startNode(LATE);
     await inSync([1, 2, 3]);
-    assert.ok((await network.top()) > before, 'the others went on');
     const text = await metrics(LATE);
     // Of one peer or of more: who is connected first may have served so few before the next one is there.
     assert.ok(sumOf(text, 'potoroo_consensus_sync_blocks_fetched_total') >= BLOCKS);
