@@ -51,9 +51,7 @@ async function die(network: LocalNetwork, actor: string, node: number, by: Fault
   await admin.kill(actor, by);
   const { recovery_ms } = await untilServing(admin, actor, { after, limit_ms: LIMIT_ms });
   if (recovery_ms === null) throw new Error(`the supervisor of node ${node} does not know how long ${actor} was away`);
-  await network.until('all actors serve', async () =>
-    (await admin.status()).every(({ up }) => up) ? true : undefined,
-  );
+  await network.until('all actors serve', async () => (await admin.status()).every(({ up }) => up));
   await sleep(PAUSE_ms);
   return { actor, node, by, recovery_ms };
 }

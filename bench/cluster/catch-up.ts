@@ -25,7 +25,7 @@ export async function catchUp(
   const client = new NodeClient(late.url);
   try {
     await driver.start();
-    await until(`${blocks} blocks`, () => (driver.height >= blocks ? true : undefined), CHAIN_ms);
+    await until(`${blocks} blocks`, () => driver.height >= blocks, CHAIN_ms);
     await late.stop();
     late.wipe();
     const missed = Number(driver.height);

@@ -54,8 +54,7 @@ interface LoadFigures {
 export async function started(validators: readonly Validator[]): Promise<void> {
   await Promise.all(validators.map((validator) => validator.start()));
   const client = new NodeClient(validators[0]!.url);
-  const hasBlocks = async (): Promise<true | undefined> =>
-    (await latestHeight(client).catch(() => 0)) > 0 ? true : undefined;
+  const hasBlocks = async (): Promise<boolean> => (await latestHeight(client).catch(() => 0)) > 0;
   await until('the first block', hasBlocks, START_ms);
   client.close();
 }

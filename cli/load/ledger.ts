@@ -27,6 +27,11 @@ export interface LedgerFigures {
   readonly latency_ms: { readonly p50: number; readonly p99: number };
 }
 
+/** Whether all that was sent is answered, and all that was accepted is committed. */
+export function isSettled({ submitted, committed, unanswered }: LedgerFigures): boolean {
+  return unanswered === 0 && submitted === committed;
+}
+
 /**
  * The books of a load: what was sent, who accepted it, when it was durable there. Transactions leave the books
  * when they are committed or refused, so a load may run for ever; only with `remember` the hashes are kept.

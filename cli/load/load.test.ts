@@ -7,7 +7,7 @@ import { decodeTransaction, signedBytes, transactionHash } from '../../actors/po
 import { until } from '../../test/support/command.ts';
 import { verify } from '../../wasm/ed25519.ts';
 import { LoadDriver } from './driver.ts';
-import { Ledger } from './ledger.ts';
+import { isSettled, Ledger } from './ledger.ts';
 import { TransactionSource } from './transactions.ts';
 
 const SEED = new Uint8Array(32).fill(7);
@@ -150,10 +150,7 @@ describe('a load driver', () => {
       await until('enough payments', () => driver.figures().submitted >= (rate === 'max' ? 4_000 : rate));
       driver.halt();
       const elapsed_s = (performance.now() - began) / 1_000;
-      await until('all are committed', () => {
-        const { submitted, committed, unanswered } = driver.figures();
-        return unanswered === 0 && submitted === committed;
-      });
+      await until('all are committed', () => isSettled(driver.figures()));
       const { submitted, refused, latency_ms } = driver.figures();
       if (rate !== 'max') assert.ok(submitted <= 2 * rate * elapsed_s, `${submitted} submitted`);
       assert.ok(latency_ms.p50 > 0);

@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
 import type { LoadFigures, LoadOptions } from './driver.ts';
+import { isSettled } from './ledger.ts';
 
 export type LoadOrder = 'halt' | 'finish';
 export type LoadNotice =
@@ -60,8 +61,7 @@ export class Load {
 
   /** True when everything that was accepted is committed, and nothing waits for an answer. */
   get settled(): boolean {
-    const { submitted, committed, unanswered } = this.#figures;
-    return submitted === committed && unanswered === 0;
+    return isSettled(this.#figures);
   }
 
   /** No new transactions from here on. */

@@ -112,7 +112,7 @@ function logFrom(number: number): () => string {
 async function recovers(): Promise<void> {
   const numbers = network.nodes.map(({ number }) => number);
   await network.until('all nodes are ready', async () =>
-    (await Promise.all(numbers.map(health))).every(({ ready }) => ready) ? true : undefined,
+    (await Promise.all(numbers.map(health))).every(({ ready }) => ready),
   );
   const top = Math.max(...(await Promise.all(numbers.map((number) => network.height(number)))));
   await network.reaches(top + 3);
@@ -221,7 +221,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
   it('a database that is killed is started again, and its node goes on', async () => {
     const log = logFrom(1);
     signal(serverOf(1).slice(0, 1), 'SIGKILL');
-    await network.until('a new server', () => (/PostgreSQL is up again/.test(log()) ? true : undefined));
+    await network.until('a new server', () => /PostgreSQL is up again/.test(log()));
     assert.match(log(), /"level":"warn".*PostgreSQL died: starting it again/);
     await recovers();
   });
@@ -258,9 +258,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
   it('all nodes at once may be killed', async () => {
     const before = network.nodes.map(({ pid }) => pid!);
     signal(before, 'SIGKILL');
-    await network.until('new processes', () =>
-      network.nodes.every(({ pid }, i) => pid !== before[i]) ? true : undefined,
-    );
+    await network.until('new processes', () => network.nodes.every(({ pid }, i) => pid !== before[i]));
     await recovers();
   });
 
@@ -289,7 +287,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     const returned = await network.height(4);
     await network.until('it takes part', async () => {
       const { height } = await signer!.status();
-      return height > returned + 3 ? true : undefined;
+      return height > returned + 3;
     });
     await recovers();
   });

@@ -65,7 +65,7 @@ async function inRounds(home: string): Promise<NodeClient> {
   const client = new NodeClient(url);
   await until('it takes part', async () => {
     const { sync_state, reasons } = healthSchema.parse(await client.getJson('/v1/health'));
-    return sync_state === 'pacemaker' && !reasons.some((one) => one.startsWith('validators:')) ? true : undefined;
+    return sync_state === 'pacemaker' && !reasons.some((one) => one.startsWith('validators:'));
   });
   return client;
 }

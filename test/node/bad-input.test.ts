@@ -271,7 +271,7 @@ const VIOLATIONS = 'potoroo_p2p_violations_total';
 async function counted(reason: string, work: () => Promise<unknown>): Promise<void> {
   const before = await node.metric(VIOLATIONS, `reason="${reason}"`);
   await work();
-  await until(reason, async () => ((await node.metric(VIOLATIONS, `reason="${reason}"`)) > before ? true : undefined));
+  await until(reason, async () => (await node.metric(VIOLATIONS, `reason="${reason}"`)) > before);
 }
 
 describe('a peer that speaks garbage', { timeout: 120_000 }, () => {

@@ -35,7 +35,7 @@ describe('relays on a real chain', () => {
   const settled = () => readEarnings(homeLayout(network.node(1).home).relays).settled;
 
   it('are answered without an error while sessions change', async () => {
-    await network.until('the first answer', async () => ((await ask()) === 200 ? true : undefined));
+    await network.until('the first answer', async () => (await ask()) === 200);
     const end = (await network.height(1)) + 2 * SESSION + 2;
     while ((await network.height(1)) < end) assert.equal(await ask(), 200);
   });
@@ -45,8 +45,8 @@ describe('relays on a real chain', () => {
     const { code, stderr } = await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory);
     assert.equal(code, 0, stderr);
     await potoroo('localnet', 'node', 'start', '1', '--dir', network.directory);
-    await network.until('an answer after the kill', async () => ((await ask()) === 200 ? true : undefined));
-    await network.until('all that was answered is settled', () => (settled().relays >= answered ? true : undefined));
+    await network.until('an answer after the kill', async () => (await ask()) === 200);
+    await network.until('all that was answered is settled', () => settled().relays >= answered);
     const { lost, paid, claimed } = settled();
     assert.equal(lost, 0);
     assert.ok(BigInt(paid) > 0n && BigInt(paid) < BigInt(claimed), 'the servicers got their share');

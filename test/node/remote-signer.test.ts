@@ -29,7 +29,7 @@ async function saysOfSigner(expected: RegExp): Promise<void> {
   await until(`signer: ${expected}`, async () => {
     const { ready, reasons } = (await (await ask('/v1/health')).json()) as { ready: boolean; reasons: string[] };
     const reason = reasons.find((one) => one.startsWith('signer: ')) ?? '';
-    return ready && expected.test(reason) ? true : undefined;
+    return ready && expected.test(reason);
   });
 }
 
@@ -41,7 +41,7 @@ async function height(): Promise<number> {
 /** Resolves once the node has committed more blocks. */
 async function commits(blocks: number): Promise<void> {
   const goal = (await height()) + blocks;
-  await until(`height ${goal}`, async () => ((await height()) >= goal ? true : undefined));
+  await until(`height ${goal}`, async () => (await height()) >= goal);
 }
 
 before(async () => {

@@ -41,7 +41,7 @@ export async function strike(
 
 /** Then what is under way is answered when others make their claims. */
 async function sessionEnds({ network }: Scene): Promise<void> {
-  const isEnding = async () => ((await network.height(1)) % SESSION === SESSION - 2 ? true : undefined);
+  const isEnding = async () => (await network.height(1)) % SESSION === SESSION - 2;
   await network.until('the end of a session', isEnding);
 }
 

@@ -53,7 +53,7 @@ async function changeSessions({ network, url }: Scene, sessions: number): Promis
   const first = await network.height(1);
   for (let session = 1; session <= sessions; session++) {
     const end = first + session * SESSION;
-    const isThere = async () => ((await network.height(1)) >= end ? true : undefined);
+    const isThere = async () => (await network.height(1)) >= end;
     await until(`height ${end}`, isThere, SESSION_ms);
     say(`${session} sessions`);
   }
@@ -78,7 +78,7 @@ async function resultOf(child: ChildProcess): Promise<{ code: number | null; rou
 }
 
 async function settle(books: readonly Books[], answered: ReadonlySet<string>): Promise<string[]> {
-  await until('all is settled', () => (books.every(({ areClosed }) => areClosed) ? true : undefined), SETTLEMENT_ms);
+  await until('all is settled', () => books.every(({ areClosed }) => areClosed), SETTLEMENT_ms);
   const claimed = new Set<string>();
   const all: string[] = [];
   for (const book of books) {
@@ -105,8 +105,7 @@ async function trial(directory: string): Promise<string[]> {
   try {
     books = scene.homes.map((home) => new Books(home, scene.network.node(1).rpc_url));
     // A stake counts from the next session on.
-    const isServed = async () =>
-      (await fetch(scene.url, { method: 'POST', body: '[]' })).status < 500 ? true : undefined;
+    const isServed = async () => (await fetch(scene.url, { method: 'POST', body: '[]' })).status < 500;
     await until('the first session', isServed, SESSION_ms);
     requests = new Requests(scene.url, Number(flags.rate), ASKERS);
     const faults = await changeSessions(scene, Number(flags.sessions));

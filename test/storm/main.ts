@@ -15,6 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../../actors/pocket/persistence/testing/hostile-settings.ts';
+import { isSettled } from '../../cli/load/ledger.ts';
 import { localnetLayout } from '../../cli/localnet/files.ts';
 import { Localnet } from '../../cli/localnet/localnet.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
@@ -51,12 +52,12 @@ function serverOf(home: string): number {
   return Number.parseInt(readFileSync(join(data, 'postmaster.pid'), 'utf8'), 10);
 }
 
-/** Undefined where the server is not up again from the blow before. */
-function killServer(pidOf: () => number): true | undefined {
+/** False where the server is not up again from the blow before. */
+function killServer(pidOf: () => number): boolean {
   try {
     return process.kill(pidOf(), 'SIGKILL');
   } catch {
-    return undefined;
+    return false;
   }
 }
 
@@ -81,9 +82,9 @@ async function strike(network: Localnet, own: TestServer | null, blow: Blow): Pr
 /** All nodes are at the head of the chain, and it goes on. */
 async function recovered(network: Localnet): Promise<void> {
   const before = Math.max(0, ...(await network.heights()).map((height) => height ?? 0));
-  const follow = async (): Promise<true | undefined> => {
+  const follow = async (): Promise<boolean> => {
     const heights = (await network.heights()).map((height) => height ?? -1);
-    return Math.min(...heights) >= Math.max(before + 1, Math.max(...heights) - MAX_LAG_BLOCKS) ? true : undefined;
+    return Math.min(...heights) >= Math.max(before + 1, Math.max(...heights) - MAX_LAG_BLOCKS);
   };
   await until('all nodes follow the chain', follow, RECOVERY_ms);
 }
@@ -116,11 +117,7 @@ async function weather(directory: string, own: TestServer | null): Promise<strin
     }
     await recovered(network);
     load.halt();
-    const settled = () => {
-      const { submitted, committed, unanswered } = load.figures();
-      return unanswered === 0 && submitted === committed ? true : undefined;
-    };
-    await until('all that was accepted is committed', settled, RECOVERY_ms);
+    await until('all that was accepted is committed', () => isSettled(load.figures()), RECOVERY_ms);
     const accepted = load.acceptedHashes();
     const { difference, committed, repeated, height } = await network.verify(0, accepted);
     for (const watch of watches) watch.stop();

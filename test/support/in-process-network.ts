@@ -7,6 +7,7 @@ import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { type RunningNode, startNode } from '../../actors/pocket/node.ts';
 import { latestHeight } from '../../cli/block-hashes.ts';
 import type { LoadDriver } from '../../cli/load/driver.ts';
+import { isSettled } from '../../cli/load/ledger.ts';
 import { TransactionSource } from '../../cli/load/transactions.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/localnet/files.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
@@ -162,10 +163,7 @@ export class InProcessNetwork {
   /** Ends the load; what was accepted is in one and the same chain on all nodes, once. */
   async settle(): Promise<void> {
     this.driver.halt();
-    await this.until('all is committed', () => {
-      const { submitted, committed, unanswered } = this.driver.figures();
-      return unanswered === 0 && submitted === committed;
-    });
+    await this.until('all is committed', () => isSettled(this.driver.figures()));
     await this.agrees(this.driver.acceptedHashes());
   }
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { latestHeight } from '../../cli/block-hashes.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
+import { isSettled } from '../../cli/load/ledger.ts';
 import type { LocalnetLayout } from '../../cli/localnet/files.ts';
 import { verifyChain } from '../../cli/localnet/verify.ts';
 import type { NodeClient } from '../../cli/node-client.ts';
@@ -25,15 +26,10 @@ export function loadOn(layout: LocalnetLayout, urls: readonly string[], rate: nu
 /** Ends the load; whatever was accepted must be committed once on every node, and the chains must be equal. */
 export async function assertNothingLost(driver: LoadDriver, clients: readonly NodeClient[]): Promise<void> {
   driver.halt();
-  await until('all is committed', () => {
-    const { submitted, committed, unanswered } = driver.figures();
-    return unanswered === 0 && submitted === committed ? true : undefined;
-  });
+  await until('all is committed', () => isSettled(driver.figures()));
   const heights = await Promise.all(clients.map(latestHeight));
   const to = Math.max(...heights);
-  await until(`height ${to}`, async () =>
-    Math.min(...(await Promise.all(clients.map(latestHeight)))) >= to ? true : undefined,
-  );
+  await until(`height ${to}`, async () => Math.min(...(await Promise.all(clients.map(latestHeight)))) >= to);
   const accepted = driver.acceptedHashes();
   await assertOneChain(clients, to, accepted);
   assert.ok(accepted.length > 0, 'there was a load');

@@ -67,8 +67,8 @@ export class LocalNetwork {
   }
 
   /** As `until`; whoever does not answer yet is asked again. @throws once the command has ended */
-  async until<T>(what: string, look: () => T | undefined | Promise<T | undefined>): Promise<T> {
-    const patient = async (): Promise<T | undefined> => {
+  async until<T>(what: string, look: () => T | false | undefined | Promise<T | false | undefined>): Promise<T> {
+    const patient = async (): Promise<T | false | undefined> => {
       const { exitCode, signalCode } = this.#process;
       if (exitCode !== null || signalCode !== null) throw new Error(`the network ended (${exitCode ?? signalCode})`);
       return Promise.resolve()
@@ -107,7 +107,7 @@ export class LocalNetwork {
     await this.until(`height ${goal}`, async () => {
       const asked = numbers ?? this.nodes.map(({ number }) => number);
       const heights = await Promise.all(asked.map((number) => this.height(number)));
-      return Math.min(...heights) >= goal ? true : undefined;
+      return Math.min(...heights) >= goal;
     });
   }
 

@@ -92,7 +92,7 @@ export class OneNode {
   /** Resolves once the node has committed more blocks. */
   async commits(blocks = 1): Promise<void> {
     const goal = (await this.height()) + blocks;
-    await until(`height ${goal}`, async () => ((await this.height()) >= goal ? true : undefined));
+    await until(`height ${goal}`, async () => (await this.height()) >= goal);
   }
 
   /** Value of a metric, summed over the series that have this label. */

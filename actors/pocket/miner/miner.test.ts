@@ -65,7 +65,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   const sent = node.submitted.length;
   await first.ask.append(served(2), ENVELOPE);
   node.height++;
-  await until('the claim', () => (node.submitted.length > sent ? true : undefined));
+  await until('the claim', () => node.submitted.length > sent);
   await first.stop();
   if (inBlock) node.committed.add(node.submitted.at(-1)!);
   node.height = SETTLED;
@@ -91,10 +91,10 @@ test('a claim waits for relays that are under way', async () => {
   const mining = await startActor(miner, config, busyOnce);
   await mining.ask.append(served(3), ENVELOPE);
   node.height++;
-  await until('the first question', () => (asked === 1 ? true : undefined));
+  await until('the first question', () => asked === 1);
   assert.equal(node.submitted.length, sent);
   node.height++;
-  await until('the claim', () => (node.submitted.length > sent ? true : undefined));
+  await until('the claim', () => node.submitted.length > sent);
   await mining.stop();
   assert.equal(readEarnings(config.logs).sessions[0]!.relays, 6);
 });

@@ -64,7 +64,7 @@ async function restore(height: number): Promise<void> {
 async function settle(answered: number): Promise<void> {
   const sum = (name: 'relays' | 'lost'): number =>
     network.nodes.reduce((total, { home }) => total + readEarnings(homeLayout(home).relays).settled[name], 0);
-  await network.until('all that was answered is settled', () => (sum('relays') >= answered ? true : undefined));
+  await network.until('all that was answered is settled', () => sum('relays') >= answered);
   if (sum('lost') > 0) faults.push(`${sum('lost')} relays of the network's own servicers were not paid`);
 }
 
@@ -76,7 +76,7 @@ function beside<T>(work: Promise<T>): Promise<T> {
 
 async function play(rivals: Rivals): Promise<{ first: number; earned: bigint }> {
   await rivals.stake();
-  await network.until('the first relay', async () => ((await network.relay()) === 200 ? true : undefined));
+  await network.until('the first relay', async () => (await network.relay()) === 200);
   // The stakes are in blocks by then, and count from the next session on.
   const first = (Math.ceil((await network.height(1)) / SESSION) + 2) * SESSION;
   const pay: Promise<bigint>[] = [];

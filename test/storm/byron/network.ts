@@ -51,10 +51,10 @@ export async function runNetwork(
       await pay(network, slot, say);
       await act(network, slot - first);
     }
-    const settled = async (): Promise<true | undefined> => {
+    const settled = async (): Promise<boolean> => {
       const [member] = network.current;
       if (member) await network.repeat(member).catch(() => undefined);
-      return network.agrees && network.payments.pending === 0 ? true : undefined;
+      return network.agrees && network.payments.pending === 0;
     };
     await until('all nodes agree, and all payments are in blocks', settled, SETTLE_ms);
   } finally {
