@@ -145,8 +145,8 @@ describe('a load driver', () => {
     it(`at ${rate} repeats what is unanswered, identical, until all is committed`, async (t) => {
       const driver = new LoadDriver({ ...NETWORK, urls, rate, remember: true });
       t.after(() => driver.close());
-      const began = performance.now();
       await driver.start();
+      const began = performance.now();
       await until('enough payments', () => driver.figures().submitted >= (rate === 'max' ? 4_000 : rate));
       driver.halt();
       const elapsed_s = (performance.now() - began) / 1_000;

@@ -84,6 +84,7 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     assert.match(log(), /writing the genesis state/);
     assert.match(log(), /"to":"sync_mode".*behind the network: syncing/);
     assert.match(log(), /"to":"pacemaker".*in sync with the network/);
+    await network.goesOn(1);
     await network.agrees([]);
   });
 

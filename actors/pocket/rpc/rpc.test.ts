@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { RpcConfig } from './config.ts';
+import { rpcConfigSchema } from './config.ts';
 import { call, GENESIS, type Peers, startNode, type TestNode, wellPeers } from './test-node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -431,12 +432,14 @@ test('connections beyond the limit are closed, counted, and the others go on', a
 });
 
 test('stop waits for requests in work, but not for ever', async () => {
+  // A stop that went by the default would cut this request.
+  const work_ms = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
   const peers = wellPeers();
   let reached = (): void => {};
   const inWork = () => new Promise<void>((resolve) => (reached = resolve));
   peers.consensus.state = () => {
     reached();
-    return new Promise((resolve) => setTimeout(() => resolve({ height: 1n, round: 0, step: 1 }), 200));
+    return new Promise((resolve) => setTimeout(() => resolve({ height: 1n, round: 0, step: 1 }), work_ms));
   };
   const node = await startNode(peers, { drain_timeout_ms: 60_000 });
   const first = inWork();
