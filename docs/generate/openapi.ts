@@ -36,7 +36,6 @@ export async function openapiReference(built: string): Promise<string> {
       clock: systemClock,
       metrics,
     }),
-    tip: { height: null, saw: () => undefined },
     utility: nobody,
     consensus: nobody,
     p2p: nobody,

@@ -5,7 +5,6 @@ import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
-import { KnownTip } from './core/known-tip.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
 import { close, listen as serve } from './io/server.ts';
@@ -25,7 +24,6 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     clock,
     metrics,
   });
-  const tip = new KnownTip(clock);
   const parts = {
     config,
     version,
@@ -36,7 +34,6 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     log,
     metrics,
     database,
-    tip,
     utility: context.peer(utilityProtocol),
     consensus: context.peer(consensusProtocol),
     p2p: context.peer(p2pProtocol),
@@ -49,11 +46,8 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     ask: {},
     on: {
       ...listen(consensusProtocol, {
-        view({ height }) {
-          // Whoever enters a height has committed the one before.
-          tip.heard(height - 1n);
-          hub.heard(height - 1n);
-        },
+        // Whoever enters a height has committed the one before.
+        view: ({ height }) => hub.heard(height - 1n),
         step: (step) => hub.step(step),
       }),
       ...listen(mainProtocol, { actor: (news) => hub.actor(news) }),

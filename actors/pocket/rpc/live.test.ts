@@ -352,10 +352,10 @@ test('an operator sees the parts of the node, what they died of, and no secret',
   }
 });
 
-test('the height is that of the database, though consensus has not told of its last block yet', async () => {
+test('queries show the last block of the database, though consensus has not told of it yet', async () => {
   const node = await start();
   heard(node).committed(tip.height);
   const height = Number(await commit());
-  assert.equal((await node.get('/v1/query/height')).body.height, height);
   assert.equal((await node.get(`/v1/query/tx_hashes?from=${height}&to=${height}`)).body.length, 1);
+  assert.equal((await node.get('/v1/query/height')).body.height, height);
 });

@@ -6,7 +6,6 @@ import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
-import type { KnownTip } from '../core/known-tip.ts';
 import { actorRoutes } from './actor_routes.ts';
 import { clientRoutes } from './client_routes.ts';
 import type { Database } from './database.ts';
@@ -32,7 +31,6 @@ export interface ApiParts extends ServerParts {
   readonly crashes: string;
   readonly tracer?: Tracer | undefined;
   readonly database: Database;
-  readonly tip: Pick<KnownTip, 'height' | 'saw'>;
   readonly utility: Peer<UtilityProtocol>;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
@@ -44,7 +42,7 @@ export interface ApiParts extends ServerParts {
 export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub }> {
   const { config, clock, log, version, genesis, consensus, p2p, persistence, supervisor, utility, metrics } = parts;
   const app = await createServer(parts);
-  const read = queries(parts.database, parts.tip);
+  const read = queries(parts.database);
   const state = nodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
   const figures = new Figures({ clock, version, state, queries: read, utility, supervisor });
   const { max_subscriber_bytes: maxWaiting_bytes, drain_timeout_ms: drain_ms } = config;

@@ -4,7 +4,6 @@ import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { ActorAnswer, ClaimAnswer, HashesAnswer } from '../core/answers.ts';
 import type { LatestBlock } from '../core/health.ts';
-import type { KnownTip } from '../core/known-tip.ts';
 import type { BlockEvent, Staked } from '../core/live/events.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import type { Database, Sql } from './database.ts';
@@ -81,8 +80,8 @@ export interface TransactionRow {
   bytes: Uint8Array;
 }
 
-/** @param known the latest height, where it is known without the database */
-export function queries(database: Database, known: Pick<KnownTip, 'height' | 'saw'>) {
+/** Every answer is the database's. Consensus tells of a block a moment later: a height kept from its word would lag. */
+export function queries(database: Database) {
   const tip = async (): Promise<bigint> => {
     const [row] = await database.query(
       'tip',
@@ -90,9 +89,7 @@ export function queries(database: Database, known: Pick<KnownTip, 'height' | 'sa
       select max(height) as tip from v_blocks`,
       TIP_PATIENCE_MS,
     );
-    const height = present(row?.tip);
-    known.saw(height);
-    return height;
+    return present(row?.tip);
   };
 
   const extent = async (): Promise<Extent> => {
@@ -370,7 +367,6 @@ export function queries(database: Database, known: Pick<KnownTip, 'height' | 'sa
 
     /** Hashes of a range of heights, cut before the answer grows beyond MAX_HASHES; the first height always fits. */
     async hashes(from: bigint, to: bigint): Promise<HashesAnswer> {
-      if (known.height !== null && from > known.height) return [];
       const rows = await database.query(
         'tx_hashes',
         (sql) => sql<{ height: bigint; hash: string; state_hash: string; timestamp_ms: bigint; hashes: string }[]>`
