@@ -315,15 +315,19 @@ describe('the end', { timeout: LIMIT_ms }, () => {
     await network.allRunning();
     const { hash: traced, height } = await done('account', 'send', fifth, friend, '2');
     await network.reaches(height);
-    const works = await network.until('the trace of a committed payment', async () => {
-      const { spans } = (await trace(traced)).answer as { spans: Span[] };
-      const names = spans.map(({ actor, name }) => `${actor} ${name}`);
-      return names.includes('consensus height') ? names : undefined;
-    });
-    // The block that a node proposes is not executed once more.
-    const made = works.includes('utility proposed') ? 'utility proposed' : 'utility executed';
-    for (const work of ['utility judged', made, 'persistence committed', 'signer sign']) {
-      assert.ok(works.includes(work), `${work}: ${works}`);
+    // Spans are collected once a second, thread by thread: one that is there says nothing of the others.
+    for (const work of [
+      /^consensus height$/,
+      /^utility judged$/,
+      // The block that a node proposes is not executed once more.
+      /^utility (proposed|executed)$/,
+      /^persistence committed$/,
+      /^signer sign$/,
+    ]) {
+      await network.until(`${work} in the trace of the payment`, async () => {
+        const { spans } = (await trace(traced)).answer as { spans: Span[] };
+        return spans.some(({ actor, name }) => work.test(`${actor} ${name}`));
+      });
     }
 
     await network.reaches(before + 3);
