@@ -122,7 +122,7 @@ test('persistence: killed again and again in the middle of a commit, it shows wh
 test('signer: however it dies, it never signs two messages in one place', async () => {
   await dies('signer', ['throw', 'terminate', 'reject', 'terminate']);
   await network.goesOn(BLOCKS_AFTER);
-  assert.ok(safety.signatures > 50, `${safety.signatures} signatures seen`);
+  await network.until('enough signatures were seen', () => safety.signatures > 50);
   assert.deepEqual(safety.contradictions, []);
   for (const { metrics_url } of network.entries.slice(1)) {
     const heard = await new Scraper(metrics_url).scrape();
@@ -151,8 +151,7 @@ test('telemetry: no counter falls when it dies, or together with another actor b
   await network.kill(['telemetry'], 'throw');
   await network.kill(['telemetry', 'consensus']);
   await network.kill(['rpc', 'telemetry']);
-  const now = (await scraper.scrape())?.get(handled) ?? 0;
-  assert.ok(now > before, `${before}, then ${now}`);
+  await network.until('the counter has grown', async () => ((await scraper.scrape())?.get(handled) ?? 0) > before);
   assert.deepEqual(scraper.falls, []);
 });
 

@@ -97,8 +97,15 @@ function serverOf(number: number): number[] {
   return databaseProcesses(network.node(number).home);
 }
 
+/** A backend of a database may have ended by itself since it was listed. */
 function signal(pids: readonly number[], name: NodeJS.Signals): void {
-  for (const pid of pids) process.kill(pid, name);
+  for (const pid of pids) {
+    try {
+      process.kill(pid, name);
+    } catch (error) {
+      if (isRunning(pid)) throw error;
+    }
+  }
 }
 
 /** Reads what a node writes to its log from now on. */
@@ -111,11 +118,12 @@ function logFrom(number: number): () => string {
 /** Every node is well, commits, and has all the actors that it began with. */
 async function recovers(): Promise<void> {
   const numbers = network.nodes.map(({ number }) => number);
+  const top = Math.max(...(await Promise.all(numbers.map((number) => network.height(number)))));
+  await network.reaches(top + 3);
+  // Only now: right after a blow, a node may still give the answer of just before.
   await network.until('all nodes are ready', async () =>
     (await Promise.all(numbers.map(health))).every(({ ready }) => ready),
   );
-  const top = Math.max(...(await Promise.all(numbers.map((number) => network.height(number)))));
-  await network.reaches(top + 3);
   const restarts = await Promise.all(numbers.map((number) => metric(number, 'potoroo_actor_restarts_total')));
   assert.deepEqual(restarts, [0, 0, 0, 0]);
 }
@@ -213,7 +221,10 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     (await said()).forEach((count, index) => {
       assert.ok(count > before[index]!, 'who is left goes on speaking');
     });
-    assert.deepEqual((await health(1)).reasons, ['validators: NO_QUORUM']);
+    await network.until(
+      'it misses the quorum, and nothing else',
+      async () => (await health(1)).reasons.join() === 'validators: NO_QUORUM',
+    );
     await Promise.all([order('start', 3), order('start', 4)]);
     await recovers();
   });
@@ -234,11 +245,10 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     try {
       const began = performance.now();
       // An answer of just before may be served once more.
-      const reasons = await network.until('the node says so', async () => {
+      await network.until('the node says so', async () => {
         const { ready, reasons } = await health(2);
-        return ready ? undefined : reasons;
+        return !ready && reasons.includes('database: DATABASE_UNAVAILABLE');
       });
-      assert.ok(reasons.includes('database: DATABASE_UNAVAILABLE'), reasons.join());
       await network.reaches(before + 3, [1, 3, 4]);
       await sleep(HANG_ms - (performance.now() - began));
     } finally {
@@ -267,11 +277,10 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     const pids = [network.node(3).pid!];
     signal(pids, 'SIGSTOP');
     try {
-      await sleep(SUSPENSION_ms);
+      await Promise.all([sleep(SUSPENSION_ms), network.reaches(before + 1, [1, 2, 4])]);
     } finally {
       signal(pids, 'SIGCONT');
     }
-    assert.ok((await network.height(1)) > before, 'the others went on');
     await recovers();
     assert.equal(network.node(3).pid, pids[0]);
   });

@@ -76,10 +76,14 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     await network.goesOn(1);
     await network.startNode(LATE);
     await inSync([1, 2, 3]);
+    // Metrics are cached, and blocks this quick may leave the node behind once more.
+    await network.until('its metrics say so', async () => {
+      const states = counts(await metrics(LATE), 'potoroo_consensus_sync_state', 'state');
+      return [...states.keys()].join() === 'pacemaker';
+    });
     const text = await metrics(LATE);
     // Of one peer or of more: who is connected first may have served so few before the next one is there.
     assert.ok(sumOf(text, 'potoroo_consensus_sync_blocks_fetched_total') >= BLOCKS);
-    assert.deepEqual([...counts(text, 'potoroo_consensus_sync_state', 'state').keys()], ['pacemaker']);
     assert.equal(sumOf(text, 'potoroo_consensus_bad_peers_total'), 0);
     assert.match(log(), /writing the genesis state/);
     assert.match(log(), /"to":"sync_mode".*behind the network: syncing/);

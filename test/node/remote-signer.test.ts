@@ -1,6 +1,6 @@
 /**
  * A validator whose signer is another process: real processes, a real connection. It is alone, so that its blocks tell what
- * its signer does; outages.test.ts has one among others, whose chain it follows meanwhile.
+ * its signer does; cluster.test.ts has one among others, whose chain it follows meanwhile.
  */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -33,9 +33,12 @@ async function saysOfSigner(expected: RegExp): Promise<void> {
   });
 }
 
-async function height(): Promise<number> {
-  const response = await ask('/v1/query/height');
-  return Number(((await response.json()) as { height: number }).height);
+/** Asks until the node tells it: it serves before its database has a block. */
+function height(): Promise<number> {
+  return until('the height', async () => {
+    const response = await ask('/v1/query/height');
+    return ((await response.json()) as { height?: number }).height;
+  });
 }
 
 /** Resolves once the node has committed more blocks. */
@@ -94,11 +97,12 @@ describe('a validator with a remote signer', () => {
     rmSync(join(node.keys, 'signer-link.key.met'));
     validator = new RunningCommand('start', '--home', node.home);
     await validator.says(/node .*: rpc http/);
-    const answer = await ask('/v1/consensus/state');
-    assert.equal(answer.status, 503);
-    const { code, message } = (await answer.json()) as { code: string; message: string };
-    assert.equal(code, 'CONSENSUS_STARTING');
-    assert.match(message, /SIGNER_UNREACHABLE/);
+    await until('it has tried its signer', async () => {
+      const answer = await ask('/v1/consensus/state');
+      assert.equal(answer.status, 503);
+      const { code, message } = (await answer.json()) as { code: string; message: string };
+      return code === 'CONSENSUS_STARTING' && message.includes('SIGNER_UNREACHABLE');
+    });
     signer.serve();
     await commits(2);
     assert.equal((await ask('/v1/consensus/state')).status, 200);

@@ -88,7 +88,12 @@ export class LocalNetwork {
     );
   }
 
-  async height(number: number): Promise<number> {
+  /** Asks until the node tells it: its database may be away, or slow. */
+  height(number: number): Promise<number> {
+    return this.until(`the height of node ${number}`, () => this.#askHeight(number));
+  }
+
+  async #askHeight(number: number): Promise<number> {
     const response = await fetch(`${this.node(number).rpc_url}/v1/query/height`);
     const { height } = (await response.json()) as { height?: number };
     if (height === undefined) throw new Error(`node ${number} knows no height`);
@@ -106,7 +111,7 @@ export class LocalNetwork {
   async reaches(goal: number, numbers?: readonly number[]): Promise<void> {
     await this.until(`height ${goal}`, async () => {
       const asked = numbers ?? this.nodes.map(({ number }) => number);
-      const heights = await Promise.all(asked.map((number) => this.height(number)));
+      const heights = await Promise.all(asked.map((number) => this.#askHeight(number)));
       return Math.min(...heights) >= goal;
     });
   }

@@ -3,7 +3,6 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../cli/localnet/files.ts';
 import { seedsIn } from './account-seeds.ts';
-import { until } from './command.ts';
 import { LocalNetwork } from './local-network.ts';
 
 /** Sends bytes to a port and collects what comes back until the other end closes. */
@@ -76,8 +75,8 @@ export class OneNode {
     return answerOf(await fetch(this.entry.rpc_url + path, { method: 'POST', headers, body: text }));
   }
 
-  async height(): Promise<number> {
-    return Number((await this.get('/v1/query/height')).body.height);
+  height(): Promise<number> {
+    return this.#network.height(1);
   }
 
   /** Roots of the state trees after the latest block. Empty blocks change none of these: only sessions begin by themselves. */
@@ -91,8 +90,7 @@ export class OneNode {
 
   /** Resolves once the node has committed more blocks. */
   async commits(blocks = 1): Promise<void> {
-    const goal = (await this.height()) + blocks;
-    await until(`height ${goal}`, async () => (await this.height()) >= goal);
+    await this.#network.reaches((await this.height()) + blocks);
   }
 
   /** Value of a metric, summed over the series that have this label. */
