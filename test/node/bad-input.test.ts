@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +8,7 @@ import postgres from 'postgres';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
+import { seededRandom } from '../../runtime/random.ts';
 import { publicKeyOf } from '../../wasm/ed25519.ts';
 import { BrokenHome } from '../support/broken-home.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
@@ -20,6 +20,8 @@ import { stranger } from '../support/stranger.ts';
  * Everything that can be given to a node and must be refused: with a code, at the border, and without a change.
  * One running node takes all of it.
  */
+
+const random = seededRandom(1n);
 
 const SUBMIT = '/v1/client/broadcast_tx_sync';
 const SUBMIT_BATCH = '/v1/client/broadcast_txs_sync';
@@ -136,7 +138,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     const nonce = (text: string): Uint8Array => Buffer.concat([Uint8Array.of(0x12, text.length), Buffer.from(text)]);
     const cut = valid.subarray(0, valid.length - 1);
     await refused(cut, 205, 'TX_MALFORMED');
-    await refused(randomBytes(300), 205, 'TX_MALFORMED');
+    await refused(random.bytes(300), 205, 'TX_MALFORMED');
     await refused(Uint8Array.of(0x0b), 205, 'TX_MALFORMED');
     await refused(Buffer.concat([valid, other]), 206, 'TX_NOT_CANONICAL');
     await refused(Buffer.concat([valid, nonce('again')]), 206, 'TX_NOT_CANONICAL');
@@ -255,7 +257,7 @@ describe('an HTTP request that is none', { timeout: 120_000 }, () => {
   unchanging('in its bytes is refused', async () => {
     const { rpc, metrics } = node.entry.ports;
     assert.match(await exchange(rpc, 'garbage\r\n\r\n'), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
-    assert.match(await exchange(rpc, randomBytes(2_000)), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
+    assert.match(await exchange(rpc, random.bytes(2_000)), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
     const long = `GET /v1/health HTTP/1.1\r\nx: ${'x'.repeat(10_000)}\r\n\r\n`;
     assert.match(await exchange(rpc, long), /^HTTP\/1\.1 431 .*"code":"BAD_HTTP"/s);
     const two = 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\ncontent-length: 1\r\ntransfer-encoding: chunked\r\n\r\n';
@@ -277,7 +279,7 @@ async function counted(reason: string, work: () => Promise<unknown>): Promise<vo
 describe('a peer that speaks garbage', { timeout: 120_000 }, () => {
   unchanging('on the port is cut off and counted', async () => {
     const port = node.entry.ports.p2p;
-    const garbage = [randomBytes(5_000), 'GET / HTTP/1.1\r\n\r\n', Buffer.alloc(100_000)];
+    const garbage = [random.bytes(5_000), 'GET / HTTP/1.1\r\n\r\n', Buffer.alloc(100_000)];
     await counted('upgrade_failed', async () => {
       cutOff = garbage.map((bytes) => exchange(port, bytes));
       await Promise.race(cutOff);
@@ -298,7 +300,7 @@ describe('a peer that speaks garbage', { timeout: 120_000 }, () => {
       const topic = `potoroo/tx/${node.networkId}/1`;
       peer.services.pubsub.subscribe(topic);
       await until('the subscription', () => peer.services.pubsub.getSubscribers(topic)[0]);
-      await counted('gossip_malformed', () => peer.services.pubsub.publish(topic, randomBytes(1_000)));
+      await counted('gossip_malformed', () => peer.services.pubsub.publish(topic, random.bytes(1_000)));
       // Another one, for which it is the only offence: the first may afford no more than follows.
       const other = await hasty.dial(multiaddr(node.entry.p2p_address));
       const early = Uint8Array.of(0, 0, 0, 3, 4, 9, 9);

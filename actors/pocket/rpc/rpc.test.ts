@@ -424,7 +424,7 @@ test('connections beyond the limit are closed, counted, and the others go on', a
   const node = await start(wellPeers(), { max_connections: 2 });
   const { hostname, port } = new URL(node.url);
   const held = [1, 2].map(() => connect(Number(port), hostname).on('error', () => {}));
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await Promise.all(held.map((socket) => once(socket, 'connect')));
   assert.equal(await raw(node.url, 'GET /v1/version HTTP/1.1\r\nhost: x\r\n\r\n'), '');
   assert.match(await node.metrics.metrics(), /potoroo_rpc_connections_dropped_total 1/);
   for (const socket of held) socket.destroy();

@@ -7,6 +7,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { encodeFrame, type Frame, FrameReader } from '../../../../net/frame.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { seededRandom } from '../../../../runtime/random.ts';
 import { stranger } from '../../../../test/support/stranger.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
@@ -28,6 +29,8 @@ import {
   testSigner,
   until,
 } from './testing.ts';
+
+const random = seededRandom(1n);
 
 const VIOLATIONS = 'potoroo_p2p_violations_total';
 const cleanups: (() => unknown)[] = [];
@@ -200,7 +203,7 @@ describe('garbage', () => {
       socket.on('error', () => {});
       // Unread, the end of the connection would not be noticed.
       socket.resume();
-      socket.write(randomBytes(2_000));
+      socket.write(random.bytes(2_000));
     }
     await until(() => sockets.every((socket) => socket.closed), 'the end of the connections');
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'upgrade_failed' })) === 10, 'the count');
@@ -230,7 +233,7 @@ describe('garbage', () => {
     const { stream } = await openConsensus(other, victim);
     stream.send(hello({ certificate }));
     await until(() => victim.network.peers().peers.some(({ address }) => address !== ''), 'the proof');
-    stream.send(encodeFrame(FRAME_MESSAGES, randomBytes(500)));
+    stream.send(encodeFrame(FRAME_MESSAGES, random.bytes(500)));
     await until(() => stream.status !== 'open', 'the end');
     assert.equal(victim.received.length, 0);
   });
@@ -242,15 +245,15 @@ describe('garbage', () => {
       try {
         const connection = await peer.dial(multiaddr(victim.address));
         const stream = await connection.newStream([CONSENSUS_PROTOCOL, SYNC_PROTOCOL][n % 2]!);
-        const start = n % 3 === 0 ? hello({ certificate: randomBytes(n) }) : new Uint8Array(0);
-        stream.send(Buffer.concat([start, randomBytes(1 + n * 50)]));
+        const start = n % 3 === 0 ? hello({ certificate: random.bytes(n) }) : new Uint8Array(0);
+        stream.send(Buffer.concat([start, random.bytes(1 + n * 50)]));
         if (n % 5 === 0) stream.abort(new Error('gone'));
         await pause(5);
       } catch {
         // Shut out.
       }
     }
-    assert.ok((await victim.metric('potoroo_p2p_bans_total')) >= 1);
+    await until(async () => (await victim.metric('potoroo_p2p_bans_total')) >= 1, 'the ban');
     await assert.rejects(
       peer.dial(multiaddr(victim.address)).then((connection) => connection.newStream(CONSENSUS_PROTOCOL)),
     );
@@ -268,7 +271,7 @@ describe('garbage', () => {
     peer.services.pubsub.subscribe(gossipTopic('test'));
     await peer.dial(multiaddr(victim.address));
     await until(() => peer.services.pubsub.getSubscribers(gossipTopic('test')).length === 1, 'the subscription');
-    await peer.services.pubsub.publish(gossipTopic('test'), randomBytes(1_000));
+    await peer.services.pubsub.publish(gossipTopic('test'), random.bytes(1_000));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 1, 'the count');
     await peer.services.pubsub.publish(gossipTopic('test'), encodeList([new Uint8Array(20_000)]));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 2, 'the count');
