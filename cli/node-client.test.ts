@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import * as http from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -66,5 +68,26 @@ describe('a node behind a proxy with TLS', () => {
       );
     });
     assert.match(answer, /^height +7\n$/);
+  });
+});
+
+describe('a kept connection', () => {
+  it('is closed by the client when idle, so that no request meets the server closing it', {
+    timeout: 30_000,
+  }, async (t) => {
+    // It announces a limit, but never closes a connection itself.
+    const server = http.createServer({ keepAliveTimeout: 0 }, (_request, response) => {
+      response.setHeader('keep-alive', 'timeout=2').end('7');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const client = new NodeClient(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    t.after(() => {
+      client.close();
+      server.close();
+    });
+    const closed = once(server, 'connection').then(([socket]) => once(socket, 'end'));
+    assert.equal(await client.get('/'), '7');
+    await closed;
+    assert.equal(await client.get('/'), '7');
   });
 });

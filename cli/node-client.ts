@@ -7,6 +7,11 @@ import { withoutPassword } from '../runtime/secrets.ts';
 /** Larger answers are not of a node: the largest is a block of 8 MB in hex. */
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const DEFAULT_TIMEOUT_ms = 10_000;
+/**
+ * An idle connection is closed after this time, or a second before the server says it will close it: a request sent at that moment
+ * would fail. Node heeds what the server says only if the agent has a timeout.
+ */
+const IDLE_ms = 4_000;
 
 /**
  * HTTP connection to one node, or HTTPS to the proxy before it, whose certificate is checked. Requests time out, connections
@@ -27,7 +32,7 @@ export class NodeClient {
     this.#timeout_ms = options.timeout_ms ?? DEFAULT_TIMEOUT_ms;
     this.#maxBytes = options.maxBytes ?? MAX_ANSWER_BYTES;
     this.#scheme = /^https:/i.test(url) ? https : http;
-    this.#agent = new this.#scheme.Agent({ keepAlive: true, maxSockets: options.connections ?? 4 });
+    this.#agent = new this.#scheme.Agent({ keepAlive: true, timeout: IDLE_ms, maxSockets: options.connections ?? 4 });
   }
 
   /** The body of the answer, as it came. @throws NODE_UNREACHABLE, NODE_TIMEOUT, NODE_ANSWER, the node's own codes */

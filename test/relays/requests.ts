@@ -26,7 +26,8 @@ export class Requests {
   readonly answered = new Set<string>();
   readonly failures: Failure[] = [];
   readonly #url: string;
-  readonly #agent = new Agent({ keepAlive: true });
+  /** Without a timeout it would keep idle connections until the server closes them, perhaps under a request. */
+  readonly #agent = new Agent({ keepAlive: true, timeout: 4_000 });
   readonly #running: Promise<void>[];
   #isOver = false;
   #id = 0;
