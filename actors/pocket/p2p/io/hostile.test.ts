@@ -30,8 +30,6 @@ import {
   until,
 } from './testing.ts';
 
-const random = seededRandom(1n);
-
 const VIOLATIONS = 'potoroo_p2p_violations_total';
 const cleanups: (() => unknown)[] = [];
 after(async () => {
@@ -196,6 +194,7 @@ describe('a certificate', () => {
 
 describe('garbage', () => {
   it('on the port is closed and counted, and harms nobody', async () => {
+    const random = seededRandom(1n);
     const victim = await node({ index: 0 });
     const peer = await node({ index: 1, peers: [victim.address] });
     const sockets = Array.from({ length: 10 }, () => connect(victim.port, '127.0.0.1'));
@@ -233,12 +232,13 @@ describe('garbage', () => {
     const { stream } = await openConsensus(other, victim);
     stream.send(hello({ certificate }));
     await until(() => victim.network.peers().peers.some(({ address }) => address !== ''), 'the proof');
-    stream.send(encodeFrame(FRAME_MESSAGES, random.bytes(500)));
+    stream.send(encodeFrame(FRAME_MESSAGES, seededRandom(2n).bytes(500)));
     await until(() => stream.status !== 'open', 'the end');
     assert.equal(victim.received.length, 0);
   });
 
   it('random, on all streams, ends no node; a peer that goes on is shut out', async () => {
+    const random = seededRandom(3n);
     const victim = await node();
     const peer = await attacker();
     for (let n = 0; n < 40; n++) {
@@ -271,7 +271,7 @@ describe('garbage', () => {
     peer.services.pubsub.subscribe(gossipTopic('test'));
     await peer.dial(multiaddr(victim.address));
     await until(() => peer.services.pubsub.getSubscribers(gossipTopic('test')).length === 1, 'the subscription');
-    await peer.services.pubsub.publish(gossipTopic('test'), random.bytes(1_000));
+    await peer.services.pubsub.publish(gossipTopic('test'), seededRandom(4n).bytes(1_000));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 1, 'the count');
     await peer.services.pubsub.publish(gossipTopic('test'), encodeList([new Uint8Array(20_000)]));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 2, 'the count');
