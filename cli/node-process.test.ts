@@ -32,7 +32,7 @@ function startNode(home: string, ...parameters: string[]) {
   const says = (pattern: RegExp) =>
     until(String(pattern), () => {
       if (node.exitCode !== null) throw new Error(`it ended: ${said.output}`);
-      return pattern.test(said.output) || undefined;
+      return pattern.test(said.output);
     });
   return { node, said, says, ended: once(node, 'close') };
 }

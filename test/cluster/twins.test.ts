@@ -137,7 +137,7 @@ test('twins with records of their own cannot be refused: what they sign burns th
     follower.mark();
     await until('they vote', async () => {
       await submit();
-      return (await follower.votesAfter(BigInt(punished.paused) + 2n, 0)) || undefined;
+      return follower.votesAfter(BigInt(punished.paused) + 2n, 0);
     });
     follower.close();
   } finally {

@@ -309,7 +309,7 @@ describe('a peer that speaks garbage', { timeout: 120_000 }, () => {
       // The last straw: with this the score of the peer is over the limit.
       await counted('hello_malformed', () => utter(consensus, Uint8Array.of(0, 0, 0, 2, 1, 0)));
       assert.ok((await node.metric('potoroo_p2p_bans_total')) >= 1);
-      await until('the end of the connection', () => (connection.status === 'open' ? undefined : true));
+      await until('the end of the connection', () => connection.status !== 'open');
       await assert.rejects(peer.dial(connection.remoteAddr).then((again) => again.newStream(consensus)));
     } finally {
       await Promise.all([peer.stop(), hasty.stop()]);

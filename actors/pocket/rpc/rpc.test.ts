@@ -8,8 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { RpcConfig } from './config.ts';
-import { rpcConfigSchema } from './config.ts';
+import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { call, GENESIS, type Peers, startNode, type TestNode, wellPeers } from './test-node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
