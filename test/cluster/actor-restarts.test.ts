@@ -6,6 +6,7 @@ import { NodeClient } from '../../cli/node-client.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { Fault } from '../../runtime/child-spec.ts';
 import { ChainAudit } from '../support/chain-audit.ts';
+import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 import { PatientClients } from '../support/patient-clients.ts';
 import { SafetyWatch } from '../support/safety-watch.ts';
@@ -122,7 +123,9 @@ test('persistence: killed again and again in the middle of a commit, it shows wh
 test('signer: however it dies, it never signs two messages in one place', async () => {
   await dies('signer', ['throw', 'terminate', 'reject', 'terminate']);
   await network.goesOn(BLOCKS_AFTER);
-  await network.until('enough signatures were seen', () => safety.signatures > 50);
+  await eventually(network, 'enough signatures were seen', () => {
+    assert.ok(safety.signatures > 50, `${safety.signatures} signatures`);
+  });
   assert.deepEqual(safety.contradictions, []);
   for (const { metrics_url } of network.entries.slice(1)) {
     const heard = await new Scraper(metrics_url).scrape();
@@ -151,7 +154,10 @@ test('telemetry: no counter falls when it dies, or together with another actor b
   await network.kill(['telemetry'], 'throw');
   await network.kill(['telemetry', 'consensus']);
   await network.kill(['rpc', 'telemetry']);
-  await network.until('the counter has grown', async () => ((await scraper.scrape())?.get(handled) ?? 0) > before);
+  await eventually(network, 'the counter has grown', async () => {
+    const now = (await scraper.scrape())?.get(handled) ?? 0;
+    assert.ok(now > before, `${before}, then ${now}`);
+  });
   assert.deepEqual(scraper.falls, []);
 });
 

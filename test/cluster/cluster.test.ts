@@ -16,6 +16,7 @@ import type { Span } from '../../runtime/tracing/span.ts';
 import { potoroo } from '../support/command.ts';
 import { databaseProcesses } from '../support/database-processes.ts';
 import { editConfig } from '../support/edit-config.ts';
+import { eventually } from '../support/eventually.ts';
 import { assertNothingLost, loadOn } from '../support/load.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { MovedSigner } from '../support/moved-signer.ts';
@@ -97,9 +98,14 @@ function serverOf(number: number): number[] {
   return databaseProcesses(network.node(number).home);
 }
 
-/** A backend of a database may have ended by itself since it was listed. */
 function signal(pids: readonly number[], name: NodeJS.Signals): void {
-  for (const pid of pids) {
+  for (const pid of pids) process.kill(pid, name);
+}
+
+/** The server must be there; a backend may have ended by itself since it was listed. */
+function signalDatabase([server, ...backends]: readonly number[], name: NodeJS.Signals): void {
+  process.kill(server!, name);
+  for (const pid of backends) {
     try {
       process.kill(pid, name);
     } catch (error) {
@@ -121,9 +127,9 @@ async function recovers(): Promise<void> {
   const top = Math.max(...(await Promise.all(numbers.map((number) => network.height(number)))));
   await network.reaches(top + 3);
   // Only now: right after a blow, a node may still give the answer of just before.
-  await network.until('all nodes are ready', async () =>
-    (await Promise.all(numbers.map(health))).every(({ ready }) => ready),
-  );
+  await eventually(network, 'all nodes are ready', async () => {
+    for (const { ready, reasons } of await Promise.all(numbers.map(health))) assert.ok(ready, reasons.join());
+  });
   const restarts = await Promise.all(numbers.map((number) => metric(number, 'potoroo_actor_restarts_total')));
   assert.deepEqual(restarts, [0, 0, 0, 0]);
 }
@@ -221,10 +227,9 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     (await said()).forEach((count, index) => {
       assert.ok(count > before[index]!, 'who is left goes on speaking');
     });
-    await network.until(
-      'it misses the quorum, and nothing else',
-      async () => (await health(1)).reasons.join() === 'validators: NO_QUORUM',
-    );
+    await eventually(network, 'it misses the quorum, and nothing else', async () => {
+      assert.deepEqual((await health(1)).reasons, ['validators: NO_QUORUM']);
+    });
     await Promise.all([order('start', 3), order('start', 4)]);
     await recovers();
   });
@@ -241,18 +246,19 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     const log = logFrom(2);
     const before = await network.height(1);
     const server = serverOf(2);
-    signal(server, 'SIGSTOP');
+    signalDatabase(server, 'SIGSTOP');
     try {
       const began = performance.now();
       // An answer of just before may be served once more.
-      await network.until('the node says so', async () => {
+      await eventually(network, 'the node says so', async () => {
         const { ready, reasons } = await health(2);
-        return !ready && reasons.includes('database: DATABASE_UNAVAILABLE');
+        assert.match(reasons.join(), /database: DATABASE_UNAVAILABLE/);
+        assert.equal(ready, false);
       });
       await network.reaches(before + 3, [1, 3, 4]);
       await sleep(HANG_ms - (performance.now() - began));
     } finally {
-      signal(server, 'SIGCONT');
+      signalDatabase(server, 'SIGCONT');
     }
     await recovers();
     assert.match(log(), /"level":"warn".*the database does not answer: waiting for it/);
@@ -325,19 +331,16 @@ describe('the end', { timeout: LIMIT_ms }, () => {
     const { hash: traced, height } = await done('account', 'send', fifth, friend, '2');
     await network.reaches(height);
     // Spans are collected once a second, thread by thread: one that is there says nothing of the others.
-    for (const work of [
-      /^consensus height$/,
-      /^utility judged$/,
+    await eventually(network, 'the trace of the payment is whole', async () => {
+      const { spans } = (await trace(traced)).answer as { spans: Span[] };
+      const work = spans.map(({ actor, name }) => `${actor} ${name}`).join('\n');
+      assert.match(work, /^consensus height$/m);
+      assert.match(work, /^utility judged$/m);
       // The block that a node proposes is not executed once more.
-      /^utility (proposed|executed)$/,
-      /^persistence committed$/,
-      /^signer sign$/,
-    ]) {
-      await network.until(`${work} in the trace of the payment`, async () => {
-        const { spans } = (await trace(traced)).answer as { spans: Span[] };
-        return spans.some(({ actor, name }) => work.test(`${actor} ${name}`));
-      });
-    }
+      assert.match(work, /^utility (proposed|executed)$/m);
+      assert.match(work, /^persistence committed$/m);
+      assert.match(work, /^signer sign$/m);
+    });
 
     await network.reaches(before + 3);
     assert.equal(await network.end('SIGINT'), 0, network.output);

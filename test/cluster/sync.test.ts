@@ -6,6 +6,7 @@ import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { sumOf } from '../../cli/localnet/observe.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadKey } from '../../config/keystore.ts';
+import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 import { LyingPeer } from '../support/lying-peer.ts';
 
@@ -77,9 +78,9 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     await network.startNode(LATE);
     await inSync([1, 2, 3]);
     // Metrics are cached, and blocks this quick may leave the node behind once more.
-    await network.until('its metrics say so', async () => {
+    await eventually(network, 'its metrics say so', async () => {
       const states = counts(await metrics(LATE), 'potoroo_consensus_sync_state', 'state');
-      return [...states.keys()].join() === 'pacemaker';
+      assert.deepEqual([...states.keys()], ['pacemaker']);
     });
     const text = await metrics(LATE);
     // Of one peer or of more: who is connected first may have served so few before the next one is there.

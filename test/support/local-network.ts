@@ -68,17 +68,23 @@ export class LocalNetwork {
 
   /** As `until`; whoever does not answer yet is asked again. @throws once the command has ended */
   async until<T>(what: string, look: () => T | false | undefined | Promise<T | false | undefined>): Promise<T> {
+    let lastFailure = '';
     const patient = async (): Promise<T | false | undefined> => {
       const { exitCode, signalCode } = this.#process;
       if (exitCode !== null || signalCode !== null) throw new Error(`the network ended (${exitCode ?? signalCode})`);
-      return Promise.resolve()
-        .then(look)
-        .catch(() => undefined);
+      try {
+        const found = await look();
+        lastFailure = '';
+        return found;
+      } catch (error) {
+        lastFailure = `the last look: ${error}\n`;
+        return undefined;
+      }
     };
     try {
       return await until(what, patient, LIMIT_ms);
     } catch (error) {
-      throw new Error(`${what}: ${error}\n${this.#output}`);
+      throw new Error(`${what}: ${error}\n${lastFailure}${this.#output}`);
     }
   }
 
