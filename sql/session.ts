@@ -18,11 +18,12 @@ const SETTINGS = {
 } as const;
 
 /**
- * The writer finds all rows by their keys, with statements that are planned once. A plan that was made while a table was small, as in a
- * young chain or after a snapshot, would read all of it for every payment. Servers before 18 take what is switched off for very dear,
- * and would compile a statement that cannot do without it.
+ * The writer finds all rows by their keys, with statements that are planned once: left to itself, the server plans each write of the
+ * journal anew, which takes twice as long as to do it. A plan that was made while a table was small, as in a young chain or after a
+ * snapshot, would read all of it for every payment. Servers before 18 take what is switched off for very dear, and would compile a
+ * statement that cannot do without it.
  */
-const BY_INDEX = { enable_seqscan: 'off', jit: 'off' } as const;
+const BY_INDEX = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off', jit: 'off' } as const;
 
 export interface SessionOptions {
   readonly url: string;
