@@ -111,7 +111,7 @@ export class Journal {
       insert into journal (hash, bytes)
       select hash, bytes
       from unnest(${hashes}::text::bytea[], ${bytes}::text::bytea[]) with ordinality t(hash, bytes, place)
-      where (select true from tx where tx.hash = t.hash) is null
+      where (select true from tx where substr(tx.hash, 1, 7) = substr(t.hash, 1, 7) and tx.hash = t.hash limit 1) is null
         and (select true from remembered r where r.hash = t.hash limit 1) is null order by place
       on conflict (hash) do nothing`;
     const { count } = await this.#database.run(deadline_ms, insert);

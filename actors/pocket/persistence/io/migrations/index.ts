@@ -7,6 +7,7 @@ import { latestBalances } from './006-latest-balances.ts';
 import { relays } from './007-relays.ts';
 import { plainProposals } from './008-plain-proposals.ts';
 import { history } from './009-history.ts';
+import { hashPrefix } from './010-hash-prefix.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -20,4 +21,5 @@ export const MIGRATIONS: readonly Migration[] = [
   relays,
   plainProposals,
   history,
+  hashPrefix,
 ];
