@@ -157,6 +157,14 @@ export class SparseMerkleTrie {
     return this.#kernel.find(this.#held(), key) !== 0;
   }
 
+  /**
+   * As `has` for many keys of one size that follow each other, and several times as quick: the places of those that are there.
+   * @throws CodedError TRIE_KEY_INVALID
+   */
+  whichOf(keys: Uint8Array, keyBytes: number): number[] {
+    return this.#kernel.findEach(this.#held(), keys, keyBytes);
+  }
+
   /** What the leaf of a key holds, in a sum trie with weight and count behind it; null if there is none. */
   get(key: Uint8Array): Uint8Array | null {
     const leaf = this.#kernel.find(this.#held(), key);

@@ -103,7 +103,7 @@ export class RealLedger {
       at: null,
       accounts: addresses,
       pools: [POOL_VALIDATOR_STAKE],
-      replayKeys: [],
+      replayKeys: new Uint8Array(),
     });
     const of = (address: Uint8Array) => read.accounts.find((row) => equalBytes(row.address, address))?.amount;
     return [...addresses.map(of), read.pools[0]?.amount];

@@ -93,7 +93,7 @@ describe('persistence', () => {
       at: null,
       accounts: [address(1), address(77)],
       pools: [POOL_DAO],
-      replayKeys: [],
+      replayKeys: new Uint8Array(),
     });
     assert.deepEqual(plain(read.accounts), plain([{ address: address(1), amount: 1_000_000n }]));
     assert.equal(read.pools[0]?.amount, 0n);
@@ -135,7 +135,7 @@ describe('persistence', () => {
     const b = await actor.ask.stage(draft(genesis, { payments: [pay(2, 9n)], tag: 'b', time: 1_900_000_000_000n }));
     const child = await actor.ask.stage(draft({ height: 1n, blockHash: a.blockHash }, { payments: [pay(3, 1n)] }));
     const at = (hash: Uint8Array | null) =>
-      actor.ask.read({ at: hash, accounts: [address(2), address(3)], pools: [], replayKeys: [] });
+      actor.ask.read({ at: hash, accounts: [address(2), address(3)], pools: [], replayKeys: new Uint8Array() });
     const amounts = async (hash: Uint8Array | null) =>
       new Map((await at(hash)).accounts.map((row) => [toHex(row.address), row.amount])).get(toHex(address(2)));
     assert.equal(await amounts(a.blockHash), 7n);
@@ -193,7 +193,7 @@ describe('persistence', () => {
       commits.push(commit(hash));
       // Sixteen may be staged.
       if (height % 15n === 0n) await Promise.all(commits);
-      const read = await actor.ask.read({ at: hash, accounts, pools: [], replayKeys: [] });
+      const read = await actor.ask.read({ at: hash, accounts, pools: [], replayKeys: new Uint8Array() });
       assert.deepEqual(new Map(read.accounts.map((row) => [toHex(row.address), row.amount])), amounts);
       parent = { height, blockHash: hash };
     }
@@ -228,7 +228,12 @@ describe('persistence', () => {
     await actor.stop();
     const restarted = await start({ genesis });
     assert.deepEqual(plain(await restarted.ask.tip({})), plain(tip));
-    const read = await restarted.ask.read({ at: child.blockHash, accounts: [address(2)], pools: [], replayKeys: [] });
+    const read = await restarted.ask.read({
+      at: child.blockHash,
+      accounts: [address(2)],
+      pools: [],
+      replayKeys: new Uint8Array(),
+    });
     assert.equal(read.accounts[0]?.amount, 2n ** 127n);
     await restarted.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
     // The child was staged by the former life: it must come out equal in this one.
@@ -242,7 +247,7 @@ describe('persistence', () => {
     const body = draft(tip, { payments: [pay(1, 1n, 1n), pay(2, 2n, 3n), pay(3, 3n, 0n)] });
     const keys = body.receipts.map(({ replayKey }) => replayKey);
     const remembered = async (at: Uint8Array | null) => {
-      const { replayed } = await actor.ask.read({ at, accounts: [], pools: [], replayKeys: keys });
+      const { replayed } = await actor.ask.read({ at, accounts: [], pools: [], replayKeys: Buffer.concat(keys) });
       return keys.map((key) => replayed.some((found) => toHex(found) === toHex(key)));
     };
     const { blockHash: hash } = await actor.ask.stage(body);
@@ -258,7 +263,12 @@ describe('persistence', () => {
     assert.deepEqual(await remembered(null), [false, false, true]);
     await actor.stop();
     const restarted = await start();
-    const { replayed } = await restarted.ask.read({ at: null, accounts: [], pools: [], replayKeys: keys });
+    const { replayed } = await restarted.ask.read({
+      at: null,
+      accounts: [],
+      pools: [],
+      replayKeys: Buffer.concat(keys),
+    });
     assert.deepEqual(replayed.map(toHex), [toHex(keys[2] as Uint8Array)]);
   });
 

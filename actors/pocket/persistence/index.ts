@@ -4,6 +4,8 @@ import { CodedError } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
 import { traceOf } from '../../../runtime/tracing/span.ts';
 import { blockHash, decodeHeader, encodeBlock, encodeHeader } from '../chain/blocks/block.ts';
+import { addressHex } from '../chain/encoding/address.ts';
+import { type HashList, joinHashes } from '../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
@@ -77,7 +79,7 @@ interface ReadRequest {
   at: Uint8Array | null;
   accounts: Uint8Array[];
   pools: Uint8Array[];
-  replayKeys: Uint8Array[];
+  replayKeys: HashList;
 }
 
 /**
@@ -168,7 +170,7 @@ class Persistence {
     this.#metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length - accounts.missing.length);
     this.#metrics.cacheLookups.inc({ result: 'miss' }, accounts.missing.length);
     // Before the wait: a commit meanwhile releases the tries of the view.
-    const replayed = view.tries.known('transactions', request.replayKeys);
+    const replayed = view.tries.replayed(request.replayKeys);
     if (accounts.missing.length + pools.missing.length > 0) {
       const keys = { accounts: accounts.missing, pools: pools.missing };
       const { height } = chain.tip.header;
@@ -388,8 +390,8 @@ class Persistence {
         blockHash: hash,
         stateHash: header.stateHash,
         timestamp_ms: header.timestamp_ms,
-        hashes: Buffer.concat(receipts.map((receipt) => receipt.hash)),
-        replayKeys: Buffer.concat(receipts.map((receipt) => receipt.replayKey)),
+        hashes: joinHashes(receipts.map((receipt) => receipt.hash)),
+        replayKeys: joinHashes(receipts.map((receipt) => receipt.replayKey)),
         accounts: changes.accounts,
         validators: block.validators === before ? null : [...block.validators.active.list],
       },
@@ -451,7 +453,7 @@ class Lookup {
 
   constructor(addresses: readonly Uint8Array[], overlay: (key: string) => bigint | undefined, cache: BalanceCache) {
     for (const address of addresses) {
-      const key = toHex(address);
+      const key = addressHex(address);
       const amount = overlay(key) ?? cache.get(key);
       if (amount === undefined) this.missing.push(address);
       else if (amount !== null) this.rows.push({ address, amount });

@@ -1,5 +1,6 @@
 import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
 import type { Validator } from '../chain/consensus/validators.ts';
+import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { Claim, ClaimPlace } from '../chain/state/claim.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
@@ -168,7 +169,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PARENT_UNKNOWN
      */
     read: question<
-      { at: Uint8Array | null; accounts: Uint8Array[]; pools: Uint8Array[]; replayKeys: Uint8Array[] },
+      { at: Uint8Array | null; accounts: Uint8Array[]; pools: Uint8Array[]; replayKeys: HashList },
       {
         height: bigint;
         timestamp_ms: bigint;
@@ -335,8 +336,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       blockHash: Uint8Array;
       stateHash: Uint8Array;
       timestamp_ms: bigint;
-      hashes: Uint8Array;
-      replayKeys: Uint8Array;
+      hashes: HashList;
+      replayKeys: HashList;
       accounts: AccountRow[];
       validators: Validator[] | null;
     }>('consensus', [

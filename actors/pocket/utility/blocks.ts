@@ -196,7 +196,7 @@ export class Blocks {
     ]);
     // Who is paid at the end of the block is known now; hardly any block pays somebody.
     const outputs = [...dueActors(validators.actors, height), ...(relays?.paid ?? [])].map(({ output }) => output);
-    const paidOut = { at, accounts: outputs, pools: [], replayKeys: [] };
+    const paidOut = { at, accounts: outputs, pools: [], replayKeys: new Uint8Array() };
     const due = outputs.length > 0 ? await persistence.ask('read', paidOut, { trace }) : { accounts: [] };
     const view = stateView(
       { ...read, accounts: [...read.accounts, ...due.accounts] },

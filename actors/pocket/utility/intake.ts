@@ -7,7 +7,7 @@ import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { admit, checkDuplicate, type TipView } from './core/admission.ts';
 import { isForGood, isWorthless, RESULT_DUPLICATE, RESULT_OK, resultOf } from './core/codes.ts';
-import { checkTerms, evidenceIn, type Prepared, payersOf, prepare } from './core/prepared.ts';
+import { checkTerms, evidenceIn, type Prepared, payersOf, prepare, replayKeysOf } from './core/prepared.ts';
 import { RelayBook } from './core/relays/relay-book.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
@@ -354,7 +354,7 @@ export class Intake {
         at: null,
         accounts: [...payersOf(prepared).values()],
         pools: [],
-        replayKeys: prepared.map(({ replayKey }) => replayKey),
+        replayKeys: replayKeysOf(prepared),
       }),
       needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
       claims.length > 0 ? this.#readRelays(claims) : null,

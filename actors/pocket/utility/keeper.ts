@@ -1,13 +1,14 @@
 import type { Context } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/protocol.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { HASH_BYTES } from '../chain/encoding/sizes.ts';
+import { addressHex } from '../chain/encoding/address.ts';
+import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';
+import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import { type Dropped, Mempool } from './core/mempool.ts';
-import { payersOf } from './core/prepared.ts';
+import { payersOf, replayKeysOf } from './core/prepared.ts';
 import { RecentBlocks } from './core/recent.ts';
 import { feeOf, type LedgerRules } from './core/rules.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -47,12 +48,15 @@ export class MempoolKeeper {
     const missed = event.height > this.#height + 1n;
     const replayKeys = hexHashes(event.replayKeys);
     this.recent.add(event.height, replayKeys, event.accounts);
-    const removed = this.mempool.removeCommitted(replayKeys);
     // The journal forgets what stands in the block by itself, but not what was signed twice and stands there otherwise.
-    const hashes = new Set(hexHashes(event.hashes));
-    this.#forgetAll(removed.filter(({ hash, journaled }) => journaled && !hashes.has(toHex(hash))));
+    const others: Uint8Array[] = [];
+    for (const [place, key] of replayKeys.entries()) {
+      const removed = this.mempool.removeCommitted(key);
+      if (removed?.journaled && !equalBytes(removed.hash, hashAt(event.hashes, place))) others.push(removed.hash);
+    }
+    this.forget(others);
     this.#moveTo(event.height);
-    for (const { address, amount } of event.accounts) this.#dropUnpayable(toHex(address), amount);
+    for (const { address, amount } of event.accounts) this.#dropUnpayable(addressHex(address), amount);
     this.#left('unfunded', this.mempool.dropUnfunded());
     this.announce();
     return missed;
@@ -71,10 +75,10 @@ export class MempoolKeeper {
         at: null,
         accounts: [...senders.values()],
         pools: [],
-        replayKeys: page.map(({ replayKey }) => replayKey),
+        replayKeys: replayKeysOf(page),
       });
       const balances = amountsByAddress(read.accounts);
-      this.#forgetAll(this.mempool.removeCommitted(read.replayed.map(toHex)));
+      this.#forgetAll(read.replayed.flatMap((key) => this.mempool.removeCommitted(toHex(key)) ?? []));
       for (const sender of senders.keys()) this.#dropUnpayable(sender, balances.get(sender) ?? 0n);
     }
     this.announce();
@@ -127,12 +131,4 @@ export class MempoolKeeper {
   #forgetAll(dropped: readonly Dropped[]): void {
     this.forget(dropped.filter(({ journaled }) => journaled).map(({ hash }) => hash));
   }
-}
-
-/** @param hashes one after the other */
-function hexHashes(hashes: Uint8Array): string[] {
-  const all = Buffer.from(hashes.buffer, hashes.byteOffset, hashes.length);
-  const texts: string[] = [];
-  for (let at = 0; at < all.length; at += HASH_BYTES) texts.push(all.toString('hex', at, at + HASH_BYTES));
-  return texts;
 }

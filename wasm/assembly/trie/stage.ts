@@ -87,11 +87,7 @@ export function stageBatch(
 ): i32 {
   if (count > min<u32>(BATCH_MAX, changesLeft())) return FULL;
   if (!hasRoom(changesLeft(), 0, hashesValues ? 0 : blockBytes(count))) return FULL;
-  let paths = PATHS;
-  if (raw) paths = keys;
-  else if (!hashesPaths) cutPaths(count, keys, keyBytes);
-  else if (keyBytes < 0) hashMixed(0, KEY_OFFSETS, count, PATHS);
-  else hashEqual(keys, count, keyBytes, keyBytes, PATHS);
+  const paths = raw ? keys : pathsOf(count, keys, keyBytes);
   if (base > 0 && !areInShard(paths, count)) return OF_ANOTHER_SHARD;
   if (hashesValues) {
     let hashes = HASHES;
@@ -103,6 +99,14 @@ export function stageBatch(
     stageWhole(count, paths, deletes);
   }
   return TAKEN;
+}
+
+/** Where the paths of the keys of a batch are, until the next one. */
+export function pathsOf(count: u32, keys: usize, keyBytes: i32): usize {
+  if (!hashesPaths) cutPaths(count, keys, keyBytes);
+  else if (keyBytes < 0) hashMixed(0, KEY_OFFSETS, count, PATHS);
+  else hashEqual(keys, count, keyBytes, keyBytes, PATHS);
+  return PATHS;
 }
 
 /** Paths that are the first bytes of the keys, with zeros behind. */

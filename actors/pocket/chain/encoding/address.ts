@@ -1,12 +1,35 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash.ts';
-import { fromHex } from './hex.ts';
+import { fromHex, toHex } from './hex.ts';
 
 export const ADDRESS_BYTES = 20;
 
 /** The first 20 bytes of SHA-256 of an ed25519 public key. */
 export function addressOf(publicKey: Uint8Array): Uint8Array {
   return sha256(publicKey).slice(0, ADDRESS_BYTES);
+}
+
+/** Addresses whose texts are remembered, a power of two: those of the largest block that is proposed. */
+const REMEMBERED = 4_096;
+const remembered = /* @__PURE__ */ new Uint8Array(REMEMBERED * ADDRESS_BYTES);
+const texts = /* @__PURE__ */ new Array<string | undefined>(REMEMBERED);
+
+/**
+ * As toHex, for the keys of maps. An address comes a dozen times on the way of a payment, and a map takes far longer over a new string
+ * than over one that it has seen. Of two addresses that begin alike, the later is remembered.
+ */
+export function addressHex(address: Uint8Array): string {
+  if (address.length !== ADDRESS_BYTES) return toHex(address);
+  const slot = ((address[0]! << 8) | address[1]!) % REMEMBERED;
+  const start = slot * ADDRESS_BYTES;
+  let text = texts[slot];
+  for (let i = 0; i < ADDRESS_BYTES; i++) if (address[i] !== remembered[start + i]) text = undefined;
+  if (text === undefined) {
+    text = toHex(address);
+    texts[slot] = text;
+    remembered.set(address, start);
+  }
+  return text;
 }
 
 /** @throws ADDRESS_INVALID */

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { addressOf, parseAddress } from './address.ts';
+import { addressHex, addressOf, parseAddress } from './address.ts';
 import { formatAmount, MAX_AMOUNT, parseAmount } from './amounts.ts';
+import { hashAt, hexHashes, joinHashes } from './hash-list.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from './hex.ts';
 
 test('hex of any bytes comes back as the same bytes', () => {
@@ -57,4 +58,39 @@ test('every amount has one text', () => {
     assert.throws(() => parseAmount(text), { code: 'AMOUNT_INVALID' }, text.slice(0, 50));
   }
   for (const amount of [-1n, MAX_AMOUNT + 1n]) assert.throws(() => formatAmount(amount), { code: 'AMOUNT_INVALID' });
+});
+
+test('bytes that differ in one place are not equal, short or long', () => {
+  for (const length of [1, 64, 65, 1_000]) {
+    const bytes = new Uint8Array(length);
+    assert.ok(equalBytes(bytes, Buffer.alloc(length)));
+    for (const place of [0, length - 1]) assert.ok(!equalBytes(bytes, bytes.with(place, 1)));
+  }
+});
+
+test('an address has its own text, whichever came before it', () => {
+  // Of few values, so that they begin alike and come again; written into one array, as a buffer is used again.
+  const changes = fc.array(fc.tuple(fc.constantFrom(0, 1, 2, 19), fc.constantFrom(0, 1, 0x10)), { size: 'large' });
+  fc.assert(
+    fc.property(changes, (steps) => {
+      const address = new Uint8Array(20);
+      for (const [place, byte] of steps) {
+        address[place] = byte;
+        assert.equal(addressHex(address), toHex(address));
+        assert.equal(addressHex(address.subarray(0, place)), toHex(address.subarray(0, place)));
+      }
+    }),
+    { seed: 1 },
+  );
+});
+
+test('a list of hashes gives them back, wherever it lies in a frame', () => {
+  fc.assert(
+    fc.property(fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 })), (hashes) => {
+      const list = Uint8Array.of(7, ...joinHashes(hashes), 7).subarray(1, -1);
+      assert.deepEqual(hexHashes(list), hashes.map(toHex));
+      for (const [place, hash] of hashes.entries()) assert.deepEqual(hashAt(list, place), hash);
+    }),
+    { seed: 1 },
+  );
 });

@@ -1,5 +1,5 @@
 import { LruMap } from '../../../../wasm/lru.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { addressHex } from '../../chain/encoding/address.ts';
 import type { AccountRow } from '../protocol.ts';
 
 /** About 10 MB. Most reads are for the senders of waiting transactions, again and again. */
@@ -20,6 +20,6 @@ export class BalanceCache {
 
   /** Brings what is cached to the state of the next block. */
   apply(changes: readonly AccountRow[]): void {
-    for (const { address, amount } of changes) this.#amounts.set(toHex(address), amount);
+    for (const { address, amount } of changes) this.#amounts.set(addressHex(address), amount);
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { sha256 } from '../../../../wasm/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { stateHashOf } from '../../chain/state/state-root.ts';
 import { StateTries, TREE_NAMES } from './tries.ts';
@@ -19,7 +20,7 @@ it('goes on where the state before is released, whatever they shared', () => {
   const two = one.update({ pool: [{ key: entry.key, value: null }] });
   one.release();
   assert.throws(() => one.stateHash, { code: 'TRIE_RELEASED' });
-  assert.deepEqual(two.known('account', [entry.key]), [entry.key]);
+  assert.deepEqual(two.digest('account', entry.key), sha256(entry.value));
   const three = two.advance({ account: [{ key: entry.key, value: null }] });
   assert.equal(toHex(three.stateHash), toHex(StateTries.empty().stateHash));
 });
@@ -28,8 +29,8 @@ it('leaves the state it was made from as it was', () => {
   const empty = StateTries.empty();
   const one = empty.update({ account: [entry] });
   assert.equal(toHex(one.update({ account: [{ key: entry.key, value: null }] }).stateHash), toHex(empty.stateHash));
-  assert.deepEqual(one.known('account', [entry.key]), [entry.key]);
-  assert.deepEqual(empty.known('account', [entry.key]), []);
+  assert.deepEqual(one.digest('account', entry.key), sha256(entry.value));
+  assert.equal(empty.digest('account', entry.key), null);
   assert.deepEqual([one.size('account'), empty.size('account')], [1, 0]);
 });
 

@@ -1,4 +1,6 @@
 import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } from '../../../../wasm/trie.ts';
+import { type HashList, hashAt } from '../../chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 
 /** The sub-tries of the state (spec 4.3), by ascending name: the order of a header. */
@@ -115,12 +117,10 @@ export class StateTries {
     return this.#of(name).get(key);
   }
 
-  /** Those of the keys that have a value. */
-  known(name: TreeName, keys: readonly Uint8Array[]): Uint8Array[] {
-    const known: Uint8Array[] = [];
-    const trie = this.#of(name);
-    for (const key of keys) if (trie.has(key)) known.push(key);
-    return known;
+  /** Those of the replay keys that are in the window. */
+  replayed(keys: HashList): Uint8Array[] {
+    const places = this.#of('transactions').whichOf(keys, HASH_BYTES);
+    return places.map((place) => hashAt(keys, place));
   }
 
   size(name: TreeName): number {

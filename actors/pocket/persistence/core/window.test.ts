@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import fc from 'fast-check';
+import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { StateTries } from './tries.ts';
@@ -34,7 +35,7 @@ it('holds after each block exactly the transactions that its height still admits
         const expected = all.filter((entry) => isInWindow(entry, height));
         assert.equal(tries.size('transactions'), expected.length);
         const keys = expected.map(({ replayKey }) => replayKey);
-        assert.deepEqual(tries.known('transactions', keys), keys);
+        assert.deepEqual(tries.replayed(joinHashes(all.map(({ replayKey }) => replayKey))), keys);
       }
       // A rebuild from the rows gives the same trie.
       const height = BigInt(blocks.length);

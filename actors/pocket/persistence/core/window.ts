@@ -1,4 +1,5 @@
 import type { TrieEntry } from '../../../../wasm/trie.ts';
+import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 
 /** A committed or staged transaction, as the replay window needs it. */
@@ -28,7 +29,7 @@ export class ReplayWindow {
         push(added, entry.validUntilHeight, entry.replayKey);
       }
     }
-    for (const [last, keys] of added) push(this.#byLastHeight, last, Buffer.concat(keys));
+    for (const [last, keys] of added) push(this.#byLastHeight, last, joinHashes(keys));
   }
 
   /** Keys whose last height this was. */

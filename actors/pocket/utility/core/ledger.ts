@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { addressHex } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Claim, ClaimPlace } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
@@ -181,12 +182,12 @@ const HANDLERS: {
 
 /** @throws INSUFFICIENT_FUNDS */
 function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void {
-  const payer = toHex(from);
+  const payer = addressHex(from);
   if (accounts.get(payer) < amount) {
     throw new CodedError('INSUFFICIENT_FUNDS', 'the fee was paid, the amount could not be', { address: payer });
   }
   accounts.add(payer, -amount);
-  accounts.add(toHex(to), amount);
+  accounts.add(addressHex(to), amount);
 }
 
 /**

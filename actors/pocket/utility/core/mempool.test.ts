@@ -120,7 +120,8 @@ test('its books are those of a plain list, whatever happens', () => {
           list.push({ one, cost: BigInt(step.nonce + 1) });
         } else if (step.do === 'commit') {
           const gone = list[step.pick];
-          mempool.removeCommitted(['00', ...(gone ? [gone.one.replayHex] : [])]);
+          mempool.removeCommitted('00');
+          if (gone) mempool.removeCommitted(gone.one.replayHex);
           list = list.filter((entry) => entry !== gone);
         } else if (step.do === 'height') {
           next += 1n;
@@ -178,7 +179,7 @@ test('claims and proofs have room of their own, one a seat, and go ahead of paym
   assert.throws(() => mempool.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
   assert.deepEqual(mempool.candidates(100_000, 9, 0, 9), [...claims, payment]);
   assert.deepEqual(mempool.candidates(100_000, 9, 0, 1), [claims[0], claims[2], payment]);
-  mempool.removeCommitted([claims[0]!.replayHex, payment.replayHex]);
+  for (const { replayHex } of [claims[0]!, payment]) mempool.removeCommitted(replayHex);
   mempool.checkRoom(claim(0, 'Claim', '2'));
   mempool.checkRoom(tx(1, 0));
 });

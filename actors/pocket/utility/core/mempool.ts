@@ -157,13 +157,9 @@ export class Mempool {
   }
 
   /** Removes what is committed, also where what stands in the block carries another signature. */
-  removeCommitted(replayKeys: Iterable<string>): Dropped[] {
-    const removed: Dropped[] = [];
-    for (const key of replayKeys) {
-      const hash = this.#byReplayKey.get(key);
-      if (hash !== undefined) removed.push(this.#remove(hash));
-    }
-    return removed;
+  removeCommitted(replayKey: string): Dropped | undefined {
+    const hash = this.#byReplayKey.get(replayKey);
+    return hash === undefined ? undefined : this.#remove(hash);
   }
 
   /** Drops what may not stand in a block of this height any more. */
@@ -184,6 +180,7 @@ export class Mempool {
     const account = this.#senders.get(sender);
     if (account === undefined) return [];
     account.balance = balance;
+    if (account.pending <= balance) return [];
     let left = balance;
     const dropped: Dropped[] = [];
     for (const hash of account.entries) {

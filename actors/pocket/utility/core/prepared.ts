@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256 } from '../../../../wasm/hash.ts';
-import { addressOf } from '../../chain/encoding/address.ts';
+import { addressHex, addressOf } from '../../chain/encoding/address.ts';
+import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
@@ -74,9 +75,13 @@ export function payersOf(transactions: readonly Prepared[]): Map<string, Uint8Ar
   return payers;
 }
 
+export function replayKeysOf(transactions: readonly Prepared[]): HashList {
+  return joinHashes(transactions.map(({ replayKey }) => replayKey));
+}
+
 function senderOf(message: Message): string {
   if (message.type === 'utility.MessageDoubleSign') return `${toHex(message.address)} at ${message.first.height}`;
-  return toHex(signerOf(message)!);
+  return addressHex(signerOf(message)!);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
+import { addressHex } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type RelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
@@ -124,7 +125,7 @@ export function relaysAt({ relays }: LedgerRules, height: bigint): RelayRules | 
 
 /** True for an address that nobody has a key for, in a block of this height. */
 export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array): boolean {
-  if (rules.poolAddresses.has(toHex(address))) return true;
+  if (rules.poolAddresses.has(addressHex(address))) return true;
   return relaysAt(rules, height) !== null && equalBytes(address, POOL_PROPOSER_REWARD);
 }
 

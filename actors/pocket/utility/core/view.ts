@@ -1,3 +1,5 @@
+import { addressHex } from '../../chain/encoding/address.ts';
+import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
@@ -10,7 +12,7 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
-import type { Prepared } from './prepared.ts';
+import { type Prepared, replayKeysOf } from './prepared.ts';
 import type { RelayView } from './relays/relay-book.ts';
 
 const POOLS_OF_RELAYS = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_PROPOSER_REWARD];
@@ -33,7 +35,7 @@ export interface StateView {
 export interface TouchedKeys {
   readonly accounts: Uint8Array[];
   readonly pools: Uint8Array[];
-  readonly replayKeys: Uint8Array[];
+  readonly replayKeys: HashList;
 }
 
 /** @param withRelays false before they begin */
@@ -42,12 +44,12 @@ export function touchedKeys(transactions: readonly Prepared[], proposer: Uint8Ar
   for (const { sender, payer, transaction } of transactions) {
     const { message } = transaction;
     if (payer !== null) accounts.set(sender, payer);
-    if (message.type === 'utility.MessageSend') accounts.set(toHex(message.to), message.to);
+    if (message.type === 'utility.MessageSend') accounts.set(addressHex(message.to), message.to);
   }
   return {
     accounts: [...accounts.values()],
     pools: [POOL_FEE_COLLECTOR, POOL_DAO, POOL_VALIDATOR_STAKE, ...(withRelays ? POOLS_OF_RELAYS : [])],
-    replayKeys: transactions.map(({ replayKey }) => replayKey),
+    replayKeys: replayKeysOf(transactions),
   };
 }
 

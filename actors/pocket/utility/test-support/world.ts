@@ -6,6 +6,7 @@ import { unasked } from '../../../../runtime/test-actors/unasked.ts';
 import { sha256 } from '../../../../wasm/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
@@ -75,7 +76,9 @@ export class Store {
       stateHash: stateHash(state),
       accounts: rows(accounts, state.accounts),
       pools: rows(pools, state.pools),
-      replayed: replayKeys.filter((key) => state.replayed.has(toHex(key))),
+      replayed: hexHashes(replayKeys)
+        .filter((key) => state.replayed.has(key))
+        .map(fromHex),
     };
   }
 

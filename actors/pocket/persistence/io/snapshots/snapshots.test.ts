@@ -103,7 +103,7 @@ async function shown(actor: TestActor) {
     draft({ height: BigInt(index), blockHash: new Uint8Array(32) }, options).receipts.map(({ replayKey }) => replayKey),
   );
   const accounts = [1, 2, 3, 5, 6, 7, 7_001, 50, ACCOUNTS].map(address);
-  const read = await actor.ask.read({ at: null, accounts, pools: [POOL_DAO], replayKeys: keys });
+  const read = await actor.ask.read({ at: null, accounts, pools: [POOL_DAO], replayKeys: Buffer.concat(keys) });
   // The service URLs of those who voted are nobody's need.
   const decided = voters.map(({ address: who, power }) => `${toHex(who)} ${power}`);
   const amounts = read.accounts.map((row) => `${toHex(row.address)} ${row.amount}`).sort();

@@ -1,0 +1,22 @@
+import { HASH_BYTES } from './sizes.ts';
+
+/** Hashes one after the other. Thousands of them go between actors so: an array for each costs more than what is done with it. */
+export type HashList = Uint8Array;
+
+export function joinHashes(hashes: readonly Uint8Array[]): HashList {
+  const list = new Uint8Array(hashes.length * HASH_BYTES);
+  for (let place = 0; place < hashes.length; place++) list.set(hashes[place]!, place * HASH_BYTES);
+  return list;
+}
+
+/** A view into the list. */
+export function hashAt(list: HashList, place: number): Uint8Array {
+  return list.subarray(place * HASH_BYTES, (place + 1) * HASH_BYTES);
+}
+
+export function hexHashes(list: HashList): string[] {
+  const all = Buffer.from(list.buffer, list.byteOffset, list.length);
+  const texts: string[] = [];
+  for (let at = 0; at < all.length; at += HASH_BYTES) texts.push(all.toString('hex', at, at + HASH_BYTES));
+  return texts;
+}
