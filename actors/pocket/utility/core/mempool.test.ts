@@ -92,11 +92,12 @@ const anyStep = fc.oneof(
   }),
   fc.record({ do: fc.constant('commit' as const), pick: fc.nat(20) }),
   fc.record({ do: fc.constant('height' as const) }),
-  fc.record({ do: fc.constant('poor' as const), from: fc.nat(2), balance: fc.constantFrom(0n, 10_000n) }),
+  fc.record({ do: fc.constant('poor' as const), from: fc.nat(2), balance: fc.constantFrom(0n, 10_000n, 20_005n) }),
 );
 
 test('its books are those of a plain list, whatever happens', () => {
   const limits = { max_transactions: 12, max_bytes: 2_500, max_per_sender: 5 };
+  const fee = 10_000n;
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const mempool = new Mempool(limits);
@@ -116,8 +117,9 @@ test('its books are those of a plain list, whatever happens', () => {
             continue;
           }
           mempool.checkRoom(one);
-          mempool.add(one, BigInt(step.nonce + 1), 1_000n, false);
-          list.push({ one, cost: BigInt(step.nonce + 1) });
+          const cost = fee + BigInt(step.nonce);
+          mempool.add(one, cost, 1_000_000n, false);
+          list.push({ one, cost });
         } else if (step.do === 'commit') {
           const gone = list[step.pick];
           mempool.removeCommitted('00');
@@ -130,8 +132,8 @@ test('its books are those of a plain list, whatever happens', () => {
           list = list.filter((entry) => !expired.includes(entry));
         } else {
           const { hex } = keys[step.from]!;
-          mempool.dropUnpayable(hex, step.balance, () => 10_000n);
-          const paid = list.filter(({ one }) => one.sender === hex).slice(0, Number(step.balance / 10_000n));
+          mempool.dropUnpayable(hex, step.balance, () => fee);
+          const paid = list.filter(({ one }) => one.sender === hex).slice(0, Number(step.balance / fee));
           list = list.filter((entry) => entry.one.sender !== hex || paid.includes(entry));
         }
         assert.deepEqual(

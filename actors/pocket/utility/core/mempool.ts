@@ -180,6 +180,7 @@ export class Mempool {
     const account = this.#senders.get(sender);
     if (account === undefined) return [];
     account.balance = balance;
+    // Their costs have the fees in them.
     if (account.pending <= balance) return [];
     let left = balance;
     const dropped: Dropped[] = [];
