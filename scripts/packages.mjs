@@ -17,12 +17,20 @@ const IMPORT = /^(?:import|export|\}).*? from ["']([^"'.][^"']*)["'];|import\('(
 /** Packages in CommonJS have names that nobody can import. */
 const IDENTIFIER = /^(?!__esModule$)[\w$]+$/;
 
+/** Property tests draw the same values in every run, unless SEED asks for others: what has passed once must not fail by chance. */
+const SETUP = {
+  'fast-check': `import { configureGlobal } from 'fast-check'; configureGlobal({ seed: Number(process.env.SEED ?? 1) });`,
+};
+
 /** Writes dist/node_modules/ unless it is there, of the same packages. */
 export async function bundlePackages(root, dist) {
   const folder = join(dist, 'node_modules');
   const modules = importedBy(dist);
   const lock = readFileSync(join(root, 'package-lock.json'));
-  const made = createHash('sha256').update(lock).update(modules.join()).digest('hex');
+  const made = createHash('sha256')
+    .update(lock)
+    .update(JSON.stringify([modules, SETUP]))
+    .digest('hex');
   const record = join(folder, 'made-of');
   if (existsSync(record) && readFileSync(record, 'utf8') === made) return;
   rmSync(folder, { recursive: true, force: true });
@@ -36,9 +44,10 @@ export async function bundlePackages(root, dist) {
     // The same files that Node takes.
     conditions: [],
     plugins: [
-      writtenEntries(
-        (module) => `export { ${names.get(module).filter((name) => IDENTIFIER.test(name))} } from '${module}';`,
-      ),
+      writtenEntries((module) => {
+        const exported = names.get(module).filter((name) => IDENTIFIER.test(name));
+        return `export { ${exported} } from '${module}'; ${SETUP[module] ?? ''}`;
+      }),
     ],
   });
   for (const name of new Set(modules.map(packageOf))) {
