@@ -291,7 +291,6 @@ test('many keys are found at once as they are one by one', () => {
       const expected = [...keys.keys()].filter((place) => trie.has(keys[place]!));
       assert.deepEqual(trie.whichOf(Buffer.concat(keys), 2), expected);
     }),
-    { seed: 1 },
   );
 });
 

@@ -158,7 +158,7 @@ export class SparseMerkleTrie {
   }
 
   /**
-   * As `has` for many keys of one size that follow each other, and several times as quick: the places of those that are there.
+   * As `has` for many keys of one size that follow each other: the places of those that are there.
    * @throws CodedError TRIE_KEY_INVALID
    */
   whichOf(keys: Uint8Array, keyBytes: number): number[] {

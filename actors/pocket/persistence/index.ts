@@ -464,7 +464,7 @@ class Lookup {
   fill(found: readonly AccountRow[], remember: (key: string, amount: bigint | null) => void): void {
     this.rows.push(...found);
     const amounts = amountsByAddress(found);
-    for (const address of this.missing) remember(toHex(address), amounts.get(toHex(address)) ?? null);
+    for (const key of this.missing.map(addressHex)) remember(key, amounts.get(key) ?? null);
   }
 }
 

@@ -9,7 +9,7 @@ export function addressOf(publicKey: Uint8Array): Uint8Array {
   return sha256(publicKey).slice(0, ADDRESS_BYTES);
 }
 
-/** Addresses whose texts are remembered, a power of two: those of the largest block that is proposed. */
+/** Addresses whose texts are remembered: those of the largest block that is proposed. */
 const REMEMBERED = 4_096;
 const remembered = /* @__PURE__ */ new Uint8Array(REMEMBERED * ADDRESS_BYTES);
 const texts = /* @__PURE__ */ new Array<string | undefined>(REMEMBERED);

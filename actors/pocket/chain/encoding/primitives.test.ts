@@ -80,7 +80,6 @@ test('an address has its own text, whichever came before it', () => {
         assert.equal(addressHex(address.subarray(0, place)), toHex(address.subarray(0, place)));
       }
     }),
-    { seed: 1 },
   );
 });
 
@@ -91,6 +90,5 @@ test('a list of hashes gives them back, wherever it lies in a frame', () => {
       assert.deepEqual(hexHashes(list), hashes.map(toHex));
       for (const [place, hash] of hashes.entries()) assert.deepEqual(hashAt(list, place), hash);
     }),
-    { seed: 1 },
   );
 });

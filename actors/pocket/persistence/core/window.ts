@@ -1,5 +1,5 @@
 import type { TrieEntry } from '../../../../wasm/trie.ts';
-import { joinHashes } from '../../chain/encoding/hash-list.ts';
+import { type HashList, hashAt, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 
 /** A committed or staged transaction, as the replay window needs it. */
@@ -19,7 +19,7 @@ export class ReplayWindow {
    * The keys that each block brought, one after the other in a piece of their own: each is a view into the message that
    * it came with, and would keep all of it in memory for as long.
    */
-  readonly #byLastHeight = new Map<bigint, Uint8Array[]>();
+  readonly #byLastHeight = new Map<bigint, HashList[]>();
 
   /** Takes what a block at `height` brought. */
   add(height: bigint, entries: readonly WindowEntry[]): void {
@@ -36,7 +36,7 @@ export class ReplayWindow {
   lastAt(height: bigint): readonly Uint8Array[] {
     const keys: Uint8Array[] = [];
     for (const piece of this.#byLastHeight.get(height) ?? []) {
-      for (let at = 0; at < piece.length; at += HASH_BYTES) keys.push(piece.subarray(at, at + HASH_BYTES));
+      for (let place = 0; place < piece.length / HASH_BYTES; place++) keys.push(hashAt(piece, place));
     }
     return keys;
   }

@@ -6,7 +6,7 @@ import { unasked } from '../../../../runtime/test-actors/unasked.ts';
 import { sha256 } from '../../../../wasm/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
+import { hexHashes, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
@@ -177,8 +177,8 @@ function persistenceOf(store: Store) {
             blockHash: hash,
             stateHash: stateHash(store.tip),
             timestamp_ms,
-            hashes: Buffer.concat(staged!.receipts.map((receipt) => receipt.hash)),
-            replayKeys: Buffer.concat(staged!.receipts.map((receipt) => receipt.replayKey)),
+            hashes: joinHashes(staged!.receipts.map((receipt) => receipt.hash)),
+            replayKeys: joinHashes(staged!.receipts.map((receipt) => receipt.replayKey)),
             accounts: staged!.changes.accounts,
             validators: null,
           });
