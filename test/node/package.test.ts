@@ -14,7 +14,7 @@ const run = promisify(execFile);
 
 /** Everything that may be in the package. */
 const PRODUCT = [
-  /^(package\.json|README\.md|LICENSE|bin\/potoroo)$/,
+  /^(package\.json|README\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
   /^dist\/threads\/([\w-]+\.c?js|LICENSES\.txt)$/,
   /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz)?|LICENSES\.txt)$/,
   /^dist\/types\/[\w/-]+\.d\.ts$/,
