@@ -12,7 +12,7 @@ import { childSpec, intensityOf, restingGroup } from '../host/child-specs.ts';
 import type { SignerStart } from '../host/signer/config.ts';
 import { type Surroundings, supervisorOf } from '../host/supervisor.ts';
 import type { TelemetryConfig } from '../host/telemetry/config.ts';
-import { type Genesis, genesisValidators } from './chain/state/genesis.ts';
+import { type Genesis, genesisValidators, maxValidators } from './chain/state/genesis.ts';
 import type { ConsensusStart } from './consensus/config.ts';
 import type { P2pStart } from './p2p/config.ts';
 import type { PersistenceStart } from './persistence/config.ts';
@@ -144,7 +144,8 @@ export function groups(
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, version }),
   ];
   const { crashes } = homeLayout(home);
-  const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, crashes })];
+  const validatorLimit = maxValidators(genesis);
+  const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes })];
   const observation = [child<TelemetryConfig>('host/telemetry', telemetry)];
   return [
     { name: 'chain', children: chain, intensity: intensityOf(supervision), exceeded: { action: 'escalate' } },

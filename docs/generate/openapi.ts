@@ -23,6 +23,7 @@ export async function openapiReference(built: string): Promise<string> {
     config,
     version,
     genesis: '',
+    validatorLimit: 0,
     crashes: '',
     log: pino({ level: 'silent' }),
     clock: systemClock,

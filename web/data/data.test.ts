@@ -69,6 +69,7 @@ test('a question is asked once at a time, and once more if that was wished meanw
 const block = (height: number, part: Partial<BlockLine> = {}): BlockLine => ({
   ...{ height, hash: HASH, timestamp_ms: height * 1_000, proposer: '', transactions: 0, size_bytes: 0, round: 0 },
   signers: [],
+  missed: [],
   ...part,
 });
 

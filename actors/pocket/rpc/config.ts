@@ -76,6 +76,8 @@ export interface RpcStart {
   readonly version: string;
   /** Text of the genesis file, answered by /v1/genesis. */
   readonly genesis: string;
+  /** Maximum size of the validator set on this network. */
+  readonly validatorLimit: number;
   /** Directory of crash reports, answered by /v1/node/crashes. */
   readonly crashes: string;
 }

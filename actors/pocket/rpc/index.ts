@@ -14,7 +14,7 @@ import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 /** Listens once the peers are connected: a client never sees an API that cannot answer yet. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
   const { clock, log } = context;
-  const { rpc: config, version, genesis, crashes } = context.config;
+  const { rpc: config, version, genesis, validatorLimit, crashes } = context.config;
   const metrics = rpcMetrics(context.metrics);
   const database = new Database({
     ...context.config.database,
@@ -28,6 +28,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     config,
     version,
     genesis,
+    validatorLimit,
     crashes,
     tracer: context.tracer,
     clock,

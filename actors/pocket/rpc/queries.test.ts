@@ -77,10 +77,11 @@ async function fill(): Promise<void> {
       stateHash: new Uint8Array(32).fill(height + 1),
       prevStateHash: new Uint8Array(32).fill(height),
       proposerAddress: ALICE,
-      quorumCertificate: height < 2 ? none : certificate(height - 1, parentHash),
+      quorumCertificate: height < 2 ? none : certificate(height - 1, parentHash, height === 3 ? [ALICE, BOB] : [ALICE]),
       timestamp_ms: 1_700_000_000_000n + BigInt(height) * 500n,
       stateTreeHashes: [{ name: 'account', root: new Uint8Array(32).fill(9) }],
-      valSetHash: new Uint8Array(32).fill(3),
+      // Alice validates heights 1 and 2, Bob from height 2 on.
+      valSetHash: new Uint8Array(32).fill(Math.min(height, 3)),
       nextValSetHash: new Uint8Array(32).fill(3),
       version: 1,
       parentHash,
@@ -127,8 +128,8 @@ function transfer(height: number, index: number) {
   return { ...signTransaction(unsigned, SEED), replayKey: replayKey(unsigned) };
 }
 
-function certificate(height: number, hash: Uint8Array): Uint8Array {
-  const signatures = [{ address: ALICE, signature: new Uint8Array(64).fill(1) }];
+function certificate(height: number, hash: Uint8Array, signers = [ALICE]): Uint8Array {
+  const signatures = signers.map((address) => ({ address, signature: new Uint8Array(64).fill(1) }));
   return encodeQc({ height: BigInt(height), round: 2, step: STEP_COMMIT, blockHash: hash, signatures });
 }
 
@@ -225,7 +226,7 @@ test('blocks come in pages, each with who decided it', async () => {
   assert.deepEqual([heights(all), all.total_blocks, all.total_pages], [[5, 4, 3, 2, 1, 0], BLOCKS + 1, 1]);
   const { hash, ...line } = all.blocks[1];
   const expected = { height: 4, timestamp_ms: 1_700_000_002_000, proposer: toHex(ALICE), transactions: TXS };
-  assert.deepEqual(line, { ...expected, size_bytes: 1000, round: 2, signers: [toHex(ALICE)] });
+  assert.deepEqual(line, { ...expected, size_bytes: 1000, round: 2, signers: [toHex(ALICE)], missed: [toHex(BOB)] });
   assert.deepEqual(heights(await page({ per_page: 4, page: 2 })), [1, 0]);
   assert.deepEqual(heights(await page({ per_page: 4, page: 2, sort: 'asc' })), [4, 5]);
   assert.equal((await page({ per_page: 4, page: 3 })).code, 'PAGE_NOT_FOUND');
@@ -237,6 +238,24 @@ test('blocks come in pages, each with who decided it', async () => {
   assert.equal(genesis.body.block.block_header.height, 0, 'which height 0 does not mean');
   const unknown = await node.post('/v1/query/block', { hash: '00'.repeat(32) });
   assert.deepEqual([unknown.status, unknown.body.code], [404, 'BLOCK_NOT_FOUND']);
+});
+
+test('the signers of a block come from the next header, and only members of its validator set can miss it', async () => {
+  const node = await start();
+  const [alice, bob] = [toHex(ALICE), toHex(BOB)];
+  const expected = [
+    [[], []],
+    [[alice], []],
+    [[alice, bob].sort(), []],
+    [[alice], [bob]],
+    [[alice], [bob]],
+    [[alice], null],
+  ];
+  for (const [height, line] of expected.entries()) {
+    // One block per page: the next header is never on the same page.
+    const { body } = await node.post('/v1/query/blocks', { per_page: 1, page: height + 1, sort: 'asc' });
+    assert.deepEqual([body.blocks[0].signers.sort(), body.blocks[0].missed], line, `height ${height}`);
+  }
 });
 
 test('the history of an account: its transactions and balances, the latest first', async () => {

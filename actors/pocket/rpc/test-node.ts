@@ -125,6 +125,7 @@ export async function startNode(
       database: { url: database, schema: 'potoroo' },
       version: '1.2.3',
       genesis: GENESIS,
+      validatorLimit: 100,
       crashes,
     },
     clock: systemClock,

@@ -166,7 +166,15 @@ const blockLine = z.strictObject({
   transactions: z.int().nullable().describe('Their number; null where only the header is here.'),
   size_bytes: z.int().nullable().describe('Null where only the header is here.'),
   round: z.int().describe('In which it was decided: above 0 where a leader did not manage.'),
-  signers: z.array(hex('20 bytes.')).describe('Whose signatures decided it.'),
+  signers: z
+    .array(hex('20 bytes.'))
+    .describe(
+      'Validators that signed the block, according to the certificate in the next header. For the latest block: the first quorum that this node received.',
+    ),
+  missed: z
+    .array(hex('20 bytes.'))
+    .nullable()
+    .describe('Members of the validator set that did not sign the block. Null until the next block is committed.'),
 });
 export const blocksAnswer = z
   .strictObject({ blocks: z.array(blockLine), total_blocks: z.int(), ...paged })

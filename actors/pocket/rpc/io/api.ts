@@ -27,6 +27,8 @@ import { createServer, type ServerParts } from './server.ts';
 export interface ApiParts extends ServerParts {
   /** Text of the genesis file. */
   readonly genesis: string;
+  /** Maximum size of the validator set. */
+  readonly validatorLimit: number;
   /** Directory of crash reports. */
   readonly crashes: string;
   readonly tracer?: Tracer | undefined;
@@ -62,7 +64,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     maxBodyBytes: config.max_body_bytes,
   });
   queryRoutes(app, read, utility);
-  historyRoutes(app, parts.database, read);
+  historyRoutes(app, parts.database, read, parts.validatorLimit);
   actorRoutes(app, read);
   relayRoutes(app, read, persistence);
   proofRoutes(app, persistence, config.max_concurrent_proofs);

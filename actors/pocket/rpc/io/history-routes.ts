@@ -15,8 +15,13 @@ function about(summary: string, body: z.ZodType, answer: z.ZodType) {
 }
 
 /** Routes for those who leaf through the chain, the latest first. */
-export function historyRoutes(app: FastifyInstance, database: Database, queries: Queries): void {
-  const history = histories(database);
+export function historyRoutes(
+  app: FastifyInstance,
+  database: Database,
+  queries: Queries,
+  validatorLimit: number,
+): void {
+  const history = histories(database, validatorLimit);
 
   const transactions = async (address: string | null, { page, per_page }: z.infer<typeof latestRequest>) => {
     const total_txs = await history.transactionCount(address);

@@ -1,7 +1,8 @@
-import { decodeQc } from '../../chain/consensus/consensus.ts';
+import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { BalanceAnswer, BlockLineAnswer } from '../core/answers.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
+import { summarizeSigners } from '../core/signers.ts';
 import type { Database } from './database.ts';
 import { indexed, type TransactionRow, transactionColumns } from './queries.ts';
 
@@ -18,17 +19,50 @@ interface Page {
   readonly limit: number;
 }
 
-export function histories(database: Database) {
+interface BlockRow extends Omit<BlockLineAnswer, 'round' | 'signers' | 'missed'> {
+  readonly header: Uint8Array;
+  readonly commit_qc: Uint8Array | null;
+}
+
+/** @param validatorLimit maximum size of the validator set */
+export function histories(database: Database, validatorLimit: number) {
+  /** The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set. */
+  const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, readonly string[]>> => {
+    const heights = new Map(headers.map(({ valSetHash, height }) => [toHex(valSetHash), height]));
+    const rows = await database.query(
+      'validator_sets',
+      (sql) => sql<{ at: bigint; addresses: string | null }[]>`
+      select at, (
+        select string_agg(address, ',' order by address) from (
+          select address from actors_at(greatest(at - 1, 0))
+          where actor_type = 'validator' and paused_height < 0 and unstaking_height < 0
+          order by staked_amount desc, address limit ${validatorLimit}
+        ) members
+      ) as addresses
+      from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at`,
+    );
+    const sets = new Map(rows.map(({ at, addresses }) => [at, addresses?.split(',') ?? []]));
+    return new Map([...heights].map(([hash, height]) => [hash, sets.get(height)!]));
+  };
+
   return {
-    /** Blocks of a range of heights. */
+    /** Blocks of a range of heights. Reads one more, because its header holds the final signers of the last one. */
     async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<BlockLineAnswer[]> {
       const rows = await database.query(
         'blocks',
-        (sql) => sql<(Omit<BlockLineAnswer, 'round' | 'signers'> & { commit_qc: Uint8Array | null })[]>`
-        select height, hash, timestamp_ms, proposer, transactions, size_bytes, commit_qc
-        from v_blocks where height between ${from} and ${to} order by height ${order === 'asc' ? sql`asc` : sql`desc`}`,
+        (sql) => sql<BlockRow[]>`
+        select height, hash, timestamp_ms, proposer, transactions, size_bytes, header, commit_qc
+        from v_blocks where height between ${from} and ${to + 1n} order by height`,
       );
-      return rows.map(({ commit_qc, ...row }) => ({ ...row, ...decision(commit_qc) }));
+      const headers = rows.map(({ header }) => decodeHeader(header));
+      const sets = await validatorSets(headers);
+      const lines = rows
+        .filter(({ height }) => height <= to)
+        .map(({ header: _, commit_qc, ...row }, i) => ({
+          ...row,
+          ...summarizeSigners(commit_qc, headers[i + 1], sets.get(toHex(headers[i]!.valSetHash))!),
+        }));
+      return order === 'asc' ? lines : lines.reverse();
     },
 
     /** A page of the latest transactions: those that an address sent or received, or all. */
@@ -90,11 +124,4 @@ export function histories(database: Database) {
       return fees;
     },
   };
-}
-
-/** How a block was decided, as its certificate tells. Nobody signs genesis. */
-function decision(commitQc: Uint8Array | null): Pick<BlockLineAnswer, 'round' | 'signers'> {
-  if (commitQc === null) return { round: 0, signers: [] };
-  const { round, signatures } = decodeQc(commitQc);
-  return { round, signers: signatures.map(({ address }) => toHex(address)) };
 }
