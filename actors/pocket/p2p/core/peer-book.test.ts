@@ -36,6 +36,51 @@ describe('the book of peers', () => {
     assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
   });
 
+  const addresses = (peers: PeerBook): string[] => peers.all.map(({ entry }) => entry.address).sort();
+  const claim = (address: string, change: Partial<PeerEntry> = {}) => entry('node', { address, ...change });
+
+  it("replaces an unknown key's claim to a node with a validator's, whichever comes first", () => {
+    for (const order of [
+      ['unknown', 'validator 1'],
+      ['validator 1', 'unknown'],
+    ]) {
+      const peers = book();
+      for (const [n, address] of order.entries()) peers.learn(heard(claim(address, { seq: BigInt(n) }), address), 0);
+      assert.deepEqual(addresses(peers), ['validator 1']);
+      assert.equal(peers.get('node')?.entry.seq, 1n, 'the newest record is kept');
+    }
+  });
+
+  it("keeps competing validators' claims until the node confirms one", () => {
+    const peers = book();
+    peers.learn(heard(claim('validator 2', { seq: 9n, expires_ms: 99 }), 'liar'), 0);
+    peers.learn(heard(claim('validator 1'), 'honest'), 0);
+    assert.deepEqual(addresses(peers), ['validator 1', 'validator 2']);
+    assert.ok(peers.learn(heard(claim('validator 1'), 'node', 5), 0));
+    assert.deepEqual(addresses(peers), ['validator 1']);
+  });
+
+  it('neither replaces, shares nor evicts a confirmed entry because of unconfirmed ones', () => {
+    const peers = book();
+    peers.learn(heard(claim('validator 1'), 'node', 5), 0);
+    for (const address of ['unknown', 'validator 2']) peers.learn(heard(claim(address, { seq: 9n }), 'liar'), 0);
+    for (const expires_ms of [7, 8, 9]) {
+      peers.learn(heard(entry(`other ${expires_ms}`, { address: 'validator 1', expires_ms }), 'liar'), 0);
+      peers.learn(heard(entry(`decoy ${expires_ms}`, { address: 'validator 2', expires_ms }), 'liar'), 0);
+    }
+    assert.deepEqual(
+      peers.told(6).map(({ entry }) => [entry.peerId, entry.address]),
+      [['node', 'validator 1']],
+    );
+  });
+
+  it('keeps the two most recently connected nodes of one key', () => {
+    const peers = book();
+    peers.learn(heard(entry('node 3', { address: 'validator 1' }), 'x'), 0);
+    for (const n of [1, 2, 3, 4]) peers.learn(heard(entry(`node ${n}`, { address: 'validator 1' }), 'x', n), 0);
+    assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
+  });
+
   it('tells only of peers that were here lately, and forgets those that never answer', () => {
     const peers = book();
     peers.learn(heard(entry('met'), 'met', 1_000), 0);

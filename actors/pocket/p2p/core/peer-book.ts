@@ -1,24 +1,30 @@
 import type { Multiaddr } from '@multiformats/multiaddr';
 
-/** Peers that are no validators: several times what a node connects with. */
+/** Entries that do not belong to a validator: several times the number of peers a node connects to. */
 const MAX_OTHERS = 256;
-/** Of these, told by one peer and never met: a liar fills no more. */
-const MAX_OF_SOURCE = 32;
-/** Peers that prove one address: a node, and the one that takes its place. */
-const MAX_OF_ADDRESS = 2;
-/** Dials in a row after which a peer is forgotten: with their waits, hours. */
+/** Of those, the unconfirmed entries from a single source. This is all that one lying peer can fill. */
+const MAX_PER_SOURCE = 32;
+/** Confirmed entries per validator key (a node and its replacement), and as many unconfirmed ones. */
+const MAX_PER_ADDRESS = 2;
+/** Consecutive failed dials after which an entry is dropped. With backoff this takes hours. */
 const MAX_FAILURES = 32;
-/** A peer is told of to others for this long after it was here. */
-const TOLD_ms = 24 * 3_600_000;
+/** An entry is shared with other peers for this long after its peer was last connected. */
+const SHARE_MS = 24 * 3_600_000;
 
-/** What a peer says of itself, under its own signatures. */
+/** `met_ms` of an entry from the peer file: long ago, so it is not shared until its peer confirms it again. */
+export const MET_BEFORE_START_MS = 1;
+
+/**
+ * A signed peer record and a certificate for the same peer id. Each signature is valid, but the node key does not sign the
+ * certificate: any key can certify any peer id. Only the peer confirms the pair, by presenting the certificate in a handshake.
+ */
 export interface PeerEntry {
   readonly peerId: string;
-  /** Envelope of the record with its addresses, signed with its node key. */
+  /** Envelope of the record with the peer's addresses, signed with its node key. */
   readonly record: Uint8Array;
-  /** Of two records the one with the larger number counts. */
+  /** The record with the highest sequence number wins. */
   readonly seq: bigint;
-  /** Signed with its validator key. */
+  /** Signed with a validator key. */
   readonly certificate: Uint8Array;
   readonly expires_ms: number;
   /** Address of that key, hex. */
@@ -28,94 +34,143 @@ export interface PeerEntry {
 
 export interface KnownPeer {
   entry: PeerEntry;
-  /** Where this node can dial it. */
+  /** The addresses that this node can dial. */
   dialable: readonly Multiaddr[];
-  /** Peer id of who told of it. */
+  /** Peer id of the peer that supplied the entry. */
   readonly source: string;
-  /** When it was last connected, by the time of day; 0: never. */
+  /** Wall-clock time at which the peer was last connected with this certificate. 0: unconfirmed. */
   met_ms: number;
-  /** Dials since it last accepted this node. */
+  /** Dials since the peer last accepted this node. */
   failures: number;
-  /** Not dialled before, by the monotonic clock. */
+  /** Earliest next dial, on the monotonic clock. */
   next_ms: number;
 }
 
-/** All peers that this node has heard of, within bounds that no other peer can move. */
+type Report = Omit<KnownPeer, 'failures' | 'next_ms'>;
+
+/**
+ * The bounded address book. It has one entry per pair of peer id and validator address, so a false certificate for a node
+ * neither replaces nor blocks the true one. When the peer confirms one of its entries, the others are dropped.
+ */
 export class PeerBook {
   readonly #isValidator: (address: string) => boolean;
-  /** In the order in which they were first heard of. */
-  readonly #peers = new Map<string, KnownPeer>();
+  /** In insertion order. */
+  readonly #entries = new Set<KnownPeer>();
 
   constructor(isValidator: (address: string) => boolean) {
     this.#isValidator = isValidator;
   }
 
   get all(): KnownPeer[] {
-    return [...this.#peers.values()];
+    return [...this.#entries];
   }
 
+  /** The entries of one peer: several while validator keys make competing claims to it. */
+  entriesOf(peerId: string): KnownPeer[] {
+    return this.all.filter(({ entry }) => entry.peerId === peerId);
+  }
+
+  /** The most credible entry of a peer: confirmed before unconfirmed, then the latest. */
   get(peerId: string): KnownPeer | undefined {
-    return this.#peers.get(peerId);
+    const entries = this.entriesOf(peerId);
+    return entries.find(({ met_ms }) => met_ms > 0) ?? entries.at(-1);
   }
 
-  /** True for a peer that has proven the key of a present validator. */
+  /** True if a current validator has certified the peer. */
   isValidator(peerId: string): boolean {
-    const address = this.#peers.get(peerId)?.entry.address;
-    return address !== undefined && this.#isValidator(address);
+    return this.entriesOf(peerId).some(({ entry }) => this.#isValidator(entry.address));
   }
 
   /**
-   * Takes what a peer says of itself, wherever it was heard; true if that is news.
-   * @param next_ms when the peer may be dialled there
+   * Adds or updates an entry. Returns true if the peer file would change in more than a renewed signature.
+   * @param report `met_ms` is 0 unless the peer itself presented the certificate in a handshake
+   * @param next_ms earliest dial of addresses that are new
    */
-  learn(heard: Omit<KnownPeer, 'failures' | 'next_ms'>, next_ms: number): boolean {
-    const { entry, met_ms } = heard;
-    const known = this.#peers.get(entry.peerId);
-    if (known === undefined) {
-      if (heard.dialable.length === 0 || !this.#makeRoom(heard)) return false;
-      this.#peers.set(entry.peerId, { ...heard, failures: 0, next_ms });
-      return true;
-    }
-    const isFirstMeeting = known.met_ms === 0 && met_ms > 0;
-    known.met_ms = Math.max(known.met_ms, met_ms);
-    const isOlder = met_ms === 0 && entry.seq <= known.entry.seq;
-    if (isOlder || heard.dialable.length === 0) return isFirstMeeting;
-    const hasMoved = heard.dialable.join() !== known.dialable.join();
-    Object.assign(known, { entry, dialable: heard.dialable });
-    if (hasMoved) Object.assign(known, { failures: 0, next_ms });
-    return hasMoved || isFirstMeeting;
+  learn(report: Report, next_ms: number): boolean {
+    const { entry, met_ms } = report;
+    const entries = this.entriesOf(entry.peerId);
+    const known = entries.find((peer) => peer.entry.address === entry.address);
+    const rivals = entries.filter((peer) => peer !== known);
+    const isNewer = met_ms > 0 || entries.every((peer) => entry.seq > peer.entry.seq);
+    // The record is signed by the peer, so it holds for all its entries, whichever certificate came with it.
+    const latest = isNewer && report.dialable.length > 0 ? report : (entries[0] ?? report);
+    const hasMoved = entries.map((peer) => updateRecord(peer, latest, next_ms)).includes(true);
+    if (met_ms > 0) for (const rival of rivals) this.#entries.delete(rival);
+    if (known !== undefined) return this.#refresh(known, report) || hasMoved || (met_ms > 0 && rivals.length > 0);
+    // A second unconfirmed claim is worth keeping only if it gives a validator to dial.
+    if (met_ms === 0 && rivals.length > 0 && !this.#isValidator(entry.address)) return hasMoved;
+    if (latest.dialable.length === 0 || !this.#makeRoom(report)) return hasMoved;
+    for (const rival of rivals) if (this.#isHearsay(rival)) this.#entries.delete(rival);
+    const added = { ...report, failures: 0, next_ms };
+    updateRecord(added, latest, next_ms);
+    this.#entries.add(added);
+    return true;
   }
 
   /**
-   * A dial has failed.
-   * @param isAlone whether this node reaches nobody at all: then it need not be the peer's fault
+   * Records a failed dial.
+   * @param isAlone this node has no peers at all, so the fault may be its own
    */
   failed(peerId: string, isAlone: boolean): void {
-    const peer = this.#peers.get(peerId);
-    if (peer === undefined || isAlone || peer.failures < MAX_FAILURES) return;
-    // A validator that was here is waited for as long as it is one.
-    if (peer.met_ms === 0 || !this.isValidator(peerId)) this.#peers.delete(peerId);
-  }
-
-  /** Peers that others may be told of: those that were here lately, so that no lie travels further than to one node. */
-  told(now_ms: number): KnownPeer[] {
-    return this.all.filter(({ met_ms }) => met_ms > 0 && now_ms - met_ms < TOLD_ms);
-  }
-
-  #makeRoom({ entry, source, met_ms }: Omit<KnownPeer, 'failures' | 'next_ms'>): boolean {
-    const ofAddress = this.all.filter((peer) => peer.entry.address === entry.address);
-    if (ofAddress.length >= MAX_OF_ADDRESS) {
-      const oldest = ofAddress.reduce((a, b) => (a.entry.expires_ms <= b.entry.expires_ms ? a : b));
-      if (oldest.entry.expires_ms >= entry.expires_ms) return false;
-      this.#peers.delete(oldest.entry.peerId);
+    if (isAlone) return;
+    for (const peer of this.entriesOf(peerId)) {
+      // A confirmed validator is kept for as long as it is a validator.
+      const isKept = peer.met_ms > 0 && this.#isValidator(peer.entry.address);
+      if (peer.failures >= MAX_FAILURES && !isKept) this.#entries.delete(peer);
     }
-    if (this.#isValidator(entry.address)) return true;
-    const others = this.all.filter((peer) => !this.#isValidator(peer.entry.address));
-    const unmet = others.filter((peer) => peer.met_ms === 0);
-    if (met_ms === 0 && unmet.filter((peer) => peer.source === source).length >= MAX_OF_SOURCE) return false;
-    if (others.length < MAX_OTHERS) return true;
-    const leaving = unmet[0] ?? (met_ms > 0 ? others[0] : undefined);
-    if (leaving !== undefined) this.#peers.delete(leaving.entry.peerId);
-    return leaving !== undefined;
   }
+
+  /** Entries that may be shared: recently confirmed ones only, so a false entry never travels more than one hop. */
+  told(now_ms: number): KnownPeer[] {
+    return this.all.filter(({ met_ms }) => met_ms > 0 && now_ms - met_ms < SHARE_MS);
+  }
+
+  /** Takes over the certificate if it is confirmed or lasts longer. Returns true if this is the entry's first confirmation. */
+  #refresh(known: KnownPeer, { entry: { certificate, expires_ms }, met_ms }: Report): boolean {
+    if (met_ms > 0 || expires_ms > known.entry.expires_ms) known.entry = { ...known.entry, certificate, expires_ms };
+    const isFirst = known.met_ms === 0 && met_ms > 0;
+    known.met_ms = Math.max(known.met_ms, met_ms);
+    if (isFirst) this.#trimConfirmed(known.entry.address, MAX_PER_ADDRESS);
+    return isFirst;
+  }
+
+  /** True for an entry that neither its peer nor a validator vouches for. */
+  #isHearsay({ entry, met_ms }: KnownPeer): boolean {
+    return met_ms === 0 && !this.#isValidator(entry.address);
+  }
+
+  /** Returns false, and evicts nothing, if the entry cannot be added. An unconfirmed entry never evicts a confirmed one. */
+  #makeRoom({ entry, source, met_ms }: Report): boolean {
+    const isValidator = this.#isValidator(entry.address);
+    if (met_ms > 0) this.#trimConfirmed(entry.address, MAX_PER_ADDRESS - 1);
+    else {
+      const fromSource = this.all.filter((peer) => peer.source === source && this.#isHearsay(peer));
+      if (!isValidator && fromSource.length >= MAX_PER_SOURCE) return false;
+      const sameKey = this.all.filter((peer) => peer.entry.address === entry.address && peer.met_ms === 0);
+      if (sameKey.length >= MAX_PER_ADDRESS) {
+        const oldest = sameKey.reduce((a, b) => (a.entry.expires_ms <= b.entry.expires_ms ? a : b));
+        return oldest.entry.expires_ms < entry.expires_ms && this.#entries.delete(oldest);
+      }
+    }
+    const others = this.all.filter((peer) => !this.#isValidator(peer.entry.address));
+    if (isValidator || others.length < MAX_OTHERS) return true;
+    const evicted = others.find((peer) => peer.met_ms === 0) ?? (met_ms > 0 ? others[0] : undefined);
+    return evicted !== undefined && this.#entries.delete(evicted);
+  }
+
+  /** Keeps the `count` most recently connected nodes of a validator key. */
+  #trimConfirmed(address: string, count: number): void {
+    const confirmed = this.all.filter((peer) => peer.entry.address === address && peer.met_ms > 0);
+    for (const peer of confirmed.sort((a, b) => b.met_ms - a.met_ms).slice(count)) this.#entries.delete(peer);
+  }
+}
+
+/** Copies the record of `from`, but not its certificate. Returns true if the addresses changed, which resets the backoff. */
+function updateRecord(peer: KnownPeer, from: Report, nextDialMs: number): boolean {
+  const { record, seq, multiaddrs } = from.entry;
+  const hasMoved = from.dialable.join() !== peer.dialable.join();
+  peer.entry = { ...peer.entry, record, seq, multiaddrs };
+  peer.dialable = from.dialable;
+  if (hasMoved) Object.assign(peer, { failures: 0, next_ms: nextDialMs });
+  return hasMoved;
 }

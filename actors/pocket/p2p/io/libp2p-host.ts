@@ -14,8 +14,12 @@ import { MAX_PENDING } from './connections/gate.ts';
 
 export type Host = Libp2p<{ identify: Identify; pubsub: GossipSub }>;
 
-/** Time for a dial and a handshake of libp2p, with nothing else on the line: far above a slow round trip. */
-export const NEGOTIATION_TIMEOUT_ms = 10_000;
+/** Time for an inbound connection to complete the libp2p handshake: far above a slow round trip. */
+const NEGOTIATION_TIMEOUT_ms = 10_000;
+/** Time to connect to one address and complete the libp2p handshake. */
+const ADDRESS_TIMEOUT_MS = 6_000;
+/** Addresses tried in one dial. A /dnsaddr name resolves to several, and libp2p tries them in turn. */
+const MAX_ADDRESSES_PER_DIAL = 25;
 /** How often a peer is asked whether it is there, and how long it has to answer. */
 const PING_ms = 10_000;
 export const PATIENCE_ms = 20_000;
@@ -74,7 +78,10 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
       inboundConnectionThreshold: DIALS_PER_HOST_AND_SECOND,
       maxIncomingPendingConnections: SPARE_CONNECTIONS,
       inboundUpgradeTimeout: NEGOTIATION_TIMEOUT_ms,
-      dialTimeout: NEGOTIATION_TIMEOUT_ms,
+      addressDialTimeout: ADDRESS_TIMEOUT_MS,
+      maxPeerAddrsToDial: MAX_ADDRESSES_PER_DIAL,
+      // Every address gets its full timeout, and so does the DNS lookup.
+      dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * ADDRESS_TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
       outboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
       // The dialer of this folder reconnects; two of them would fight.

@@ -5,7 +5,7 @@ import { backoff_ms } from '../../../../../net/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { peerIdOf } from '../../core/address.ts';
-import { type Host, NEGOTIATION_TIMEOUT_ms } from '../libp2p-host.ts';
+import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 /** A peer that is connected, or banned, is looked at again after this time: one comparison. */
@@ -105,8 +105,7 @@ export class Dialer {
     one.dialling = true;
     one.failures++;
     try {
-      const signal = AbortSignal.timeout(NEGOTIATION_TIMEOUT_ms);
-      const connection = await this.#host.dial(one.address, { signal });
+      const connection = await this.#host.dial(one.address);
       one.peerId = connection.remotePeer.toString();
       this.#metrics.dials.inc({ outcome: 'connected' });
       return true;

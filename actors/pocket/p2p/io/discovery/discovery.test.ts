@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { slowLine } from '../../../../../test/support/slow-line.ts';
-import { freePort, seedOf, type TestNode, testNode, testSigner, until } from '../testing.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { addressOfValidator, freePort, seedOf, type TestNode, testNode, testSigner, until } from '../testing.ts';
+import { openEntry } from './peer-entry.ts';
 
 /** Peers in such a file. */
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
@@ -83,4 +85,36 @@ it('a peer is known however late it proves who it is', async () => {
   await until(() => kept(file) === 1, 'the file');
   await Promise.all([node.stop(), late.stop()]);
   rmSync(folder, { recursive: true });
+});
+
+it("finds a validator that the peer file lists under another validator's key, and corrects the file", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const [hubFile, file] = [join(directory, 'hub.json'), join(directory, 'node.json')];
+  const hub = await testNode({ index: 1, peersFile: hubFile });
+  // It dials only the hub, so the node under test has to dial it.
+  const target = await testNode({ index: 2, peers: [hub.address], discover: false });
+  const nodes = [hub, target];
+  t.after(async () => {
+    await Promise.all(nodes.map((node) => node.stop()));
+    rmSync(directory, { recursive: true });
+  });
+  await until(() => kept(hubFile) === 1, "the hub's file");
+  const { peerId } = target.network;
+  const forged = await testSigner(seedOf(1), 'test').ask('certify', { peerId, expires_ms: Date.now() + 86_400_000 });
+  const read = (path: string): { record: string; certificate: string }[] =>
+    JSON.parse(readFileSync(path, 'utf8')).peers;
+  const peers = [{ ...read(hubFile)[0], certificate: Buffer.from(forged.certificate).toString('base64') }];
+  writeFileSync(file, JSON.stringify({ version: 1, peers }));
+
+  nodes.push(await testNode({ index: 0, peers: [hub.address], peersFile: file }));
+  await until(() => nodes[2]!.network.provenValidators === 2, 'both validators');
+  await until(async () => {
+    const entries = await Promise.all(
+      read(file).map((one) =>
+        openEntry(Buffer.from(one.record, 'base64'), Buffer.from(one.certificate, 'base64'), 'test'),
+      ),
+    );
+    const addresses = entries.filter((entry) => entry.peerId === peerId).map(({ address }) => address);
+    return addresses.join() === toHex(addressOfValidator(2));
+  }, 'the corrected file');
 });

@@ -1,6 +1,6 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import { multiaddr } from '@multiformats/multiaddr';
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
 import { backoff_ms } from '../../../../../net/backoff.ts';
 import { RateLimiter } from '../../../../../net/rate.ts';
@@ -8,13 +8,13 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { type KnownPeer, PeerBook } from '../../core/peer-book.ts';
+import { type KnownPeer, MET_BEFORE_START_MS, PeerBook } from '../../core/peer-book.ts';
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { Certificates } from '../consensus/certificates.ts';
 import type { ValidatorWatch } from '../consensus/validator-watch.ts';
-import { type Host, NEGOTIATION_TIMEOUT_ms } from '../libp2p-host.ts';
+import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { Offences } from '../offences.ts';
 import { askForPeers, MAX_TOLD, MAX_WANTED, type TellablePeer, tellPeers } from './exchange.ts';
@@ -66,7 +66,8 @@ export class Discovery {
   readonly #configured: ReadonlySet<string>;
   readonly #dialRate = new RateLimiter(DIAL_RATE, 1);
   readonly #askRates = new RateLimiter(ASK_RATE, MAX_REMEMBERED);
-  #dialling = 0;
+  /** Peer ids that are being dialled. */
+  readonly #dialling = new Set<string>();
   /** Questions since the last change among the peers. */
   #asked = 0;
   #nextAsk_ms = 0;
@@ -89,8 +90,7 @@ export class Discovery {
     host.addEventListener('peer:identify', ({ detail }) => void this.#meet(detail.connection));
     for (const entry of await this.#file.read(networkId)) {
       const dialable = dialableFrom(0, entry.multiaddrs);
-      // It was here; when, is not known any more. It is told of again after it has come.
-      this.#book.learn({ entry, dialable, source: '', met_ms: 1 }, clock.monotonic_ms());
+      this.#book.learn({ entry, dialable, source: '', met_ms: MET_BEFORE_START_MS }, clock.monotonic_ms());
     }
     this.#look();
   }
@@ -113,26 +113,25 @@ export class Discovery {
 
   /** A peer has accepted this node: it may know others. */
   welcomed({ peerId }: Session, connection: Connection): void {
-    const known = this.#book.get(peerId);
-    if (known !== undefined) known.failures = 0;
+    for (const known of this.#book.entriesOf(peerId)) known.failures = 0;
     this.#asked = 0;
     if (this.#started && this.#isWanting()) void this.#ask(connection);
   }
 
   /** One of the two refuses the other: it is tried again, but seldom. */
   refused(peerId: string): void {
-    const known = this.#book.get(peerId);
-    if (known !== undefined) known.next_ms = this.#options.clock.monotonic_ms() + LONGEST_DIAL_ms;
+    const nextDialMs = this.#options.clock.monotonic_ms() + LONGEST_DIAL_ms;
+    for (const known of this.#book.entriesOf(peerId)) known.next_ms = nextDialMs;
   }
 
   /** A peer is gone: it, or others, may have to be looked for. */
   lost(peerId: string): void {
-    const known = this.#book.get(peerId);
     const { clock } = this.#options;
     this.#asked = 0;
-    if (known === undefined) return;
-    if (known.met_ms > 0) known.met_ms = clock.now();
-    known.next_ms = Math.max(known.next_ms, clock.monotonic_ms() + this.#deference(peerId));
+    const best = this.#book.get(peerId);
+    if (best !== undefined && best.met_ms > MET_BEFORE_START_MS) best.met_ms = clock.now();
+    const nextDialMs = clock.monotonic_ms() + this.#deference(peerId);
+    for (const known of this.#book.entriesOf(peerId)) known.next_ms = Math.max(known.next_ms, nextDialMs);
   }
 
   /** Takes a stream on which an admitted peer asks for others. */
@@ -145,13 +144,13 @@ export class Discovery {
   }
 
   #tellable(connection: Connection, wanted: readonly string[]): TellablePeer[] {
-    const { sessions, clock, random } = this.#options;
+    const { clock, random } = this.#options;
     const reach = reachOf(connection.remoteAddr);
     const asker = connection.remotePeer.toString();
     const peers = this.#book
       .told(clock.now())
       .filter(({ entry }) => entry.peerId !== asker && dialableFrom(reach, entry.multiaddrs).length > 0)
-      .map(({ entry }) => ({ ...entry, certificate: sessions.get(entry.peerId)?.certificate ?? entry.certificate }));
+      .map(({ entry }) => entry);
     const isWanted = new Set(wanted);
     const others = peers.filter(({ address }) => !isWanted.has(address));
     return [
@@ -162,31 +161,33 @@ export class Discovery {
 
   /** A connected peer has said where it can be dialled. */
   async #meet(connection: Connection): Promise<void> {
-    const { host, sessions, networkId, log } = this.#options;
+    const { host, sessions, clock, log } = this.#options;
     const peerId = connection.remotePeer.toString();
     const certificate = sessions.get(peerId)?.certificate;
     try {
       const { peerRecordEnvelope } = await host.peerStore.get(connection.remotePeer);
       if (peerRecordEnvelope === undefined || certificate === undefined) return;
-      await this.#learn({ record: peerRecordEnvelope, certificate }, connection, networkId);
+      await this.#learn({ record: peerRecordEnvelope, certificate }, connection, clock.now());
     } catch (error) {
       log.debug({ ...toErrorRecord(error), peerId }, 'the addresses of a peer are not usable');
     }
   }
 
-  /** Takes an entry from the peer of the connection, about itself or another. */
-  async #learn({ record, certificate }: TellablePeer, from: Connection, networkId: string): Promise<void> {
-    const { host, clock, certificates } = this.#options;
+  /**
+   * Verifies an entry that came over the connection and adds it to the book.
+   * @param metMs 0 unless the certificate is from the peer's own handshake
+   */
+  async #learn({ record, certificate }: TellablePeer, from: Connection, metMs: number): Promise<void> {
+    const { host, clock, certificates, networkId } = this.#options;
     const entry = await openEntry(record, certificate, networkId);
     const source = from.remotePeer.toString();
-    const isMet = entry.peerId === source;
     // The node in whose place this one is, or that is in its place, is left alone.
     if (entry.peerId === host.peerId.toString() || entry.address === certificates.address) return;
     const now_ms = clock.monotonic_ms();
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
-    const heard = { entry, dialable, source, met_ms: isMet ? clock.now() : 0 };
+    const heard = { entry, dialable, source, met_ms: metMs };
     const isNews = this.#book.learn(heard, now_ms + this.#deference(entry.peerId));
-    if (isNews && isMet) this.#unsaved_ms ??= now_ms;
+    if (isNews && metMs > 0) this.#unsaved_ms ??= now_ms;
   }
 
   #deference(peerId: string): number {
@@ -235,48 +236,64 @@ export class Discovery {
       ({ entry, next_ms, dialable }) =>
         next_ms <= now_ms &&
         sessions.get(entry.peerId) === undefined &&
+        !this.#dialling.has(entry.peerId) &&
         !offences.isBanned(entry.peerId) &&
         dialable.some((address) => !this.#configured.has(unpinned(address))),
     );
     const needed = due.filter(({ entry }) => missing.has(entry.address));
     const others = due.filter(({ entry }) => !missing.has(entry.address));
     const chosen = [...needed, ...shuffled(others, random).slice(0, Math.max(0, lacking))];
-    for (const peer of chosen.slice(0, MAX_DIALLING - this.#dialling)) {
+    for (const peer of chosen.slice(0, MAX_DIALLING - this.#dialling.size)) {
+      // A peer may have several entries.
+      if (this.#dialling.has(peer.entry.peerId)) continue;
       if (!this.#dialRate.take('', 1, now_ms)) return;
       void this.#dial(peer);
     }
   }
 
-  async #dial(peer: KnownPeer): Promise<void> {
-    const { host, sessions, clock, random, metrics, log } = this.#options;
-    const { peerId } = peer.entry;
-    this.#dialling++;
-    peer.failures++;
-    peer.next_ms = Number.POSITIVE_INFINITY;
-    try {
-      const addresses = peer.dialable.map((address) => pinned(address, peerId));
-      await host.dial(addresses, { signal: AbortSignal.timeout(NEGOTIATION_TIMEOUT_ms) });
-      metrics.dials.inc({ outcome: 'connected' });
-    } catch (error) {
-      if (this.#stopped) return;
-      metrics.dials.inc({ outcome: 'failed' });
-      log.debug({ peerId, reason: (error as Error).message }, 'a learned address leads nowhere');
-      this.#book.failed(peerId, sessions.size === 0);
-    } finally {
-      this.#dialling--;
-      peer.next_ms = clock.monotonic_ms() + backoff_ms(peer.failures, random.fraction(), LONGEST_DIAL_ms);
+  async #dial({ entry: { peerId }, dialable }: KnownPeer): Promise<void> {
+    const { sessions, clock, random, metrics } = this.#options;
+    this.#dialling.add(peerId);
+    const entries = this.#book.entriesOf(peerId);
+    for (const known of entries) known.failures++;
+    const isConnected = await this.#dialEach(peerId, dialable);
+    this.#dialling.delete(peerId);
+    if (this.#stopped) return;
+    metrics.dials.inc({ outcome: isConnected ? 'connected' : 'failed' });
+    if (!isConnected) this.#book.failed(peerId, sessions.size === 0);
+    const fraction = random.fraction();
+    for (const known of entries) {
+      known.next_ms = clock.monotonic_ms() + backoff_ms(known.failures, fraction, LONGEST_DIAL_ms);
     }
   }
 
+  /**
+   * Tries the addresses in turn, each with its own timeout. They are separate dials because libp2p merges concurrent dials of
+   * one peer: a configured address would otherwise wait behind the whole list.
+   */
+  async #dialEach(peerId: string, addresses: readonly Multiaddr[]): Promise<boolean> {
+    const { host, log } = this.#options;
+    for (const address of addresses) {
+      try {
+        await host.dial(pinned(address, peerId));
+        return true;
+      } catch (error) {
+        if (this.#stopped) break;
+        log.debug({ peerId, reason: toErrorRecord(error).message }, 'dial of a discovered address failed');
+      }
+    }
+    return false;
+  }
+
   async #ask(connection: Connection): Promise<void> {
-    const { clock, random, networkId, offences, log } = this.#options;
+    const { clock, random, offences, log } = this.#options;
     const peerId = connection.remotePeer.toString();
     this.#nextAsk_ms = clock.monotonic_ms() + backoff_ms(this.#asked++, random.fraction(), LONGEST_ASK_ms);
     try {
       const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
       const told = await askForPeers(connection, wanted.map(fromHex), clock);
       for (const peer of told) {
-        await this.#learn(peer, connection, networkId).catch((error: unknown) => {
+        await this.#learn(peer, connection, 0).catch((error: unknown) => {
           offences.count(peerId, 'peers_malformed', error);
         });
       }
