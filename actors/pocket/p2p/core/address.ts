@@ -4,6 +4,8 @@ import * as Digest from 'multiformats/hashes/digest';
 
 /** The smallest content of a peer id. */
 const HASH_BYTES = 32;
+/** Fits the longest DNS name, a port and a peer id. */
+const MAX_LENGTH = 512;
 const HOSTS = new Set(['ip4', 'ip6', 'dns', 'dns4', 'dns6']);
 
 /**
@@ -11,6 +13,9 @@ const HOSTS = new Set(['ip4', 'ip6', 'dns', 'dns4', 'dns6']);
  * @param use port 0 is for listening only: it takes a free one
  */
 export function faultOf(text: string, use: 'listen' | 'dial'): string | undefined {
+  // Peers choose their own addresses, which end up in logs, API responses and terminals.
+  if (text.length > MAX_LENGTH) return `it is longer than ${MAX_LENGTH} characters`;
+  if (/\p{C}/u.test(text)) return 'it contains a control character';
   let components: Component[];
   let peerId: string | undefined;
   try {

@@ -292,6 +292,8 @@ describe('an address of the configuration', () => {
       assert.equal(faultOf(address, 'dial'), undefined, address);
     }
     assert.equal(faultOf('/ip4/127.0.0.1/tcp/0', 'listen'), undefined);
+    assert.match(faultOf('/dns4/a\u001b[2J.example.org/tcp/1', 'dial') ?? '', /control character/);
+    assert.match(faultOf(`/dns4/${'a'.repeat(600)}/tcp/1`, 'dial') ?? '', /longer than 512/);
   });
 
   it('that never can is refused with its fault', () => {

@@ -1,4 +1,4 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeCertificate, verifyCertificate } from '../../chain/consensus/certificate.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Offence } from './score.ts';
@@ -103,7 +103,7 @@ export function judgeHello(payload: Uint8Array, judge: Judge): Judgement {
   try {
     return judgeDecoded(decodeHello(payload), judge);
   } catch (error) {
-    const { code, message } = error as CodedError;
+    const { code, message } = toErrorRecord(error);
     return { accepted: false, offence: offenceOf(error), code, reason: message };
   }
 }

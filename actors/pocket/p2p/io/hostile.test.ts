@@ -170,6 +170,10 @@ describe('peers that cannot be of this network', () => {
     first.stream.send(encodeFrame(FRAME_MESSAGES, encodeList([Uint8Array.of(1)])));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'message_unproven' })) === 1, 'the offence');
     assert.equal(victim.received.length, 0);
+    // The first peer has lost its consensus stream, but still has its connection and therefore its slot.
+    const third = await openConsensus(await attacker(), victim);
+    third.stream.send(hello());
+    assert.equal((await verdictOn(third.stream)).code, 'HELLO_OBSERVERS_FULL');
   });
 });
 

@@ -3,6 +3,7 @@ import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
+import { faultOf } from '../../core/address.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { Offences } from '../offences.ts';
@@ -54,7 +55,9 @@ export class Connections {
     host.addEventListener('connection:close', ({ detail }) => this.#onClose(detail));
     host.addEventListener('peer:identify', ({ detail: { peerId, listenAddrs } }) => {
       const session = this.#options.sessions.get(peerId.toString());
-      if (session !== undefined) session.addresses = listenAddrs.slice(0, MAX_ADDRESSES).map(String);
+      if (session === undefined) return;
+      const addresses = listenAddrs.slice(0, MAX_ADDRESSES).map(String);
+      session.addresses = addresses.filter((address) => faultOf(address, 'dial') === undefined);
     });
     // A peer may have come between the listening and the listeners.
     for (const connection of host.getConnections()) this.#onOpen(connection);

@@ -233,7 +233,8 @@ export class ConsensusStreams {
       return { accepted: false, offence: 'too_many_streams', code: 'PEER_UNREACHABLE', reason };
     }
     const others = sessions.all.filter((one) => one !== session);
-    const observers = others.filter(({ address, isValidator }) => address !== undefined && !isValidator).length;
+    // A peer that closes its consensus stream stays admitted, and so keeps counting.
+    const observers = others.filter(({ admitted, isValidator }) => admitted && !isValidator).length;
     const roomForObserver = observers < maxObservers;
     const isValidator = (address: string) => validators.has(address);
     const roomFor = (address: string) => others.filter((one) => one.address === address).length < MAX_PEERS_OF_ADDRESS;

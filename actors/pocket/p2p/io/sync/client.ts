@@ -3,7 +3,7 @@ import type { Connection } from '@libp2p/interface';
 import { encodeFrame } from '../../../../../net/frame.ts';
 import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/blocks/sync.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { decodeAnswer } from '../../core/sync-answer.ts';
@@ -51,7 +51,7 @@ export class SyncClient {
       metrics.moved('sync', 'in', response.length, 1);
       return response;
     } catch (error) {
-      metrics.sync.inc({ side: 'made', outcome: (error as CodedError).code.toLowerCase() });
+      metrics.sync.inc({ side: 'made', outcome: toErrorRecord(error).code.toLowerCase() });
       if (hasCode(error, 'PEER_PROTOCOL')) this.#options.offence(peerId, error);
       throw error;
     } finally {

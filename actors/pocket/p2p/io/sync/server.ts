@@ -66,6 +66,7 @@ export class SyncServer {
     const { clock, offence } = this.#options;
     let asked = false;
     let answered = false;
+    let reading: Promise<void> | undefined;
     const giveUp = (isTheirFault: boolean) => {
       if (isTheirFault) offence(peerId, 'sync_idle');
       framed.abort('deadline');
@@ -91,7 +92,7 @@ export class SyncServer {
         asked = true;
         cancel();
         watch();
-        void this.#answer(frame, peerId).then((answer) => {
+        reading = this.#answer(frame, peerId).then((answer) => {
           if (answer === undefined) {
             framed.abort('malformed request');
             return;
@@ -111,7 +112,10 @@ export class SyncServer {
     });
     stream.addEventListener('close', () => {
       cancel();
-      this.#leave(peerId, isValidator);
+      // A reset does not cancel the database read, so the slot stays taken until the read ends.
+      const leave = (): void => this.#leave(peerId, isValidator);
+      if (reading === undefined || answered) leave();
+      else void reading.then(leave);
     });
   }
 

@@ -130,14 +130,27 @@ describe('sync', () => {
   });
 
   it('fails in time, and goes on afterwards', async () => {
-    store.answer = () => new Promise(() => undefined);
+    const slow = Promise.withResolvers<object>();
+    store.answer = () => slow.promise;
     await assert.rejects(ask(blocks(1), 300), { code: 'DEADLINE_EXCEEDED' });
+    slow.resolve({ blocks: [] });
     store.answer = async () => {
       throw new CodedError('ACTOR_RESTARTED', 'persistence is down');
     };
     await assert.rejects(ask(blocks(1)), { code: 'PEER_UNREACHABLE' });
     await assert.rejects(client.network.request(addressOfValidator(3), blocks(1), 1_000), { code: 'PEER_UNREACHABLE' });
     store.answer = async () => ({ blocks: [] });
+    assert.deepEqual(decodeSyncResponse(await ask(blocks(1))), { kind: 'blocks', blocks: [] });
+  });
+
+  it('keeps the slot of an abandoned request until its database read ends', async () => {
+    const slow = Promise.withResolvers<object>();
+    store.answer = () => slow.promise;
+    const before = store.asked.length;
+    while (store.asked.length < before + 4) await assert.rejects(ask(blocks(1), 100));
+    await assert.rejects(ask(blocks(1)), { code: 'PEER_UNREACHABLE' });
+    assert.equal(store.asked.length, before + 4);
+    slow.resolve({ blocks: [] });
     assert.deepEqual(decodeSyncResponse(await ask(blocks(1))), { kind: 'blocks', blocks: [] });
   });
 
