@@ -116,11 +116,11 @@ function applicationChange(updates: Updates, proposal: Proposal): Pending['appli
   if (!systems.every((system) => SYSTEM.test(system)))
     throw refuse('system_name', 'a system is not named by at most 10 letters of ASCII');
   if (updates.proposals.some(({ application, confirmed }) => application?.name === name && confirmed === undefined))
-    throw refuse('application_twice', `a version of ${name} is proposed already`);
+    throw refuse('application_twice', `a version of ${JSON.stringify(name)} is proposed already`);
   if (!NAME.test(name))
     throw refuse('application_name', 'the name of the application is not at most 12 letters of ASCII');
   if (old === undefined ? version > 1 : version !== old + 1)
-    throw refuse('application', `version ${version} of ${name} does not follow ${old ?? 'none'}`);
+    throw refuse('application', `version ${version} of ${JSON.stringify(name)} does not follow ${old ?? 'none'}`);
   return { name, version };
 }
 

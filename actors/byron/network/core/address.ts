@@ -2,6 +2,16 @@
 export interface PeerAddress {
   readonly host: string;
   readonly port: number;
+  /** Set for the source address of an inbound connection: a number that is unique to that connection. */
+  readonly inboundId?: number;
+}
+
+/**
+ * Identifies a peer in tables. Cardano nodes dial from the port they listen on, so an inbound and an outbound connection can
+ * have the same remote address.
+ */
+export function idOf(peer: PeerAddress): string {
+  return peer.inboundId === undefined ? keyOf(peer) : `${keyOf(peer)}#${peer.inboundId}`;
 }
 
 export function keyOf({ host, port }: PeerAddress): string {

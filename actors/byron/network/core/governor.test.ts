@@ -106,3 +106,22 @@ test('a fifth of the peers is replaced after a while', () => {
   const left = governor.list().find(({ address }) => address.port === leave[0]?.peer.port);
   assert.equal(left?.phase, 'cold');
 });
+
+test('every member of a local group gets its turn, however many before it are dead', () => {
+  const governor = new Governor({ known: 0, established: 0, active: 0 }, 0);
+  governor.setLocal([{ peers: peers(1, 30), hot: 1, warm: 1, advertise: false }], 0);
+  for (let port = 1; port <= 30; port++) {
+    assert.deepEqual(governor.decide((port - 1) * 10_000, fraction), [{ do: 'dial', peer: peer(port) }]);
+    governor.ended(peer(port), port * 10_000, 0.5);
+  }
+});
+
+test('an inbound connection from the address of an outbound peer leaves that peer alone', () => {
+  const governor = new Governor(TARGETS, 0);
+  governor.learn([peer(1)], 0);
+  settle(governor, 0);
+  const inbound = { ...peer(1), inboundId: 0 };
+  governor.joined(inbound, 0);
+  governor.ended(inbound, 0, 0.5);
+  assert.deepEqual(phases(governor), [0, 0, 0, 1]);
+});

@@ -1,4 +1,4 @@
-import { keyOf, type PeerAddress } from './address.ts';
+import { idOf, type PeerAddress } from './address.ts';
 
 /** How many peers are wanted: known, connected, and followed. */
 export interface Targets {
@@ -83,11 +83,11 @@ export class Governor {
   /** A peer connected to this node, and can be followed on that connection. */
   joined(peer: PeerAddress, now_ms: number): void {
     const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, rest_ms: 0 };
-    this.#known.set(keyOf(peer), { ...fresh, address: peer, phase: 'warm', since_ms: now_ms });
+    this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', since_ms: now_ms });
   }
 
   connected(peer: PeerAddress, now_ms: number): void {
-    const known = this.#known.get(keyOf(peer));
+    const known = this.#known.get(idOf(peer));
     if (!known) return;
     known.proven = true;
     this.#enter(known, 'warm', now_ms);
@@ -99,13 +99,13 @@ export class Governor {
    * @param least_ms how long it is left alone at least
    */
   ended(peer: PeerAddress, now_ms: number, fraction: number, least_ms = 0): void {
-    const known = this.#known.get(keyOf(peer));
+    const known = this.#known.get(idOf(peer));
     // A cold one was left on purpose, and rests already.
     if (!known || known.phase === 'cold') return;
     const wasGood = known.phase !== 'dialling' && now_ms - known.since_ms >= GOOD_ms;
     known.failures = wasGood ? 1 : known.failures + 1;
     if (known.isInbound || (known.failures > FAILURES_MAX && !this.#isLocal(known))) {
-      this.#known.delete(keyOf(peer));
+      this.#known.delete(idOf(peer));
       return;
     }
     const doubled_ms = Math.min(LONGEST_REST_ms, this.#firstRest_ms * 2 ** (known.failures - 1));
@@ -125,8 +125,10 @@ export class Governor {
       }
     };
     for (const group of this.#groups) {
-      const members = group.peers.flatMap((peer) => this.#known.get(keyOf(peer)) ?? []);
-      act('dial', rested(members, now_ms), group.warm - members.filter(({ phase }) => phase !== 'cold').length);
+      const members = group.peers.flatMap((peer) => this.#known.get(idOf(peer)) ?? []);
+      // Longest wait first: otherwise a few dead addresses take turns and the rest of the group is never tried.
+      const due = rested(members, now_ms).sort((a, b) => a.rest_ms - b.rest_ms);
+      act('dial', due, group.warm - members.filter(({ phase }) => phase !== 'cold').length);
       act('heat', inPhase(members, 'warm'), group.hot - inPhase(members, 'hot').length);
     }
     const others = shuffled([...this.#known.values()], random).filter((peer) => !this.#isLocal(peer));
@@ -173,11 +175,11 @@ export class Governor {
   }
 
   #add(address: PeerAddress, advertise: boolean, now_ms: number, isLocal: boolean): void {
-    const known = this.#known.get(keyOf(address));
+    const known = this.#known.get(idOf(address));
     if (known && isLocal) known.advertise = advertise;
     if (known || (!isLocal && !this.isCurious)) return;
     const fresh = { isInbound: false, proven: false, failures: 0, rest_ms: now_ms };
-    this.#known.set(keyOf(address), { ...fresh, address, advertise, phase: 'cold', since_ms: now_ms });
+    this.#known.set(idOf(address), { ...fresh, address, advertise, phase: 'cold', since_ms: now_ms });
   }
 
   #enter(known: Known, phase: Phase, now_ms: number): void {
@@ -187,8 +189,8 @@ export class Governor {
   }
 
   #isLocal({ address }: Known): boolean {
-    const key = keyOf(address);
-    return this.#groups.some(({ peers }) => peers.some((peer) => keyOf(peer) === key));
+    const key = idOf(address);
+    return this.#groups.some(({ peers }) => peers.some((peer) => idOf(peer) === key));
   }
 }
 

@@ -13,6 +13,7 @@ const NODE_PERAS = 16;
 const CLIENT_QUERY = 15;
 const MAX_BYTES = 5_760;
 const TIMEOUT_ms = 10_000;
+const MAX_REASON_LENGTH = 512;
 
 /** What one side says of itself. */
 export interface Offer {
@@ -111,9 +112,13 @@ export function accepted(network: Network, own: Offer, version: number, data: Ui
   return theirs?.magic === own.magic ? { ...agree(own, theirs), version } : undefined;
 }
 
+/** The reason for a log or a terminal. The peer chose it, so it is reduced to a short line of printable ASCII. */
 export function refusalText(refusal: Refusal): string {
-  if (refusal.reason !== 'versions') return refusal.text;
-  return `it speaks versions ${refusal.versions.map((version) => version & ~CLIENT_BIT).join(', ')}`;
+  const reason =
+    refusal.reason === 'versions'
+      ? `it speaks versions ${refusal.versions.map((version) => version & ~CLIENT_BIT).join(', ')}`
+      : refusal.text;
+  return reason.slice(0, MAX_REASON_LENGTH).replace(/[^ -~]/g, '?');
 }
 
 function agree(own: Offer, theirs: Offer): Offer {

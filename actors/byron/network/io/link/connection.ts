@@ -14,6 +14,8 @@ const WRITE_TIMEOUT_ms = 60_000;
 const UNSENT_BYTES = 262_144;
 /** Of conversations that the peer began before this side did. */
 const EARLY_BYTES = 65_535;
+/** A buffered frame costs far more memory than a payload of one byte. */
+const EARLY_FRAMES = 256;
 /** For the last words to a peer that does not read. */
 const LAST_WORDS_ms = 2_000;
 
@@ -44,6 +46,7 @@ export class Connection {
   #room: (() => void)[] = [];
   #cancelFrame: (() => void) | undefined;
   #cancelWrite: (() => void) | undefined;
+  #cancelUnused: (() => void) | undefined;
   #reason: Error | undefined;
   /** Settles with the reason of the end. */
   readonly closed: Promise<Error>;
@@ -89,6 +92,11 @@ export class Connection {
     });
   }
 
+  /** Closes the connection unless the peer sends data on an open mini-protocol within the timeout. */
+  closeUnlessUsed(timeoutMs: number): void {
+    if (this.isOpen) this.#cancelUnused = this.#closeAfter(timeoutMs, 'the peer started no mini-protocol');
+  }
+
   /** Goes on with a task of this connection, which ends with it. */
   run(task: Promise<void>): void {
     task.catch((error: Error) => this.close(error));
@@ -102,6 +110,7 @@ export class Connection {
     this.#reason = this.#lastWords ?? fault;
     this.#cancelFrame?.();
     this.#cancelWrite?.();
+    this.#cancelUnused?.();
     this.#socket.destroy();
     for (const channel of this.#channels.values()) channel.end(this.#reason);
     this.#freeRoom();
@@ -142,14 +151,16 @@ export class Connection {
   #deliver(frame: Frame): void {
     const channel = this.#channels.get(keyOf(frame.protocol, frame.from));
     if (channel) {
+      this.#cancelUnused?.();
+      this.#cancelUnused = undefined;
       channel.push(frame.payload);
       return;
     }
     this.#earlyBytes += frame.payload.length;
-    if (!this.#early || this.#earlyBytes > EARLY_BYTES) {
+    if (!this.#early || this.#earlyBytes > EARLY_BYTES || this.#early.length === EARLY_FRAMES) {
       throw peerFault(`data of protocol ${frame.protocol}, which is not spoken here`);
     }
-    this.#early.push({ ...frame, payload: frame.payload.slice() });
+    this.#early.push({ ...frame, payload: Uint8Array.from(frame.payload) });
   }
 
   async #write(protocol: number, from: Side, bytes: Uint8Array): Promise<void> {

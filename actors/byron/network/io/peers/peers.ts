@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
 import { listenError } from '../../../../../runtime/listen.ts';
 import type { NetworkConfig } from '../../config.ts';
-import { keyOf, type PeerAddress, plainHost, reachOf } from '../../core/address.ts';
+import { idOf, keyOf, type PeerAddress, plainHost, reachOf } from '../../core/address.ts';
 import { type Action, Governor, type Phase } from '../../core/governor.ts';
 import type { Agreement, Offer } from '../../core/protocols/handshake.ts';
 import type { Topology } from '../../core/topology.ts';
@@ -24,6 +24,10 @@ const ASKED_PEERS = 10;
 /** Where there are many connections, new ones wait, so that old ones may end. */
 const BUSY_PART = 0.75;
 const BUSY_WAIT_ms = 5_000;
+/** An initiator-only peer answers no keep-alive requests. It loses its slot unless it starts a mini-protocol in this time. */
+const UNUSED_MS = 60_000;
+/** Idle time before TCP probes begin. They free the slot of such a peer if its host vanishes. */
+const TCP_KEEP_ALIVE_MS = 60_000;
 
 /** Reasons that are not of every day. */
 const FAULTS = new Set(['PEER_PROTOCOL', 'PEER_CHAIN', 'PEER_REFUSED', 'INTERNAL_ERROR']);
@@ -38,9 +42,10 @@ export class Peers {
   readonly #governor: Governor;
   readonly #server: Server;
   readonly #connections = new Set<Connection>();
-  /** By the address of the peer; of one that connected by itself, where it came from. */
+  /** By `idOf` the peer. */
   readonly #sessions = new Map<string, PeerSession>();
   #accepted = 0;
+  #nextInboundId = 0;
   #port = 0;
   #isStopped = false;
   #cancelTick: () => void = () => undefined;
@@ -106,20 +111,18 @@ export class Peers {
   }
 
   list(): ByronPeer[] {
-    const known = this.#governor
-      .list()
-      .map(({ address, phase, isInbound }) => ({ key: keyOf(address), phase, isInbound }));
-    const listed = new Set(known.map(({ key }) => key));
-    // Those who only ask cannot be followed: the governor does not know them.
-    const askers = [...this.#sessions.keys()].filter((key) => !listed.has(key));
-    return [...known, ...askers.map((key) => ({ key, phase: 'warm', isInbound: true }))].map(
-      ({ key, phase, isInbound }) => ({
-        address: key,
-        phase,
-        inbound: isInbound,
-        round_trip_ms: this.#sessions.get(key)?.roundTrip_ms ?? -1,
-      }),
-    );
+    const known = this.#governor.list();
+    const listed = new Set(known.map(({ address }) => idOf(address)));
+    // Initiator-only peers cannot be followed, so the governor does not know them.
+    const initiators = [...this.#sessions.values()]
+      .filter(({ peer }) => !listed.has(idOf(peer)))
+      .map(({ peer }) => ({ address: peer, phase: 'warm', isInbound: true }));
+    return [...known, ...initiators].map(({ address, phase, isInbound }) => ({
+      address: keyOf(address),
+      phase,
+      inbound: isInbound,
+      round_trip_ms: this.#sessions.get(idOf(address))?.roundTrip_ms ?? -1,
+    }));
   }
 
   #govern(): void {
@@ -129,7 +132,7 @@ export class Peers {
   }
 
   #do({ do: what, peer }: Action): void {
-    const session = this.#sessions.get(keyOf(peer));
+    const session = this.#sessions.get(idOf(peer));
     if (what === 'dial') void this.#dial(peer);
     else if (what === 'heat') session?.heat();
     else session?.leave();
@@ -149,7 +152,7 @@ export class Peers {
 
   async #accept(socket: Socket): Promise<void> {
     const { remoteAddress = '', remotePort = 0 } = socket;
-    const peer = { host: plainHost(remoteAddress), port: remotePort };
+    const peer = { host: plainHost(remoteAddress), port: remotePort, inboundId: this.#nextInboundId++ };
     this.#accepted++;
     socket.once('close', () => this.#accepted--);
     // Who goes away while it waits is no error of ours.
@@ -163,6 +166,7 @@ export class Peers {
     try {
       const agreement = await welcome(connection, 'node', this.#offer);
       if (!agreement) return;
+      if (agreement.initiatorOnly) connection.closeUnlessUsed(UNUSED_MS);
       this.#begin(connection, agreement, peer, true);
       if (!agreement.initiatorOnly) this.#governor.joined(peer, this.#shared.clock.monotonic_ms());
       this.#govern();
@@ -174,6 +178,7 @@ export class Peers {
   #connect(socket: Socket, peer: PeerAddress): Connection {
     const { clock, metrics } = this.#shared;
     const moved = (direction: string, n: number): void => metrics.bytes.inc({ with: 'node', direction }, n);
+    socket.setKeepAlive(true, TCP_KEEP_ALIVE_MS);
     const connection = new Connection(socket, clock, { moved });
     this.#connections.add(connection);
     void connection.closed.then((reason) => this.#ended(connection, peer, reason));
@@ -184,13 +189,13 @@ export class Peers {
     const knownPeers = (count: number): readonly PeerAddress[] =>
       this.#governor.advertised(Math.min(count, ASKED_PEERS), () => this.#shared.random.fraction());
     const session = new PeerSession({ peer, connection, agreement, isInbound, shared: this.#shared, knownPeers });
-    this.#sessions.set(keyOf(peer), session);
+    this.#sessions.set(idOf(peer), session);
     this.#log.info({ peer: keyOf(peer), isInbound, version: agreement.version }, 'connected with a node');
   }
 
   #ended(connection: Connection, peer: PeerAddress, reason: Error): void {
     this.#connections.delete(connection);
-    const wasThere = this.#sessions.delete(keyOf(peer));
+    const wasThere = this.#sessions.delete(idOf(peer));
     const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { rest_ms?: number } };
     this.#shared.metrics.ended.inc({ with: 'node', reason: code });
     const { clock, random } = this.#shared;
