@@ -270,7 +270,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     assert.match((await actor('report', 'consensus', '--home', home)).stdout, /^actor +consensus, incarnation 4/);
     const { stdout } = await actor('report', '--id', 'a-consensus-3.json', '--home', home);
     for (const part of [
-      /^reason +ACTOR_STALLED: silent for 5 s\ufffd\[31m$/m,
+      /^reason +ACTOR_STALLED: silent for 5 s\\u001b\[31m$/m,
       /^memory +heap 34 MB of 1074 MB, external 2\.0 MB, process 300 MB$/m,
       /^ +2026-01-02T03:04:00\.000Z {2}p2p {2}tell vote {2}in hand$/m,
       /^ {2}at y \(z\.ts:1:2\)$/m,

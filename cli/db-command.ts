@@ -52,7 +52,7 @@ Exit codes: 0 all agree, 1 something does not, or it could not be checked.
         if (json) {
           const sound = faults.length === 0;
           printJson({ sound, height, state_from: stateFrom, transactions, sound_to: soundTo, faults, advice });
-        } else print([...lines(report), ...advice].join('\n'));
+        } else print([...lines(report), ...advice]);
         if (faults.length > 0) process.exitCode = EXIT_FAILED;
       });
     });

@@ -45,11 +45,11 @@ export class NodeClient {
   }
 
   async getJson(path: string): Promise<unknown> {
-    return parse(this.url, await this.get(path));
+    return parseAnswer(this.url, await this.get(path));
   }
 
   async postJson(path: string, body: unknown): Promise<unknown> {
-    return parse(this.url, await this.post(path, body));
+    return parseAnswer(this.url, await this.post(path, body));
   }
 
   /** As postJson, or getJson where the body is null, of an answer that must have this shape. @throws NODE_ANSWER, and as those */
@@ -109,7 +109,8 @@ async function readAll(incoming: http.IncomingMessage, maxBytes: number): Promis
   return Buffer.concat(chunks).toString('utf8');
 }
 
-function parse(url: string, text: string): unknown {
+/** @throws NODE_ANSWER */
+export function parseAnswer(url: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

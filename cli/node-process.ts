@@ -283,8 +283,8 @@ function writeNodeFile(layout: HomeLayout, { file }: Places, adminSocket: string
   writeWhole(layout.nodeFile, `${JSON.stringify(node, null, 2)}\n`);
 }
 
-function textOf({ home }: HomeLayout, { text }: Places): string {
-  return ['', `The node in ${home} is up. Ctrl-C stops it.`, ...text.map((line) => `  ${line}`), ''].join('\n');
+function textOf({ home }: HomeLayout, { text }: Places): string[] {
+  return ['', `The node in ${home} is up. Ctrl-C stops it.`, ...text.map((line) => `  ${line}`), ''];
 }
 
 /** What an actor has written down of where it listens; null where it does not. */

@@ -1,5 +1,5 @@
-import { Command } from 'commander';
-import { usageText } from './terminal.ts';
+import { Command, Option } from 'commander';
+import { setOutputField, usageText } from './terminal.ts';
 import { version } from './version.ts';
 
 /** What asks for no command. */
@@ -57,7 +57,18 @@ Exit codes: 0 done, 1 failed, 2 wrong usage. Errors begin with a stable code.
   const commands = await Promise.all(names.map((name) => COMMANDS[name]!()));
   for (const command of commands) potoroo.addCommand(command);
   inheritAll(potoroo);
+  addFieldOptions(potoroo);
+  potoroo.hook('preAction', (_, command) => setOutputField(command.opts<{ field?: string }>().field));
   return potoroo;
+}
+
+/** Every command that has `--json` also gets `--field`. */
+function addFieldOptions(command: Command): void {
+  if (command.options.some(({ long }) => long === '--json')) {
+    const description = 'print only this field of the JSON output; nested: a.b.0';
+    command.addOption(new Option('--field <name>', description).implies({ json: true }));
+  }
+  command.commands.forEach(addFieldOptions);
 }
 
 /** Sub-commands made apart do not take over how errors end the program. */

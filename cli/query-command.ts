@@ -2,9 +2,9 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { NodeClient } from './node-client.ts';
+import { NodeClient, parseAnswer } from './node-client.ts';
 import { addressIn, hashIn, heightOf, nodeUrl, type PlaceFlags, withHeight, withNode } from './places.ts';
-import { print } from './terminal.ts';
+import { print, printJsonText } from './terminal.ts';
 
 interface Flags extends PlaceFlags {
   height?: string;
@@ -129,17 +129,18 @@ async function run(query: Query, argument: string, flags: Flags): Promise<void> 
   const client = new NodeClient(nodeUrl(flags));
   try {
     const text = body === undefined ? await client.get(path) : await client.post(path, body);
+    const answer = parseAnswer(client.url, text);
     // The node's own text: parsed and written again it would lose digits of large numbers.
-    if (flags.json) print(text.trim());
-    else for (const [name, value] of shown(query, text, client.url)) print(`${name.padEnd(14)}  ${value}`);
+    if (flags.json) printJsonText(text);
+    else for (const [name, value] of shown(query, answer, client.url)) print(`${name.padEnd(14)}  ${value}`);
   } finally {
     client.close();
   }
 }
 
-function shown(query: Query, text: string, url: string): [string, string][] {
+function shown(query: Query, answer: unknown, url: string): [string, string][] {
   try {
-    return query.show(JSON.parse(text));
+    return query.show(answer);
   } catch (cause) {
     throw new CodedError('NODE_ANSWER', `${url} answered in another shape`, {}, { cause });
   }

@@ -45,6 +45,6 @@ Examples:
       const { body, ...about } = await sendRelay(key, service, { ...flags, url: nodeUrl(flags) });
       if (flags.json) return printJson({ ...about, body });
       note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);
-      print(body);
+      print(body.split(/\r?\n/));
     });
 }

@@ -240,7 +240,7 @@ async function showRemote({ config }: SignerHome, json: boolean): Promise<void> 
   const { linkPeerId } = await import('./signer/link.ts');
   const peerId = await linkPeerId(remote_key_file);
   if (json) printJson({ remote, peer_id: peerId });
-  else print(`signer   ${remote}\npeer id  ${peerId}  (of this node, for --allow)`);
+  else print([`signer   ${remote}`, `peer id  ${peerId}  (of this node, for --allow)`]);
 }
 
 function showStatus(status: RecordStatus | null, file: string, json: boolean): void {

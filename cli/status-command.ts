@@ -36,7 +36,7 @@ Exit codes: 0 it votes or follows the chain, and nothing is wrong; 1 it does not
         process.exitCode = verdict.exit;
         if (flags.json) printJson(verdict);
         else if (flags.watch && table.live) table.draw(verdictLines(verdict));
-        else print(verdictLines(verdict).join('\n'));
+        else print(verdictLines(verdict));
       }
     });
 }

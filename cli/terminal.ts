@@ -2,6 +2,8 @@ import { basename, delimiter, dirname, relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts';
+import { printable } from '../runtime/printable.ts';
+import { selectField, toJson } from './json-text.ts';
 
 /** Exit codes of every command. */
 export const EXIT_OK = 0;
@@ -29,31 +31,38 @@ export function fromHere(path: string): string {
   return here.startsWith('..') ? path : here;
 }
 
-/** What the command was asked for. With `--json`: exactly one line of JSON. */
-export function print(text: string): void {
-  process.stdout.write(`${text}\n`);
+/** The value of `--field`, if it was given. */
+let outputField: string | undefined;
+
+/** Makes `printJson` print one field instead of the whole value. */
+export function setOutputField(path: string | undefined): void {
+  outputField = path;
 }
 
-/** Everything else: progress, hints, warnings. */
-export function note(text: string): void {
-  process.stderr.write(`${text}\n`);
+/** Prints the result of a command to standard output: one line, or a list of lines. */
+export function print(lines: string | readonly string[]): void {
+  process.stdout.write(terminalText(lines));
 }
 
-/** Prints a value as one line of JSON. Bigints are written as JSON numbers of any length. */
+/** Prints progress, hints and warnings to standard error. */
+export function note(lines: string | readonly string[]): void {
+  process.stderr.write(terminalText(lines));
+}
+
+/** All output passes through here. A line may quote the chain or a remote node, so it is escaped, line breaks included. */
+export function terminalText(lines: string | readonly string[]): string {
+  return (typeof lines === 'string' ? [lines] : lines).map((line) => `${printable(line)}\n`).join('');
+}
+
+/** Prints a value as one line of JSON, or the field of it that `--field` selects. */
 export function printJson(value: unknown): void {
-  print(toJson(value));
+  printJsonText(toJson(value));
 }
 
-function toJson(value: unknown): string {
-  if (typeof value === 'bigint') return value.toString();
-  if (Array.isArray(value)) return `[${value.map(toJson).join(',')}]`;
-  if (typeof value === 'object' && value !== null) {
-    return `{${Object.entries(value)
-      .filter(([, inner]) => inner !== undefined)
-      .map(([key, inner]) => `${JSON.stringify(key)}:${toJson(inner)}`)
-      .join(',')}}`;
-  }
-  return JSON.stringify(value) ?? 'null';
+/** As printJson, for valid JSON text. Line breaks in it can only be white space between tokens. */
+export function printJsonText(json: string): void {
+  const line = json.trim().replace(/[\r\n]+/g, ' ');
+  print(outputField === undefined ? line : selectField(line, outputField));
 }
 
 /** Codes of what a command was given: they end it with 2. */
@@ -70,8 +79,13 @@ export function report(error: unknown): number {
   const { code, message } = toErrorRecord(fileError(error));
   note(`error ${code}: ${message}`);
   // A defect of ours is of no use without the place where it happened.
-  if (code === INTERNAL_ERROR && error instanceof Error && error.stack) note(error.stack);
+  if (code === INTERNAL_ERROR && error instanceof Error && error.stack) note(stackFrames(error));
   return USAGE_CODES.has(code) ? EXIT_USAGE : EXIT_FAILED;
+}
+
+/** The stack without the message, which may hold line breaks of its own. */
+function stackFrames({ stack = '', message }: Error): string[] {
+  return stack.replace(message, '').split('\n').slice(1);
 }
 
 /** The system's refusal of a path, with a code of ours; other errors pass. */
@@ -86,7 +100,7 @@ export async function confirm(question: string): Promise<boolean> {
   if (!process.stdin.isTTY) throw usageError(`there is no terminal to ask on: ${question} Give --yes if so`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    return (await terminal.question(`${question} Type yes: `)).trim() === 'yes';
+    return (await terminal.question(`${printable(question)} Type yes: `)).trim() === 'yes';
   } finally {
     terminal.close();
   }

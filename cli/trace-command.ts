@@ -41,7 +41,7 @@ Examples:
       const hash = hashIn(text);
       const spans = await wayOf(hash, metricsUrl(homeOf(flags)));
       if (flags.json) printJson({ hash, spans });
-      else print(wayLines(spans).join('\n'));
+      else print(wayLines(spans));
     });
 }
 

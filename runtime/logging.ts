@@ -1,4 +1,5 @@
 import { type Logger, pino } from 'pino';
+import { printable } from './printable.ts';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
@@ -53,6 +54,8 @@ export function logTo(actor: string, level: LogLevel, destination: { write(line:
       base: { actor },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
+      // JSON leaves C1 controls and bidirectional overrides as they are, and logs are read in terminals.
+      hooks: { streamWrite: (line) => `${printable(line.trimEnd())}\n` },
     },
     destination,
   );

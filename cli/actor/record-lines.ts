@@ -16,7 +16,7 @@ export function crashListLines(reports: readonly Filed<CrashReport>[]): string[]
     decision,
     id,
   ]);
-  return columnLines([['time', 'actor', 'reason', 'decision', 'id'], ...rows], [0, 1, 2, 3, 4]).map(printable);
+  return columnLines([['time', 'actor', 'reason', 'decision', 'id'], ...rows], [0, 1, 2, 3, 4]);
 }
 
 export function crashLines({ path, content: report }: Filed<CrashReport>): string[] {
@@ -36,7 +36,7 @@ export function crashLines({ path, content: report }: Filed<CrashReport>): strin
     ]),
     ...messageLines(report),
     ...(report.stack === '' ? [] : ['stack', ...report.stack.split('\n').map((line) => `  ${line.trim()}`)]),
-  ].map(printable);
+  ];
 }
 
 function memoryText(memory: CrashReport['memory']): string {
@@ -61,7 +61,7 @@ export function letterListLines(letters: readonly Filed<DeadLetter>[]): string[]
     id,
   ]);
   const head = ['time', 'actor', 'from', 'message', 'deaths', 'id'];
-  return columnLines([head, ...rows], [0, 1, 2, 3, 4, 5]).map(printable);
+  return columnLines([head, ...rows], [0, 1, 2, 3, 4, 5]);
 }
 
 export function letterLines({ path, content: letter }: Filed<DeadLetter>): string[] {
@@ -77,7 +77,7 @@ export function letterLines({ path, content: letter }: Filed<DeadLetter>): strin
     ...bodyText(letter)
       .split('\n')
       .map((line) => `  ${line}`),
-  ].map(printable);
+  ];
 }
 
 function bodyText({ text, body }: DeadLetter): string {
@@ -89,9 +89,4 @@ function bodyText({ text, body }: DeadLetter): string {
 
 function fields(rows: readonly (readonly [string, string])[]): string[] {
   return rows.map(([name, value]) => `${name.padEnd(9)}  ${value}`);
-}
-
-/** What peers sent may be in it: a terminal must not obey it. */
-function printable(line: string): string {
-  return line.replace(/(?![\t\n])\p{Cc}/gu, '\ufffd');
 }

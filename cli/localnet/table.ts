@@ -1,4 +1,6 @@
+import { printable } from '../../runtime/printable.ts';
 import { columnLines } from '../columns.ts';
+import { terminalText } from '../terminal.ts';
 import type { NodeView } from './observe.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
@@ -46,14 +48,14 @@ export class LiveTable {
 
   draw(lines: readonly string[]): void {
     const width = this.#stream.columns || 80;
-    const cut = lines.map((line) => line.slice(0, width - 1));
+    const cut = lines.map((line) => printable(line).slice(0, width - 1));
     this.#stream.write(`${this.#up()}${cut.map((line) => `\x1b[2K${line}\n`).join('')}\x1b[J`);
     this.#drawn = cut.length;
   }
 
   /** A line that stays, above the table where there is one. */
   print(line: string): void {
-    this.#stream.write(`${this.#up()}${this.#drawn > 0 ? '\x1b[J' : ''}${line}\n`);
+    this.#stream.write(`${this.#up()}${this.#drawn > 0 ? '\x1b[J' : ''}${terminalText(line)}`);
     this.#drawn = 0;
   }
 

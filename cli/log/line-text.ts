@@ -1,3 +1,5 @@
+import { printable } from '../../runtime/printable.ts';
+
 /** A line of the log as a thread writes it: JSON with a few fixed fields. */
 export interface LogLine {
   readonly level: string;
@@ -97,10 +99,4 @@ function stackText({ err }: LogLine, paint: Paint): string {
   if (code !== undefined || typeof stack !== 'string') return '';
   const places = stack.split('\n').slice(1, 1 + STACK_LINES);
   return places.map((place) => `\n${paint('dim', printable(place))}`).join('');
-}
-
-/** Peers choose some of what is logged: it must not steer the terminal. */
-function printable(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
-  return text.replace(/[\x00-\x1f\x7f-\x9f]+/g, ' ');
 }

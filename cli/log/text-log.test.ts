@@ -69,7 +69,7 @@ test('what a peer has chosen does not steer the terminal', () => {
   say('info', 'p2p', 'hello\x1b[2J', { agent: '\x1b]0;title\x07\nsecond line' });
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours of our own are taken out, and no other may be left
   const text = lines.join('').replace(/\x1b\[\d+m/g, '');
-  assert.equal(text, '12-18 03:05:09 p2p: hello [2J  agent= ]0;title second line\n');
+  assert.equal(text, '12-18 03:05:09 p2p: hello\\u001b[2J  agent=\\u001b]0;title\\u0007\\u000asecond line\n');
 });
 
 test('a defect is shown with its place', () => {
