@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import type { Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
+import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
 import type { ActorStatus } from '../../../runtime/child-spec.ts';
 import type { ActorNews } from '../../../runtime/main-protocol.ts';
@@ -21,6 +22,7 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
+import { historyAnswer } from './core/node-answers.ts';
 import { call, startNode, type TestNode, wellPeers } from './test-node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
@@ -279,18 +281,78 @@ test('bad wishes, too many clients and a height that is not here are refused bef
 
 test('a request that offers another protocol is served as any other', async () => {
   const node = await start();
-  const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' };
-  const post = request(`${node.url}/v1/query/block`, {
-    method: 'POST',
-    headers: { ...headers, 'content-type': 'application/json', 'content-length': 12 },
+  const h2c = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' };
+  const offers = [h2c, { connection: 'Upgrade', upgrade: 'websocket' }];
+  for (const headers of offers.flatMap((offer) => [{ ...offer, 'content-length': 12 }, offer])) {
+    const post = request(`${node.url}/v1/query/block`, {
+      method: 'POST',
+      headers: { ...headers, 'content-type': 'application/json' },
+    });
+    post.write('{"hei');
+    setImmediate(() => post.end('ght":1}'));
+    const [response] = await once(post, 'response');
+    let text = '';
+    for await (const chunk of response) text += chunk;
+    assert.equal(response.statusCode, 200, text);
+    assert.equal(JSON.parse(text).block.block_header.height, 1);
+  }
+});
+
+test('a WebSocket handshake pipelined behind another request closes only its connection', async () => {
+  const node = await start();
+  const socket = connect(Number(new URL(node.url).port), '127.0.0.1');
+  const get = (path: string, headers = '') => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n${headers}\r\n`;
+  socket.write(get('/v1/query/height') + get('/v1/subscribe', 'connection: upgrade\r\nupgrade: websocket\r\n'));
+  await once(socket.resume(), 'close');
+  assert.equal((await node.get('/v1/query/height')).status, 200);
+});
+
+test('an EventSource that is refused for a transient reason reconnects and misses no block', async () => {
+  const node = await start({ max_subscribers: 1 });
+  const first = await new Client(node, '').opened();
+  const source = new EventSource(`${node.url}/v1/subscribe?from=2`);
+  try {
+    const [end] = await once(source, 'end');
+    assert.equal(JSON.parse(end.data).code, 'RPC_BUSY');
+    first.socket.close();
+    const [block] = await once(source, 'block');
+    assert.equal(JSON.parse(block.data).height, 2);
+  } finally {
+    source.close();
+  }
+});
+
+test('without a database, an EventSource keeps its position and a known tip admits subscribers', async () => {
+  const page = 'https://explorer.example';
+  const node = await startNode(wellPeers(), { cors_origins: [page] });
+  running.push(node);
+  const headers = { accept: 'text/event-stream', 'last-event-id': '7', origin: page };
+  const refused = await call(`${node.url}/v1/subscribe`, { headers });
+  assert.deepEqual([refused.status, refused.headers.get('access-control-allow-origin')], [200, page]);
+  assert.match(refused.text, /^retry: 1000\nid: 7\nevent: end\ndata: .*"DATABASE_UNAVAILABLE".*"from":8}\n\n$/);
+  assert.equal((await node.get('/v1/subscribe')).status, 503, 'other clients get the status');
+  assert.equal((await call(`${node.url}/v1/subscribe?events=lunch`, { headers })).status, 400);
+  heard(node).committed(7n);
+  assert.deepEqual(await stream(`${node.url}/v1/subscribe`, 1), ['id: 7'], 'its position before the first block');
+  const [event] = await new Client(node, 'events=block,node').has(1);
+  assert.match(event.health.reasons.join(), /DATABASE_UNAVAILABLE/);
+});
+
+test('recent figures are recorded while nobody subscribes', async () => {
+  const peers = wellPeers();
+  const sampled = new Promise<void>((resolve) => {
+    peers.utility.load = async () => {
+      setImmediate(resolve);
+      return { transactions: 3, bytes: 700 };
+    };
   });
-  post.write('{"hei');
-  setImmediate(() => post.end('ght":1}'));
-  const [response] = await once(post, 'response');
-  let text = '';
-  for await (const chunk of response) text += chunk;
-  assert.equal(response.statusCode, 200, text);
-  assert.equal(JSON.parse(text).block.block_header.height, 1);
+  const node = await start({}, peers);
+  heard(node).committed(tip.height);
+  heard(node).committed(await commit());
+  await sampled;
+  const [sample] = historyAnswer.parse((await node.get('/v1/node/history')).body).samples;
+  assert.deepEqual([sample?.mempool_transactions, sample?.peers], [3, 1]);
+  assert.ok(sample!.block_interval_ms! > 0 && sample!.commit_ms !== null, JSON.stringify(sample));
 });
 
 test('a node that stops takes leave of its clients', async () => {

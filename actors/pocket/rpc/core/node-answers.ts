@@ -29,6 +29,21 @@ export const actorsOfNodeAnswer = z
   .strictObject({ actors: z.array(actorFigures) })
   .describe('Parts of the node, in start order. Extension of V1.');
 
+const historySample = z.strictObject({
+  time_ms: z.int().describe("The node's clock, in ms since the epoch."),
+  transactions_per_s: figure('As in the `node` event.'),
+  block_interval_ms: figure('As in the `node` event.'),
+  commit_ms: figure('As in the `node` event.'),
+  mempool_transactions: figure('Transactions in the mempool.'),
+  peers: figure('Connected peers.'),
+  cpu: z.record(z.string(), z.number().nullable()).describe('CPU cores in use, by actor name.'),
+});
+export const historyAnswer = z
+  .strictObject({ samples: z.array(historySample) })
+  .describe(
+    'One sample every two seconds for the last two minutes, oldest first. Unknown values are null. Extension of V1.',
+  );
+
 const crash = z.strictObject({
   name: z.string(),
   actor: z.string(),
@@ -49,4 +64,5 @@ export const crashAnswer = z
   .describe('A crash report without secrets: see docs/operate/supervision.md. Extension of V1.');
 
 export type ActorFigures = z.infer<typeof actorFigures>;
+export type HistorySample = z.infer<typeof historySample>;
 export type CrashesAnswer = z.infer<typeof crashesAnswer>;

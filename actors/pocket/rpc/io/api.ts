@@ -13,6 +13,7 @@ import { historyRoutes } from './history-routes.ts';
 import { insideRoutes } from './inside-routes.ts';
 import { Figures } from './live/figures.ts';
 import { Hub } from './live/hub.ts';
+import { Recorder } from './live/recorder.ts';
 import { liveRoutes } from './live/routes.ts';
 import { nodeRoutes } from './node_routes.ts';
 import { nodeState } from './node-state.ts';
@@ -53,7 +54,10 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   liveRoutes(app, config, hub, read);
   if (config.page) {
     pageRoutes(app);
-    insideRoutes(app, { clock, config, figures, crashes: parts.crashes });
+    const recorder = new Recorder({ clock, state, queries: read, utility, p2p, figures });
+    app.addHook('onListen', async () => recorder.start());
+    app.addHook('onClose', async () => recorder.stop());
+    insideRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes });
   }
   clientRoutes(app, {
     utility,

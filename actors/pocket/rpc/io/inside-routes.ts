@@ -7,10 +7,17 @@ import type { RpcConfig } from '../config.ts';
 import { errorAnswer } from '../core/answers.ts';
 import { cached } from '../core/cached.ts';
 import { checkHost, checkPage } from '../core/live/visitors.ts';
-import { actorsOfNodeAnswer, type CrashesAnswer, crashAnswer, crashesAnswer } from '../core/node-answers.ts';
+import {
+  actorsOfNodeAnswer,
+  type CrashesAnswer,
+  crashAnswer,
+  crashesAnswer,
+  historyAnswer,
+} from '../core/node-answers.ts';
 import { redacted, withoutSecrets } from '../core/redact.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { Figures } from './live/figures.ts';
+import type { Recorder } from './live/recorder.ts';
 
 /** Reports are files: however many ask, they are read once a second. */
 const CACHE_MS = 1_000;
@@ -19,12 +26,13 @@ interface InsideParts {
   readonly clock: Clock;
   readonly config: RpcConfig;
   readonly figures: Figures;
+  readonly recorder: Recorder;
   /** Directory of crash reports. */
   readonly crashes: string;
 }
 
 /** Routes about the node from inside, for its operator: how its actors are, and what they died of. */
-export function insideRoutes(app: FastifyInstance, { clock, config, figures, crashes }: InsideParts): void {
+export function insideRoutes(app: FastifyInstance, { clock, config, figures, recorder, crashes }: InsideParts): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const onRequest = async ({ headers }: FastifyRequest): Promise<void> => {
     const visitor = { host: headers.host, origin: headers.origin };
@@ -43,6 +51,9 @@ export function insideRoutes(app: FastifyInstance, { clock, config, figures, cra
       actors: await figures.actors(),
     }),
   );
+  app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyAnswer), async () => ({
+    samples: await recorder.history(),
+  }));
   app.get('/v1/node/crashes', about('Crash reports that are kept. Extension of V1.', crashesAnswer), () => reports());
   app.get<{ Params: { name: string } }>(
     '/v1/node/crashes/:name',

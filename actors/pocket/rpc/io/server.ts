@@ -12,6 +12,8 @@ import { Gate } from '../core/gate.ts';
 import { toJson } from '../core/json.ts';
 import { RPC_ERRORS, statusOf } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
+import { isEventSource, sendRetryLater } from './live/event-stream.ts';
+import { isWebSocketRequest } from './live/upgrades.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -53,6 +55,8 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
       maxHeaderSize: HEADER_BYTES,
       headersTimeout: Math.min(config.headers_timeout_ms, config.request_timeout_ms),
       connectionsCheckingInterval: 1_000,
+      // Other upgrade offers are ignored (RFC 9110, 7.8). Spread, because the types of Node 20 lack the option.
+      ...{ shouldUpgradeCallback: isWebSocketRequest },
     },
     clientErrorHandler: answerNonHttp,
     frameworkErrors: (error, _request, reply) => sendError(parts, reply, error),
@@ -71,9 +75,11 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
       new CodedError('ROUTE_NOT_FOUND', `no route ${request.method} ${request.url}: see /v1/openapi.json`),
     ),
   );
-  admitRequests(app, parts);
+  countRequests(app, parts);
   const { cors_origins: origins } = config;
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins });
+  // After CORS: a page of another origin can only read a refusal that has those headers.
+  admitRequests(app, parts);
   await describe(app, parts.version);
   return app;
 }
@@ -121,8 +127,23 @@ declare module 'fastify' {
   }
 }
 
-/** Counts every request, and refuses those beyond the limits before their body is read. */
-function admitRequests(app: FastifyInstance, { config, metrics }: ServerParts): void {
+function countRequests(app: FastifyInstance, { metrics }: ServerParts): void {
+  app.addHook('onRequest', async (request, reply) => {
+    const route = request.routeOptions.url ?? 'unknown';
+    // `close` comes for answered and for aborted requests alike.
+    reply.raw.once('close', () => metrics.requests.inc({ route, status: String(reply.raw.statusCode) }));
+    if (request.routeOptions.config.isLasting) return;
+    const done = metrics.duration.startTimer({ route });
+    metrics.inWork.inc();
+    reply.raw.once('close', () => {
+      metrics.inWork.dec();
+      done();
+    });
+  });
+}
+
+/** Refuses requests beyond the limits before their body is read. */
+function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
   const requests = new Gate(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
   const bodies = new Gate(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
   let stopping = false;
@@ -134,25 +155,10 @@ function admitRequests(app: FastifyInstance, { config, metrics }: ServerParts): 
     if (stopping) reply.header('connection', 'close');
   });
   app.addHook('onRequest', async (request, reply) => {
-    const route = request.routeOptions.url ?? 'unknown';
-    if (request.routeOptions.config.isLasting) {
-      reply.raw.once('close', () => metrics.requests.inc({ route, status: String(reply.raw.statusCode) }));
-      if (stopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
-      return;
-    }
-    const done = metrics.duration.startTimer({ route });
-    metrics.inWork.inc();
-    const held: (() => void)[] = [];
-    // `close` comes for answered and for aborted requests alike.
-    reply.raw.once('close', () => {
-      for (const leave of held) leave();
-      metrics.inWork.dec();
-      metrics.requests.inc({ route, status: String(reply.raw.statusCode) });
-      done();
-    });
     if (stopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
-    held.push(requests.enter());
-    if (!BODILESS.has(request.method)) held.push(bodies.enter(bodyCost(request)));
+    if (request.routeOptions.config.isLasting) return;
+    reply.raw.once('close', requests.enter());
+    if (!BODILESS.has(request.method)) reply.raw.once('close', bodies.enter(bodyCost(request)));
   });
 }
 
@@ -199,7 +205,11 @@ function sendError(parts: ServerParts, reply: FastifyReply, error: unknown): Fas
   const status = statusOf(code);
   parts.metrics.refused.inc({ code });
   if (status === 500) parts.log.error({ err: error, route: reply.request.routeOptions.url }, 'request failed');
-  if (status === 503 || status === 504) reply.header('retry-after', RETRY_AFTER_S);
+  const isTransient = status === 503 || status === 504;
+  if (isTransient) reply.header('retry-after', RETRY_AFTER_S);
+  if (isTransient && reply.request.routeOptions.config.isLasting && isEventSource(reply.request.raw)) {
+    return sendRetryLater(reply, { code, message });
+  }
   if (!reply.request.raw.complete) {
     // Closed while its client still writes, a connection is reset, and takes the answer with it.
     if (isWorthDraining(reply.request, parts.config)) reply.removeHeader('connection');

@@ -79,9 +79,17 @@ const node = z
     health: healthAnswer,
     consensus: consensusStateAnswer.nullable(),
     mempool: z.strictObject({ transactions: z.int(), bytes: z.int() }).nullable(),
-    transactions_per_s: z.number().nullable().describe('Committed, over the last ten blocks.'),
+    transactions_per_s: z
+      .number()
+      .nullable()
+      .describe(
+        'Committed transactions per second over the last ten blocks; 0 if no block followed for as long as those took.',
+      ),
     block_interval_ms: z.number().nullable().describe('Average of the last ten blocks.'),
-    commit_ms: z.number().nullable().describe('From the time in the last block until it was committed here.'),
+    commit_ms: z
+      .number()
+      .nullable()
+      .describe("Time from the latest block's timestamp until this node committed it. Null during sync."),
     memory_bytes: z.int().describe('Of the whole process.'),
     actors: z.array(actorFigures),
   })

@@ -2,19 +2,19 @@ import type { Peer } from '../../../../../runtime/actor.ts';
 import type { ActorStatus } from '../../../../../runtime/child-spec.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { MainProtocol } from '../../../../../runtime/main-protocol.ts';
+import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import type { NodeEvent } from '../../core/live/events.ts';
+import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
 import { Shares } from '../../core/live/shares.ts';
 import type { ActorFigures } from '../../core/node-answers.ts';
 import { withoutSecrets } from '../../core/redact.ts';
 import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
-import type { PaceRow, Queries } from '../queries.ts';
+import type { Queries } from '../queries.ts';
 
 /** One look serves all who ask: a little less than the second after which everybody does. */
 const CACHE_MS = 900;
-/** Blocks over which speed is an average. */
-const PACE_BLOCKS = 10;
 
 export interface FigureParts {
   readonly clock: Clock;
@@ -31,18 +31,23 @@ export class Figures {
   readonly node: () => Promise<NodeEvent>;
   readonly #parts: FigureParts;
   readonly #shares = new Shares();
-  /** The last block that was heard of, and when. */
-  #heard = { height: -1n, at_ms: 0 };
+  #lastCommit: LastCommit = { height: -1n, seenAtMs: 0, isLive: false };
 
   constructor(parts: FigureParts) {
     this.#parts = parts;
-    this.actors = cached(parts.clock, CACHE_MS, () => this.#askActors());
+    this.actors = cached(parts.clock, CACHE_MS, () => this.readActors());
     this.node = cached(parts.clock, CACHE_MS, () => this.#look());
   }
 
   /** The block of this height was committed just now. */
   heard(height: bigint): void {
-    if (height > this.#heard.height) this.#heard = { height, at_ms: this.#parts.clock.now() };
+    const last = this.#lastCommit.height;
+    if (height > last) this.#lastCommit = { height, seenAtMs: this.#parts.clock.now(), isLive: height === last + 1n };
+  }
+
+  /** @param consensus its current state; null if unknown */
+  lastCommit(consensus: Pick<ConsensusState, 'syncing'> | null): LastCommit {
+    return consensus?.syncing === false ? this.#lastCommit : { ...this.#lastCommit, isLive: false };
   }
 
   async #look(): Promise<NodeEvent> {
@@ -67,19 +72,14 @@ export class Figures {
         sync: consensus.sync,
       },
       mempool,
-      ...speedOf(pace ?? []),
-      commit_ms: this.#commitTime(pace?.[0]),
+      ...measurePace(pace ?? [], this.lastCommit(consensus), clock.now()),
       memory_bytes: process.memoryUsage.rss(),
       actors: actors ?? [],
     };
   }
 
-  #commitTime(latest: PaceRow | undefined): number | null {
-    const { height, at_ms } = this.#heard;
-    return latest?.height === height ? Math.max(0, at_ms - Number(latest.timestamp_ms)) : null;
-  }
-
-  async #askActors(): Promise<ActorFigures[]> {
+  /** Like `actors`, without the cache. */
+  async readActors(): Promise<ActorFigures[]> {
     const { actors } = await this.#parts.supervisor.ask('actors', {}, { timeout_ms: HEALTH_TIMEOUT_MS });
     return actors.map((actor) => this.#figuresOf(actor));
   }
@@ -111,18 +111,6 @@ export class Figures {
   }
 }
 
-/** @param blocks the last ones, newest first */
-function speedOf(blocks: readonly PaceRow[]): Pick<NodeEvent, 'transactions_per_s' | 'block_interval_ms'> {
-  const span_ms = Number((blocks[0]?.timestamp_ms ?? 0n) - (blocks.at(-1)?.timestamp_ms ?? 0n));
-  // The oldest only tells when the others began. Genesis is as old as its author says.
-  if (span_ms <= 0 || blocks.at(-1)!.height === 0n) return { transactions_per_s: null, block_interval_ms: null };
-  const transactions = blocks.slice(0, -1).reduce((sum, block) => sum + block.transactions, 0);
-  return {
-    transactions_per_s: Math.round((transactions * 10_000) / span_ms) / 10,
-    block_interval_ms: Math.round(span_ms / (blocks.length - 1)),
-  };
-}
-
-function orNull<T>(answer: Promise<T>): Promise<T | null> {
+export function orNull<T>(answer: Promise<T>): Promise<T | null> {
   return answer.catch(() => null);
 }

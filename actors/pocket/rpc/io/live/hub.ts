@@ -77,9 +77,17 @@ export class Hub {
     await this.#greet(subscriber);
   }
 
-  /** The latest committed height. @throws DATABASE_UNAVAILABLE */
-  async tip(): Promise<bigint> {
-    this.heard(await this.#parts.queries.tip());
+  /**
+   * The latest committed height. While the database is unavailable, the last one that consensus reported.
+   * @throws DATABASE_UNAVAILABLE if no height is known
+   */
+  async knownTip(): Promise<bigint> {
+    try {
+      this.heard(await this.#parts.queries.tip());
+    } catch (error) {
+      if (this.#tip < 0n) throw error;
+      this.#passes(error);
+    }
     return this.#tip;
   }
 
@@ -176,7 +184,7 @@ export class Hub {
     }
     metrics.subscriberBytes.set(waiting_bytes);
     // Consensus tells of new heights; where it is silent, the database is asked.
-    this.tip().catch(this.#passes);
+    this.knownTip().catch(this.#passes);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});
     if (this.#isWanted('node')) figures.node().then((event) => this.#tell(event), this.#passes);
   }

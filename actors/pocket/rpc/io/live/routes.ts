@@ -9,14 +9,11 @@ import { subscribeQuery } from '../../core/live/request.ts';
 import { checkHost, checkPage } from '../../core/live/visitors.ts';
 import { isOfChain, type Wish } from '../../core/live/wish.ts';
 import type { Queries } from '../queries.ts';
+import { lastEventHeight, startEventStream } from './event-stream.ts';
 import type { Hub } from './hub.ts';
 import { eventStreamOutlet, webSocketOutlet } from './outlets.ts';
 import type { Outlet } from './subscriber.ts';
-import { Upgrades } from './upgrades.ts';
-
-const PATH = '/v1/subscribe';
-/** An event source that was cut off comes back after this, ms. */
-const RETRY_ms = 1_000;
+import { SUBSCRIBE_PATH, Upgrades } from './upgrades.ts';
 
 type Query = z.infer<typeof subscribeQuery>;
 
@@ -28,11 +25,11 @@ const FAILURES = { 400: errorAnswer, 403: errorAnswer, 404: errorAnswer, 503: er
 
 /** The route of those who follow the node. */
 export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
-  const upgrades = new Upgrades(app, PATH);
+  const upgrades = new Upgrades(app);
   const gate = new Gate(config.max_subscribers, 'rpc.max_subscribers');
   app.addHook('preClose', async () => hub.close());
   app.get<{ Querystring: Query }>(
-    PATH,
+    SUBSCRIBE_PATH,
     {
       // A request for the head alone would never end.
       exposeHeadRoute: false,
@@ -48,8 +45,9 @@ export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, qu
       const wish = admitted(request, config);
       reply.raw.once('close', gate.enter());
       // How the node is can be followed without its database, too.
-      const next = isOfChain(wish) ? await beginning(request, await hub.tip(), queries) : 0n;
-      const outlet = await openOutlet(request, reply, upgrades);
+      const next = isOfChain(wish) ? await beginning(request, await hub.knownTip(), queries) : 0n;
+      const hasPosition = request.query.from !== undefined || lastEventHeight(request.raw) !== null;
+      const outlet = await openOutlet(reply, upgrades, isOfChain(wish) && !hasPosition ? next - 1n : null);
       await hub.join(wish, outlet, next);
     },
   );
@@ -69,20 +67,19 @@ function admitted({ headers, query }: FastifyRequest<{ Querystring: Query }>, { 
 
 /** The first height that a client gets. One that is not committed yet is waited for. @throws BLOCK_NOT_FOUND */
 async function beginning(
-  { headers, query }: FastifyRequest<{ Querystring: Query }>,
+  { raw, query }: FastifyRequest<{ Querystring: Query }>,
   tip: bigint,
   queries: Queries,
 ): Promise<bigint> {
-  const last = headers['last-event-id'];
-  const isHeight = typeof last === 'string' && /^\d{1,15}$/.test(last);
+  const last = lastEventHeight(raw);
   // Whoever connects again repeats the query of the first time.
-  const from = isHeight ? BigInt(last) + 1n : (query.from ?? tip + 1n);
+  const from = last === null ? (query.from ?? tip + 1n) : last + 1n;
   if (from <= tip) await queries.committed(from);
   return from;
 }
 
-async function openOutlet(request: FastifyRequest, reply: FastifyReply, upgrades: Upgrades): Promise<Outlet> {
-  const { raw } = request;
+async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: bigint | null): Promise<Outlet> {
+  const { raw } = reply.request;
   const { socket } = raw;
   reply.hijack();
   // Silence is normal here; who is gone is found out by signs of life.
@@ -91,14 +88,6 @@ async function openOutlet(request: FastifyRequest, reply: FastifyReply, upgrades
     reply.raw.statusCode = 101;
     return webSocketOutlet(await upgrades.accept(raw), socket);
   }
-  for (const [name, value] of Object.entries(reply.getHeaders()))
-    if (value !== undefined) reply.raw.setHeader(name, value);
-  reply.raw.writeHead(200, {
-    'content-type': 'text/event-stream; charset=utf-8',
-    'cache-control': 'no-store',
-    // nginx would keep events until it has some kilobytes of them.
-    'x-accel-buffering': 'no',
-  });
-  reply.raw.write(`retry: ${RETRY_ms}\n\n`);
+  startEventStream(reply, resumeAfter);
   return eventStreamOutlet(reply.raw, socket);
 }

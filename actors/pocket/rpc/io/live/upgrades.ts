@@ -9,7 +9,16 @@ const MAX_MESSAGE_BYTES = 4_096;
 /** Headers that offer another protocol. */
 const OFFERS = new Set(['upgrade', 'http2-settings']);
 
-/** Requests to one route that want to become a WebSocket. They go the way of all others until they are accepted. */
+export const SUBSCRIBE_PATH = '/v1/subscribe';
+
+/** True for the only upgrade that the API accepts: a WebSocket handshake, without a body, on the subscription route. */
+export function isWebSocketRequest({ method, url, headers }: IncomingMessage): boolean {
+  const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
+  const isRoute = method === 'GET' && url?.split('?', 1)[0] === SUBSCRIBE_PATH;
+  return isRoute && !hasBody && /^websocket$/i.test(headers.upgrade ?? '');
+}
+
+/** WebSocket handshakes. They pass through the same hooks and validation as other requests until they are accepted. */
 export class Upgrades {
   readonly #waiting = new WeakMap<IncomingMessage, Buffer>();
   readonly #server = new WebSocketServer({
@@ -20,15 +29,19 @@ export class Upgrades {
     autoPong: false,
   });
 
-  constructor(app: FastifyInstance, path: string) {
+  constructor(app: FastifyInstance) {
     app.server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      const isOurs = request.url?.split('?', 1)[0] === path && /^websocket$/i.test(request.headers.upgrade ?? '');
-      if (!isOurs) return serveAnyway(app.server, request, socket, head);
+      if (!isWebSocketRequest(request)) return serveAnyway(app.server, request, socket, head);
       socket.on('error', () => socket.destroy());
       this.#waiting.set(request, head);
       const response = new ServerResponse(request);
       response.shouldKeepAlive = false;
-      response.assignSocket(socket);
+      try {
+        response.assignSocket(socket);
+      } catch {
+        // The handshake was pipelined behind a request whose response still owns the socket.
+        return void socket.destroy();
+      }
       // What is answered as a page is refused: there is nothing more to come.
       response.on('finish', () => socket.destroySoon());
       app.routing(request, response);
@@ -47,8 +60,9 @@ export class Upgrades {
 }
 
 /**
- * Clients may offer another protocol with any request, as Java's does with HTTP/2, and expect an answer where it is not taken.
- * Node has stopped reading then: the request is put back without the offer, as if it had come that way.
+ * Serves a request over HTTP/1.1 that offers another protocol, as Java's client does with HTTP/2. Only Node versions without
+ * `shouldUpgradeCallback` (before 22.21 and 24.9) get here. They stop parsing after the headers, so the request is put back on
+ * the socket without the offer.
  */
 function serveAnyway(server: Server, request: IncomingMessage, socket: Socket, head: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request;

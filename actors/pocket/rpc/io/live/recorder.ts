@@ -1,0 +1,83 @@
+import type { Peer } from '../../../../../runtime/actor.ts';
+import type { P2pProtocol } from '../../../p2p/protocol.ts';
+import { cached } from '../../core/cached.ts';
+import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
+import type { HistorySample } from '../../core/node-answers.ts';
+import { HEALTH_TIMEOUT_MS } from '../node-state.ts';
+import { type FigureParts, type Figures, orNull } from './figures.ts';
+
+/** Threads report their CPU time at this interval. */
+const SAMPLE_INTERVAL_MS = 2_000;
+/** Two minutes: the width of the page's charts. */
+const MAX_SAMPLES = 60;
+/** Blocks read for one response. Samples older than these get no block figures. */
+const MAX_BLOCKS = 2_000;
+const CACHE_MS = 900;
+
+interface RecorderParts extends Omit<FigureParts, 'version' | 'supervisor'> {
+  readonly figures: Figures;
+  readonly p2p: Peer<P2pProtocol>;
+}
+
+interface Sample extends Pick<HistorySample, 'time_ms' | 'mempool_transactions' | 'peers' | 'cpu'> {
+  readonly commit: LastCommit;
+}
+
+/**
+ * Keeps the node's recent figures, so that the page opens with full charts. Sampling never queries the database: figures that
+ * follow from blocks are computed when the history is requested.
+ */
+export class Recorder {
+  /** Oldest first. */
+  readonly history: () => Promise<HistorySample[]>;
+  readonly #parts: RecorderParts;
+  readonly #samples: Sample[] = [];
+  #cancel = (): void => undefined;
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
+    this.history = cached(parts.clock, CACHE_MS, () => this.#readHistory());
+  }
+
+  start(): void {
+    this.#cancel = this.#parts.clock.after(SAMPLE_INTERVAL_MS, () => {
+      this.start();
+      void this.#sample();
+    });
+  }
+
+  stop(): void {
+    this.#cancel();
+  }
+
+  async #sample(): Promise<void> {
+    const { clock, figures, p2p, state, utility } = this.#parts;
+    const options = { timeout_ms: HEALTH_TIMEOUT_MS };
+    const [consensus, mempool, network, actors] = await Promise.all([
+      orNull(state.consensus()),
+      orNull(utility.ask('load', {}, options)),
+      orNull(p2p.ask('peers', {}, options)),
+      orNull(figures.readActors()),
+    ]);
+    this.#samples.push({
+      time_ms: clock.now(),
+      commit: figures.lastCommit(consensus),
+      mempool_transactions: mempool?.transactions ?? null,
+      peers: network?.peers.filter(({ connected }) => connected).length ?? null,
+      cpu: Object.fromEntries((actors ?? []).map(({ name, cpu }) => [name, cpu])),
+    });
+    if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
+  }
+
+  async #readHistory(): Promise<HistorySample[]> {
+    const { figures, queries } = this.#parts;
+    const samples = [...this.#samples];
+    const newBlocks = Number(figures.lastCommit(null).height - (samples[0]?.commit.height ?? 0n));
+    // Twice the window: the database may be ahead of the last commit that was reported.
+    const blocks = (await orNull(queries.pace(Math.min(MAX_BLOCKS, newBlocks + 2 * PACE_BLOCKS)))) ?? [];
+    return samples.map(({ commit, ...sample }) => {
+      const window = blocks.filter(({ height }) => height <= commit.height).slice(0, PACE_BLOCKS);
+      return { ...sample, ...measurePace(window, commit, sample.time_ms) };
+    });
+  }
+}
