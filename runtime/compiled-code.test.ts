@@ -34,6 +34,7 @@ describe('the script of an actor', () => {
   beforeEach(() => {
     rmSync(compiled, { recursive: true, force: true });
     seen.length = 0;
+    process.setSourceMapsEnabled(false);
   });
 
   it('runs with what was compiled for an earlier thread', () => {
@@ -56,6 +57,16 @@ describe('the script of an actor', () => {
       assert.notDeepEqual(readFileSync(kept()), damaged);
     }
     assert.equal(seen.length, 4);
+  });
+
+  it('names source files in stack traces when source maps are enabled', () => {
+    const mapped = join(folder, 'mapped.cjs');
+    const map = { version: 3, sources: ['original.ts'], names: [], mappings: 'AAAA' };
+    writeFileSync(`${mapped}.map`, JSON.stringify(map));
+    writeFileSync(mapped, 'keepCode(); seen.push(new Error(moduleUrl).stack);\n//# sourceMappingURL=mapped.cjs.map\n');
+    process.setSourceMapsEnabled(true);
+    runCompiled(pathToFileURL(mapped));
+    assert.match(seen[0]!, /mapped\.cjs\n.*original\.ts:1:1/);
   });
 
   it('runs where nothing can be kept', () => {

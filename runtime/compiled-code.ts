@@ -2,36 +2,42 @@ import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { constants, Script } from 'node:vm';
+import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { writeWhole } from './whole-file.ts';
 
-/** Of the checksum behind the code. */
+/** Size of the CRC-32 that follows the cached code. */
 const SUM_BYTES = 4;
 
 /**
- * Runs the bundled script of an actor with what V8 compiled of it for an earlier thread, of any process: to compile it again takes a
- * fifth of the time in which a node starts. V8 refuses what another version of it made, or itself with other flags.
- * @param url of the script: ASCII text in which are defined `require`, `moduleUrl` (its own place) and `keepCode`, to be called
- * once the actor has done all that a start needs
+ * Runs an actor's bundled script, using V8's code cache from an earlier thread or process. Compiling takes a fifth of a node's
+ * start-up time. V8 rejects a cache that was made by another version or with other flags.
+ * @param url the script: ASCII text without import(). It can use `require`, `moduleUrl` (its own URL) and `keepCode`, which it
+ * calls once the actor has started.
  */
 export function runCompiled(url: URL): void {
   const file = fileURLToPath(url);
+  const require = createRequire(url);
+  if (process.sourceMapsEnabled) {
+    // Node applies source maps only to files that its own loaders have read.
+    Object.assign(globalThis, { moduleUrl: url.href, keepCode: () => undefined });
+    require(file);
+    return;
+  }
   const kept = join(dirname(file), 'compiled', `${basename(file)}.${process.version}-${process.arch}`);
   const cachedData = readKept(kept);
   const script = new Script(`(function (require, moduleUrl, keepCode) {${readFileSync(file, 'latin1')}\n})`, {
     filename: file,
-    importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
     ...(cachedData && { cachedData }),
   });
-  script.runInThisContext()(createRequire(url), url.href, () => {
-    // Where several nodes start, the first one keeps it for all.
+  script.runInThisContext()(require, url.href, () => {
+    // When several nodes start together, only the first one writes the cache.
     const isKept = cachedData === undefined ? readKept(kept) !== undefined : !script.cachedDataRejected;
     if (!isKept) keep(kept, script);
   });
 }
 
-/** What was kept, if it is whole: V8 takes changed bytes for code, and the process dies of them. */
+/** Returns the cached code if its checksum matches. V8 would execute corrupt bytes and crash the process. */
 function readKept(path: string): Buffer | undefined {
   try {
     const bytes = readFileSync(path);
@@ -45,7 +51,7 @@ function readKept(path: string): Buffer | undefined {
 function keep(path: string, script: Script): void {
   const folder = dirname(path);
   try {
-    // Who owns the packages could not delete what root leaves there.
+    // The owner of the installation could not delete files that root leaves there.
     if (process.getuid !== undefined && process.getuid() !== statSync(dirname(folder)).uid) return;
     mkdirSync(folder, { recursive: true });
     const code = script.createCachedData();
@@ -53,6 +59,6 @@ function keep(path: string, script: Script): void {
     sum.writeUInt32BE(crc32(code));
     writeWhole(path, Buffer.concat([code, sum]));
   } catch {
-    // A read-only disk, for one: every start compiles.
+    // The cache is optional. On a read-only file system, every start compiles the script.
   }
 }

@@ -1,22 +1,38 @@
 /**
- * Builds what is stale, in two parts. `product` is what is installed and run: the kernels in wasm/build, the bundles in
- * dist/threads, the web page in dist/page, the declarations in dist/types. `tests` is every source compiled by itself into
- * dist, with the packages that they import, for tests, benchmarks and the generated docs. Without a parameter: both.
+ * Builds the parts that are out of date. Without arguments it builds both.
+ *
+ * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), web page (dist/page), type declarations
+ *   (dist/types), licence notices and the SBOM.
+ * - `tests` compiles every source file into dist, for tests, benchmarks and the generated docs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bundledPackages } from './bundled-packages.mjs';
+import { findCommit } from './commit.mjs';
+import { licences } from './licences.mjs';
 import { newest_ms } from './newest.mjs';
+import { sbom } from './sbom.mjs';
 import { SOURCES } from './sources.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const dist = join(root, 'dist');
 const types = join(dist, 'types');
 
-/** What each part writes at its end. */
+/** Marker files that record when each part was last built. */
 const BUILT = { product: join(dist, '.product'), tests: join(dist, '.built') };
+
+/** Read by runtime/build-commit.ts. */
+const COMMIT = join(dist, 'threads', 'commit.txt');
+
+const KEEPING_EARLIER_BUILD =
+  'potoroo: keeping the earlier build, because the development packages are missing (npm ci)';
+const CANNOT_BUILD = `potoroo: cannot build, because the development packages are not installed.
+In a checkout, run: npm ci --include=dev
+npm omits these packages when it installs from Git with --global. Build the package first, then install it:
+  npm install --global "./$(npm pack --silent git+URL)"`;
 
 const BUILD = {
   async product() {
@@ -27,13 +43,16 @@ const BUILD = {
     // The kernels take one core, the compiler the other.
     const declared = compile('tsconfig.types.json');
     await buildKernels();
-    await Promise.all([bundleThreads(dist), bundlePage(dist)]);
+    const [threads, page] = await Promise.all([bundleThreads(dist), bundlePage(dist)]);
+    writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));
+    writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
+    writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, ...page])));
     await declared;
     keepDeclarationsOf(join(types, 'actors/pocket/chain/library.d.ts'));
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.
-    const kept = ['threads', 'page', 'types', '.product', 'node_modules'];
+    const kept = ['threads', 'page', 'types', 'sbom.cdx.json', '.product', 'node_modules'];
     for (const name of existsSync(dist) ? readdirSync(dist) : []) {
       if (!kept.includes(name)) rmSync(join(dist, name), { recursive: true });
     }
@@ -43,14 +62,14 @@ const BUILD = {
   },
 };
 
-/** The native compiler takes a sixth of the time. Its predecessor is installed for dependency-cruiser, which needs its API. */
+/** The native compiler is six times faster. The `typescript` package is installed only because dependency-cruiser needs its API. */
 async function compile(project) {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   const [code] = await once(spawn(process.execPath, [tsc, '-p', project], { cwd: root, stdio: 'inherit' }), 'exit');
   if (code !== 0) process.exit(1);
 }
 
-/** The compiler declares all that the library runs; its users see only what its declarations refer to. */
+/** Deletes the declaration files that the library's public types do not refer to. */
 function keepDeclarationsOf(library) {
   const needed = new Set([library]);
   for (const file of needed) {
@@ -64,16 +83,25 @@ function keepDeclarationsOf(library) {
   }
 }
 
+function recordedCommit() {
+  return existsSync(COMMIT) ? readFileSync(COMMIT, 'utf8') : undefined;
+}
+
 const changed_ms = Math.max(...SOURCES.map((source) => newest_ms(join(root, source))));
 const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUILD);
 const stale = parts.filter((part) => newest_ms(BUILT[part]) < changed_ms);
 if (stale.length > 0 && !existsSync(join(root, 'node_modules/esbuild'))) {
-  // Whoever installs a checkout without them runs what was built before.
-  console.error('potoroo: not built anew, because the development packages are not installed (npm ci)');
-  process.exit();
+  const hasEarlierBuild = stale.every((part) => existsSync(BUILT[part]));
+  console.error(hasEarlierBuild ? KEEPING_EARLIER_BUILD : CANNOT_BUILD);
+  process.exit(hasEarlierBuild ? 0 : 1);
 }
+const commit = findCommit(root, process.env.POTOROO_COMMIT);
 for (const part of stale) {
   console.error(`potoroo: building (${part})`);
+  // A build that fails halfway must not count as an earlier build.
+  rmSync(BUILT[part], { force: true });
   await BUILD[part]();
   writeFileSync(BUILT[part], '');
 }
+// Committing changes no source file, so this is checked even when nothing is stale.
+if (parts.includes('product') && commit !== undefined && commit !== recordedCommit()) writeFileSync(COMMIT, commit);

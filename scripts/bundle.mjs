@@ -1,18 +1,16 @@
 /**
- * Bundles the product into dist/threads/: the command, each actor, the other threads, and the light client, with the
- * packages that they import. Reading hundreds of modules is half of the time that a dead actor is away, and who installs
- * potoroo gets the very versions of these packages that were tested.
+ * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that they
+ * import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested package versions.
  */
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { leanPackages } from './lean-packages.mjs';
-import { licences } from './licences.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** Files that are run or imported from outside, by the names of their bundles; the actors come to these. */
+/** Entry points other than actors, by bundle name. */
 const ENTRIES = {
   main: 'cli/main.ts',
   'load-worker': 'cli/load/load-worker.ts',
@@ -21,13 +19,13 @@ const ENTRIES = {
   'light-client': 'actors/pocket/chain/library.ts',
 };
 
-/** These look for files of their own beside themselves: they are installed as packages (`dependencies`). */
+/** Packages that load files from their own directory at run time. They are installed as `dependencies`. */
 const UNBUNDLED = ['piscina'];
 
-/** Its main file requires its parts in a way that no bundler can follow. */
+/** The main file of jsonc-parser loads its parts in a way that a bundler cannot follow. */
 const MODULES = { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' };
 
-/** Packages in CommonJS require Node's own modules. */
+/** Bundled CommonJS packages need `require` for Node's built-in modules. */
 const REQUIRE = `import { createRequire as requireFrom } from 'node:module';
 const require = requireFrom(import.meta.url);`;
 
@@ -40,19 +38,24 @@ const BUNDLE = {
   logLevel: 'warning',
 };
 
-/** Modules that share what they have in common. */
+/** ES modules with shared chunks. */
 export const PARTS = { ...BUNDLE, splitting: true, format: 'esm', banner: { js: REQUIRE } };
 
-/** One script, of which V8 can keep what it compiles: see runtime/compiled-code.ts, which defines `moduleUrl`. */
+/** A single script, which V8's code cache can store. See runtime/compiled-code.ts, which defines `moduleUrl`. */
 const SCRIPT = {
   ...BUNDLE,
   format: 'cjs',
+  // On Node 20, import() fails in a script that was loaded from the code cache. esbuild replaces it with require().
+  supported: { 'dynamic-import': false },
   define: { 'import.meta.url': 'moduleUrl' },
   entryNames: '[name]-[hash]',
   outExtension: { '.js': '.cjs' },
 };
 
-/** Folders of the actors, by name: those with a definition in index.ts. */
+/** A call of import() outside comments. A method named `import` is followed by its body. */
+const DYNAMIC_IMPORT = /^(?!\s*(?:\*|\/[/*])).*(?<![\w$.#])import\((?![\w, ]*\) \{).*/m;
+
+/** The name and directory of each actor. An actor is a directory with an index.ts. */
 function actors() {
   const folders = readdirSync(join(root, 'actors')).flatMap((protocol) =>
     readdirSync(join(root, 'actors', protocol)).map((name) => [name, `actors/${protocol}/${name}`]),
@@ -60,7 +63,7 @@ function actors() {
   return folders.filter(([, folder]) => existsSync(join(root, folder, 'index.ts')));
 }
 
-/** Entries that are not files, named `written:…`: @param textOf what stands in the one of a name */
+/** Plugin for generated entry points named `written:NAME`. @param textOf returns the source text for a name */
 export function writtenEntries(textOf) {
   return {
     name: 'written-entries',
@@ -71,32 +74,32 @@ export function writtenEntries(textOf) {
   };
 }
 
-/** An actor's entry: two lines that serve its definition. */
+/** An actor's entry point, which serves its definition. */
 const actorEntries = writtenEntries(
   (path) => `import { serveActor } from './runtime/serve-actor.ts';
 serveActor(() => import('./${path}/index.ts'), keepCode);`,
 );
 
 /**
- * Writes dist/threads/. It lies as deep as the modules that refer to files by their own place, so that these references
- * hold (wasm/build, verify-worker).
+ * Writes dist/threads/ and returns esbuild's metafiles. The directory has the same depth as the compiled modules that
+ * locate files relative to themselves (wasm/build, verify-worker), so those paths stay valid.
  */
 export async function bundleThreads(dist) {
   const folder = join(dist, 'threads');
-  // What is shared has names that change with its content.
+  // File names contain content hashes, so old files would accumulate.
   rmSync(folder, { recursive: true, force: true });
-  const bundles = await Promise.all([
+  return Promise.all([
     bundle({ ...PARTS, outdir: folder, entryPoints: ENTRIES }),
     ...actors().map(([name, path]) => bundleActor(folder, name, path)),
   ]);
-  const files = bundles.flatMap(({ inputs }) => Object.keys(inputs));
-  writeFileSync(join(folder, 'LICENSES.txt'), licences([...new Set(files)]));
 }
 
-/** Writes the script of an actor, and the module that a thread is started with. */
+/** Writes an actor's script and the module that its thread starts from. */
 async function bundleActor(folder, name, path) {
   const made = await bundle({ ...SCRIPT, outdir: folder, entryPoints: { [name]: `written:${path}` } });
-  const [script] = Object.keys(made.outputs);
+  const script = Object.keys(made.outputs).find((file) => file.endsWith('.cjs'));
+  const [call] = DYNAMIC_IMPORT.exec(readFileSync(join(root, script), 'latin1')) ?? [];
+  if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
   const module = `import { runCompiled } from './compiled-code.js';
 runCompiled(new URL('./${basename(script)}', import.meta.url));
 `;
@@ -104,9 +107,19 @@ runCompiled(new URL('./${basename(script)}', import.meta.url));
   return made;
 }
 
-/** Resolves with what was read and written. */
+/** Returns esbuild's metafile. */
 async function bundle(options) {
   const plugins = [actorEntries, leanPackages];
-  const { metafile } = await build({ ...options, plugins, external: UNBUNDLED, legalComments: 'none', metafile: true });
+  const { metafile } = await build({
+    ...options,
+    plugins,
+    external: UNBUNDLED,
+    // scripts/licences.mjs collects these comments.
+    legalComments: 'none',
+    // Node reads the maps only under --enable-source-maps. They name files and lines, and omit the source text.
+    sourcemap: true,
+    sourcesContent: false,
+    metafile: true,
+  });
   return metafile;
 }

@@ -1,6 +1,6 @@
 /**
- * Bundles the web page into dist/page/: index.html, and files whose names change with their contents. Each is there compressed,
- * too, so that a node that serves them only reads.
+ * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each file also gets a
+ * gzipped copy, so that the node does not have to compress it.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,16 +9,15 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { leanPackages } from './lean-packages.mjs';
-import { licences } from './licences.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const sources = join(root, 'web');
 const kernels = join(root, 'wasm', 'build');
 
-/** Kernels that the light client asks for: signatures and tries. */
+/** The kernels that the light client needs: signatures and tries. */
 const KERNEL = /^(?:ed25519|trie)\.\w+\.wasm$/;
 
-/** In a browser one file stands for all modules of Node. */
+/** In the browser, one file replaces all of Node's built-in modules. */
 const nodeModules = {
   name: 'node-modules',
   setup({ onResolve }) {
@@ -26,13 +25,13 @@ const nodeModules = {
   },
 };
 
-/** @param dist where the kernels are built already */
+/** Writes dist/page/ and returns esbuild's metafiles. The kernels must already be built. */
 export async function bundlePage(dist) {
   const folder = join(dist, 'page');
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
 
-  /** Copies a file that no bundle has, and returns its new name. */
+  /** Copies a file that is not part of a bundle and returns its new name. */
   const copy = (path) => {
     const bytes = readFileSync(path);
     const digest = createHash('sha256').update(bytes).digest('hex').slice(0, 8);
@@ -41,7 +40,7 @@ export async function bundlePage(dist) {
     writeFileSync(join(folder, name), bytes);
     return name;
   };
-  const inputs = [];
+  const metafiles = [];
   /** Returns the names of the bundles, in the order of their entries. */
   const bundle = async (entryPoints, options) => {
     const { metafile } = await build({
@@ -54,11 +53,14 @@ export async function bundlePage(dist) {
       format: 'esm',
       target: 'es2022',
       legalComments: 'none',
+      // The node does not serve the maps, so the bundles do not link to them.
+      sourcemap: 'external',
+      sourcesContent: false,
       logLevel: 'warning',
       metafile: true,
       ...options,
     });
-    inputs.push(...Object.keys(metafile.inputs));
+    metafiles.push(metafile);
     const outputs = Object.entries(metafile.outputs);
     return entryPoints.map((entry) => basename(outputs.find(([, { entryPoint }]) => entryPoint === entry)[0]));
   };
@@ -80,8 +82,8 @@ export async function bundlePage(dist) {
     join(folder, 'index.html'),
     html.replaceAll(/\b(?:SCRIPT|STYLE|ICON)\b/g, (name) => `assets/${names[name]}`),
   );
-  for (const file of readdirSync(folder)) {
+  for (const file of readdirSync(folder).filter((name) => !name.endsWith('.map'))) {
     writeFileSync(join(folder, `${file}.gz`), gzipSync(readFileSync(join(folder, file)), { level: 9 }));
   }
-  writeFileSync(join(folder, 'LICENSES.txt'), licences(inputs));
+  return metafiles;
 }

@@ -15,8 +15,9 @@ const run = promisify(execFile);
 /** Everything that may be in the package. */
 const PRODUCT = [
   /^(package\.json|README\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
-  /^dist\/threads\/([\w-]+\.c?js|LICENSES\.txt)$/,
-  /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz)?|LICENSES\.txt)$/,
+  /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
+  /^dist\/sbom\.cdx\.json$/,
+  /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
   /^dist\/types\/[\w/-]+\.d\.ts$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^docs\/(operate|relays|byron|reference|develop)\/[\w.-]+\.(md|json)$/,
