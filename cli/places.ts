@@ -52,7 +52,16 @@ export function withHome(command: Command): Command {
 
 /** The home that is meant where none is named. */
 export function defaultHome(): string {
-  return process.env.POTOROO_HOME || join(homedir(), '.potoroo');
+  return process.env.POTOROO_HOME || join(userHome(), '.potoroo');
+}
+
+/** A container may run under a uid that has neither HOME nor a passwd entry. Docker sets HOME to / for such a user. */
+function userHome(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }
 
 /** True if there is a home that is meant where none is named. */

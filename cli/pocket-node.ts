@@ -1,8 +1,9 @@
-import { statSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../actors/pocket/node.ts';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import type { NodeConfig } from '../config/schema.ts';
+import { protectSecret } from '../runtime/input/secret-access.ts';
 import { withoutPassword } from '../runtime/secrets.ts';
 import { type NodeKind, type Places, published } from './node-process.ts';
 import { thisProgram } from './terminal.ts';
@@ -31,8 +32,14 @@ function withAddressFiles(config: NodeConfig, layout: HomeLayout): NodeConfig {
 function warnIfExposed({ home, config, log }: NodeOptions): void {
   const { url } = config.database;
   const file = homeLayout(home).config;
-  if (withoutPassword(url) === url || (statSync(file).mode & 0o077) === 0) return;
-  log.warn({ file }, 'database.url has a password, and other users can read the file: chmod 600 it');
+  if (withoutPassword(url) === url) return;
+  const fd = openSync(file, 'r');
+  try {
+    if (protectSecret(fd, file) === null) return;
+    log.warn({ file }, 'database.url has a password, and other users can read the file: chmod 600 it');
+  } finally {
+    closeSync(fd);
+  }
 }
 
 function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: NodeConfig, node: RunningNode): Places {

@@ -5,6 +5,7 @@ import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readBytes } from '../runtime/input/file.ts';
+import { protectSecret } from '../runtime/input/secret-access.ts';
 import { decodeText } from '../runtime/input/text.ts';
 import { writeWhole } from '../runtime/whole-file.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
@@ -160,14 +161,8 @@ async function readKeyText(path: string): Promise<string> {
 async function readSecret(path: string): Promise<Uint8Array> {
   const handle = await openKeyFile(path);
   try {
-    const { mode } = await handle.stat();
-    // Windows has no such modes; Node reports 0666 for every file there.
-    if (process.platform !== 'win32' && (mode & 0o077) !== 0) {
-      throw new CodedError('KEY_FILE_PERMISSIONS', `${path} is open to other users: chmod 600 it.`, {
-        path,
-        mode: (mode & 0o777).toString(8),
-      });
-    }
+    const exposed = protectSecret(handle.fd, path);
+    if (exposed !== null) throw new CodedError('KEY_FILE_PERMISSIONS', exposed.message, { path, mode: exposed.mode });
     return readBytes(handle.fd, { name: path, code: 'KEY_FILE_INVALID', maxBytes: FILE_BYTES_MAX });
   } finally {
     await handle.close();
@@ -180,9 +175,8 @@ async function openKeyFile(path: string): Promise<FileHandle> {
   } catch (error) {
     if (hasCode(error, 'ENOENT')) throw new CodedError('KEY_FILE_MISSING', `There is no key file ${path}.`, { path });
     if (hasCode(error, 'EACCES') || hasCode(error, 'EPERM')) {
-      throw new CodedError('KEY_FILE_PERMISSIONS', `This user may not read ${path}: chown it to the node's user.`, {
-        path,
-      });
+      const fix = "Chown it to the node's user. For a Kubernetes Secret, set defaultMode: 0440 and the pod's fsGroup.";
+      throw new CodedError('KEY_FILE_PERMISSIONS', `This user cannot read ${path}. ${fix}`, { path });
     }
     throw error;
   }

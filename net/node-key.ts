@@ -1,11 +1,13 @@
 import './promise-with-resolvers.ts';
 import { constants } from 'node:fs';
-import { mkdir, open, rename, stat } from 'node:fs/promises';
+import { mkdir, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import { readText } from '../runtime/input/file.ts';
+import { readBytes } from '../runtime/input/file.ts';
+import { protectSecret } from '../runtime/input/secret-access.ts';
+import { decodeText } from '../runtime/input/text.ts';
 import type { Random } from '../runtime/random.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
 
@@ -33,11 +35,15 @@ export async function loadNodeKey(file: string, random: Random, key: string): Pr
 }
 
 async function readSeed(file: string): Promise<string> {
-  const { mode } = await stat(file);
-  if (process.platform !== 'win32' && (mode & 0o077) !== 0) {
-    throw new CodedError('NODE_KEY_EXPOSED', `${file} can be read by other users: chmod 600 it`, { file });
+  const handle = await open(file, 'r');
+  try {
+    const exposed = protectSecret(handle.fd, file);
+    if (exposed !== null) throw new CodedError('NODE_KEY_EXPOSED', exposed.message, { file });
+    const source = { name: file, code: INVALID, maxBytes: MAX_BYTES };
+    return decodeText(readBytes(handle.fd, source), source);
+  } finally {
+    await handle.close();
   }
-  return readText({ name: file, code: INVALID, maxBytes: MAX_BYTES });
 }
 
 function keyOf(file: string, text: string): PrivateKey {
