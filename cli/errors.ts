@@ -1,6 +1,9 @@
 /** Coded errors of the command line. */
 export const CLI_ERRORS = {
   USAGE: 'The command line is wrong; see --help. Exit code 2.',
+  NODE_VERSION_UNSUPPORTED: 'This version of Node.js lacks features that Potoroo uses. Install a current LTS release.',
+  WASM_UNAVAILABLE: 'Node.js was started without WebAssembly. Remove `--jitless`.',
+  INSTALLATION_BROKEN: 'Potoroo is not built, or its files are missing or unreadable. Build or install it again.',
   HOME_IN_USE: 'Another process uses this home, or runs a local network in this directory.',
   HOME_LOST:
     'The process stood still for so long that another one, of another container or machine, took its home over. It was killed.',

@@ -1,10 +1,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildCommit } from '../runtime/build-commit.ts';
 
 /** The version of this software, from the package.json above this file (two folders up when compiled). */
 export function version(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'package.json')) && folder !== dirname(folder)) folder = dirname(folder);
   return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string }).version;
+}
+
+/** The output of `--version`. Scripts can rely on the first word being the bare version. */
+export function versionWithCommit(): string {
+  const commit = buildCommit();
+  return commit === null ? version() : `${version()} (commit ${commit})`;
 }

@@ -38,6 +38,17 @@ export function isTrap(error: unknown): boolean {
 /** The code of a trap. */
 export const KERNEL_TRAP = 'KERNEL_TRAP';
 
+/** V8 reports a failed reservation of WebAssembly memory as a plain RangeError, in any thread and also inside `fetch`. */
+function isWasmReservationFailure(error: unknown): boolean {
+  return (
+    error instanceof RangeError && /^WebAssembly\..*(?:Out of memory|could not allocate memory)/.test(error.message)
+  );
+}
+
+const ADDRESS_SPACE_EXHAUSTED =
+  'Cannot reserve address space for WebAssembly memory. A node reserves about 60 GB of virtual memory and uses little of it. ' +
+  'Remove the limit (ulimit -v, LimitAS=) and limit resident memory instead (MemoryMax=, a container memory limit).';
+
 /** The error as one that keeps its code when it ends a thread: classes do not survive that, properties do. */
 export function withCode(error: unknown): unknown {
   if (!isTrap(error)) return error;
@@ -50,6 +61,8 @@ export function withCode(error: unknown): unknown {
 export function toErrorRecord(error: unknown): ErrorRecord {
   if (error instanceof CodedError) return { code: error.code, message: error.message, data: error.data };
   if (isTrap(error)) return { code: KERNEL_TRAP, message: (error as Error).message, data: {} };
+  if (isWasmReservationFailure(error))
+    return { code: 'ADDRESS_SPACE_LIMIT', message: ADDRESS_SPACE_EXHAUSTED, data: {} };
   if (error instanceof Error) {
     // A coded error that ended a thread comes without its class.
     const { code, data } = error as { code?: unknown; data?: unknown };
@@ -79,6 +92,7 @@ export const RUNTIME_ERRORS = {
     'An actor held more buffers or WebAssembly memory than supervision.max_external_mb, and was replaced.',
   ACTOR_STALLED: 'The event loop of an actor did not turn for supervision.stall_timeout_ms, and it was replaced.',
   ACTOR_UNKNOWN: 'There is no actor of that name.',
+  ADDRESS_SPACE_LIMIT: 'The process cannot reserve enough virtual memory. Remove the limit (`ulimit -v`, `LimitAS=`).',
   BIND_TIMEOUT: 'The other end of a new connection between two threads did not answer.',
   CONTROL_TIMEOUT: 'An actor did not load, start, connect or get ready in time.',
   ERR_WORKER_OUT_OF_MEMORY: 'The heap of an actor reached supervision.max_heap_mb, and it was replaced.',

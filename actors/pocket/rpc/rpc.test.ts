@@ -7,6 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
+import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { call, GENESIS, type Peers, startNode, type TestNode, wellPeers } from './test-node.ts';
@@ -116,6 +117,7 @@ test('bad bodies get a status and a code, and the node goes on', async () => {
   refused(await node.get(SINGLE), 404, 'ROUTE_NOT_FOUND');
   refused(await node.get('/%zz'), 400, 'BAD_HTTP');
   assert.equal((await node.get('/v1/version')).text, '1.2.3');
+  assert.deepEqual((await node.get('/v1/version/build')).body, { version: '1.2.3', commit: buildCommit() ?? '' });
 });
 
 test('query parameters are checked before the database is asked', async () => {

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
+import * as z from 'zod';
 import type { Peer } from '../../../../runtime/actor.ts';
+import { buildCommit } from '../../../../runtime/build-commit.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { P2pProtocol, PeerInfo } from '../../p2p/protocol.ts';
 import { consensusStateAnswer, errorAnswer, healthAnswer, peersAnswer } from '../core/answers.ts';
@@ -9,6 +11,13 @@ import type { NodeState } from './node-state.ts';
 
 /** How long one answer serves all who ask. */
 const PEERS_CACHE_MS = 250;
+
+const buildAnswer = z
+  .strictObject({
+    version: z.string().describe('The software version, as in `/v1/version`.'),
+    commit: z.string().describe('The full hash of the Git commit that the software was built from. Empty if unknown.'),
+  })
+  .describe('The build that this node runs.');
 
 interface NodeParts {
   readonly clock: Clock;
@@ -61,6 +70,18 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
       serializerCompiler: () => String,
     },
     (_request, reply) => reply.type('text/plain; charset=utf-8').serializer(String).send(parts.version),
+  );
+  const build = { version: parts.version, commit: buildCommit() ?? '' };
+  app.get(
+    '/v1/version/build',
+    {
+      schema: {
+        tags: ['node'],
+        summary: 'Software version and Git commit. Extension of V1.',
+        response: { 200: buildAnswer },
+      },
+    },
+    () => build,
   );
   genesisRoute(app, parts.genesis);
   app.get(
