@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { setOutputField, usageText } from './terminal.ts';
-import { version } from './version.ts';
+import { versionWithCommit } from './version.ts';
 
 /** What asks for no command. */
 const VERSION = ['-V', '--version'];
@@ -38,7 +38,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 export async function program(asked = ''): Promise<Command> {
   const potoroo = new Command('potoroo')
     .description('A blockchain node that restarts its own modules')
-    .version(version())
+    .version(versionWithCommit())
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(usageText(text)) })
     .showHelpAfterError('(--help shows what is possible)')
