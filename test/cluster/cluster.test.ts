@@ -297,7 +297,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     const log = logFrom(4);
     await order('start', 4);
     await network.reaches((await network.height(1)) + 3);
-    assert.match(log(), /this node takes no part in consensus until it is there/);
+    assert.match(log(), /this node does not vote until it reconnects/);
     await signer!.serve().says(/a node is connected/);
     const returned = await network.height(4);
     await network.until('it takes part', async () => {

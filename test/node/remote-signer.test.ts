@@ -74,7 +74,7 @@ describe('a validator with a remote signer', () => {
 
   it('stops and goes on with its signer, which is killed and started again', async () => {
     await signer.process.end('SIGKILL');
-    await validator.says(/the remote signer is away/);
+    await validator.says(/remote signer is unreachable/);
     await saysOfSigner(/^signer: SIGNER_UNREACHABLE: /);
     const stopped = await height();
     await sleep(3_000);

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import { RateLimiter } from '../../../net/rate.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { ErrorRecord } from '../../../runtime/errors.ts';
+import { type ErrorRecord, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Fact, SyncPhase } from './core/effect.ts';
 import type { ConsensusMetrics } from './metrics.ts';
 
@@ -128,6 +128,14 @@ export class Reporter {
     const mayRemind = this.#mayRemind(code);
     if (isReminder && !mayRemind) return;
     this.#log.error({ code }, `this validator signs nothing: ${message}`);
+  }
+
+  /** Passes a response through, and records a failure that shows that the signer cannot sign. */
+  watchSigner<T>(response: Promise<T>): Promise<T> {
+    return response.catch((error: unknown) => {
+      this.failedToSign(toErrorRecord(error));
+      throw error;
+    });
   }
 
   report(fact: Fact) {

@@ -3,9 +3,10 @@ import type { Peer } from '../../../runtime/actor.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ShownHeader, SignerProtocol } from '../../host/signer/protocol.ts';
-import { decodeHeader } from '../chain/blocks/block.ts';
+import { decodeHeader, type Header } from '../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../chain/consensus/validators.ts';
+import { equalBytes } from '../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import { AWAY, persist } from './asking.ts';
 
@@ -19,6 +20,8 @@ const MAX_WAITING = 64;
  * of the validators; the one in the header after it has the late votes, too, and hardly ever misses the same one so often.
  */
 const LOOKED_BACK = 16n;
+/** A reachable signer applies a validator set change within milliseconds. */
+const FOLLOW_TIMEOUT_MS = 1_000;
 /** A chain that began with a snapshot has not got the changes before it. */
 const UNFOLLOWED =
   'the signer does not follow a change of the validators: it signs nothing for which it needs their certificates. Put the file record.voters of its former home beside its record, or have this node take the chain anew while the signer is there';
@@ -65,6 +68,21 @@ export class SignerNews {
       }
     });
     return this.#toFollow;
+  }
+
+  /** Like `follow`, but does not wait for an unreachable signer: it refuses what it cannot verify, and the core retries. */
+  async followBriefly(): Promise<void> {
+    const { clock } = this.#parts;
+    await Promise.race([this.follow(), new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve))]);
+  }
+
+  /** Reports committed blocks. The signer must know the next validator set before it is asked to sign at that height. */
+  async onCommitted(headers: readonly Header[], commitQc: Uint8Array): Promise<void> {
+    // A header carries its parent's certificate, including the late votes.
+    for (const { quorumCertificate } of headers) if (quorumCertificate.length > 0) this.witness(quorumCertificate);
+    this.witness(commitQc);
+    const hasChange = headers.some(({ valSetHash, nextValSetHash }) => !equalBytes(valSetHash, nextValSetHash));
+    if (hasChange) await this.followBriefly();
   }
 
   /** Shows a change that this node has proven without the blocks before it. */

@@ -243,7 +243,7 @@ export class RemoteClient {
     metrics.connected.set(0);
     if (this.#stopped) return;
     const why = this.#replaced ? 'another node took it over' : reason;
-    log.warn({ address, reason: why }, 'the remote signer is away: nothing is signed until it is back');
+    log.warn({ address, reason: why }, 'remote signer is unreachable: nothing is signed until it reconnects');
     this.#said = UNREACHED;
     this.#cause = why;
     this.#retry();

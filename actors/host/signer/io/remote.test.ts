@@ -194,7 +194,7 @@ describe('a remote signer', () => {
     assert.deepEqual((await persist(() => client.ask('sign', voteAt(1n)))).signature, signature);
     assert.deepEqual(
       warnings.map(({ msg }) => msg),
-      ['the remote signer is away: nothing is signed until it is back'],
+      ['remote signer is unreachable: nothing is signed until it reconnects'],
       'said once',
     );
   });

@@ -1,0 +1,139 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
+import { accuse } from '../accuse.ts';
+import { failure, heightTrace, type Peers, persist, put } from '../asking.ts';
+import type { Ask, Effect } from '../core/effect.ts';
+import type { Input, TimerName } from '../core/input.ts';
+import { known } from '../core/state.ts';
+import { isWanted } from '../core/step.ts';
+import type { Reporter } from '../reporter.ts';
+import type { SignerNews } from '../signer-news.ts';
+import type { ConsensusContext } from './context.ts';
+import type { Driver } from './driver.ts';
+import type { EventPublisher } from './events.ts';
+
+/** The requests on the critical path of a block, with their `phase` label in the metrics. */
+const TIMED_PHASES: Partial<Record<Ask['kind'], string>> = {
+  sign: 'sign',
+  propose: 'propose',
+  execute: 'execute',
+  commit: 'commit_db',
+};
+
+interface Dependencies {
+  readonly context: ConsensusContext;
+  readonly peers: Peers;
+  readonly driver: Driver;
+  readonly reporter: Reporter;
+  readonly events: EventPublisher;
+  readonly signerUpdates: SignerNews;
+  /** Feeds a response or an expired timer back into the core. */
+  input(input: Input): void;
+}
+
+/** Performs the effects of the core: requests to other actors, messages to peers, timers and reports. */
+export class EffectRunner {
+  readonly #deps: Dependencies;
+  readonly #timers = new Map<TimerName, () => void>();
+
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
+  }
+
+  run(effects: readonly Effect[]): void {
+    for (const effect of effects) this.#perform(effect);
+  }
+
+  cancelTimers(): void {
+    for (const cancel of this.#timers.values()) cancel();
+    this.#timers.clear();
+  }
+
+  #perform(effect: Effect) {
+    const { context, peers, driver, reporter, events, signerUpdates } = this.#deps;
+    const { p2p } = peers;
+    const { metrics } = reporter;
+    switch (effect.kind) {
+      case 'ask':
+        this.#request(effect.id, effect.ask).catch((error) => context.fail(error));
+        return;
+      case 'send':
+        metrics.sent.inc({ how: 'send' });
+        if (!p2p.tell('send', { to: effect.to, message: encodeConsensusMessage(effect.message) })) metrics.unsent.inc();
+        return;
+      case 'broadcast':
+        metrics.sent.inc({ how: 'broadcast' });
+        if (!p2p.tell('broadcast', { message: encodeConsensusMessage(effect.message) })) metrics.unsent.inc();
+        return;
+      case 'relay':
+        p2p.tell('relay', {
+          author: effect.message.address,
+          from: effect.from,
+          message: encodeConsensusMessage(effect.message),
+        });
+        return;
+      case 'accuse':
+        p2p.tell('accuse', { address: effect.address, reason: effect.reason });
+        return;
+      case 'setTimer':
+        return this.#setTimer(effect.timer, effect.token, effect.delay_ms);
+      case 'cancelTimer':
+        this.#timers.get(effect.timer)?.();
+        return;
+      case 'evidence':
+        accuse(effect.evidence, {
+          genesis: context.config.genesis,
+          utility: peers.utility,
+          clock: context.clock,
+          log: context.log,
+          isWanted: (until) => !driver.isStopped && driver.requireState().height <= until,
+        }).catch((error) => context.fail(error));
+        return;
+      case 'setChanged':
+        void signerUpdates.show(effect.shown);
+        return;
+      case 'recognize':
+        void signerUpdates.recognize(effect.message);
+        return;
+      case 'fact':
+        events.publish(effect.fact);
+        return reporter.report(effect.fact);
+      case 'fatal':
+        context.log.fatal({ code: effect.code, ...effect.data }, effect.message);
+        context.fail(new CodedError(effect.code, effect.message, effect.data));
+    }
+  }
+
+  async #request(id: number, ask: Ask): Promise<void> {
+    const { context, peers, driver, reporter, signerUpdates } = this.#deps;
+    const state = driver.requireState();
+    const startNs = context.clock.monotonic_ns();
+    const isPending = () => driver.state === state && isWanted(state, id);
+    const trace = heightTrace(state.settings.networkId, state.height);
+    const send = () => reporter.watchSigner(put(peers, id, ask, trace));
+    const response = await persist(context.clock, isPending, send).catch((error) => failure(id, error));
+    if (response?.kind === 'committed' && ask.kind === 'commit') {
+      const first = state.decided && known(state, state.decided.qc.blockHash);
+      const headers = [...(first ? [first.block.header] : []), ...ask.after.map(({ header }) => header)];
+      await signerUpdates.onCommitted(headers, ask.commitQc);
+    }
+    if (response?.kind === 'signed') reporter.signs();
+    if (!response || driver.state !== state) return;
+    const phase = TIMED_PHASES[ask.kind];
+    if (phase && response.kind !== 'failed') reporter.timed(phase, startNs);
+    this.#deps.input(response);
+  }
+
+  #setTimer(timer: TimerName, token: number, delayMs: number): void {
+    const { context } = this.#deps;
+    this.#timers.get(timer)?.();
+    const fire = () => {
+      try {
+        this.#deps.input({ kind: 'timer', timer, token });
+      } catch (error) {
+        context.fail(error);
+      }
+    };
+    this.#timers.set(timer, context.clock.after(delayMs, fire));
+  }
+}

@@ -1,0 +1,42 @@
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { Fact } from '../core/effect.ts';
+import { HeightSpans } from '../height-spans.ts';
+import { STEPS_TOLD_ms } from '../protocol.ts';
+import type { ConsensusContext } from './context.ts';
+import type { Driver } from './driver.ts';
+
+/** Publishes the progress of the core as `view` and `step` events, and as spans if tracing is enabled. */
+export class EventPublisher {
+  readonly #context: ConsensusContext;
+  readonly #driver: Driver;
+  readonly #spans: HeightSpans | undefined;
+  #subscribedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(context: ConsensusContext, driver: Driver) {
+    const { clock, tracer, config } = context;
+    this.#context = context;
+    this.#driver = driver;
+    this.#spans = tracer && new HeightSpans(tracer, clock, config.genesis.networkId);
+  }
+
+  /** Starts or renews the subscription to `step` events. */
+  subscribeToSteps(): void {
+    this.#subscribedUntilMs = this.#context.clock.monotonic_ms() + STEPS_TOLD_ms;
+  }
+
+  publish(fact: Fact): void {
+    if (fact.fact === 'step') this.#publishStep(fact.step);
+    if (fact.fact === 'view' || fact.fact === 'elected') {
+      const { height, round, leader } = fact;
+      this.#context.emit('view', { height, round, leader });
+    }
+    this.#spans?.heard(fact);
+  }
+
+  #publishStep(step: number): void {
+    const { state } = this.#driver;
+    if (!state || this.#context.clock.monotonic_ms() > this.#subscribedUntilMs) return;
+    const { height, view } = state;
+    this.#context.emit('step', { height, round: view.round, step, leader: toHex(view.leader.address) });
+  }
+}

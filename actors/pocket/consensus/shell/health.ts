@@ -1,0 +1,66 @@
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { State } from '../core/state.ts';
+import { isSyncing, syncView } from '../core/sync.ts';
+import type { Earshot } from '../earshot.ts';
+import type { ConsensusState } from '../protocol.ts';
+import type { Reporter } from '../reporter.ts';
+import type { ConsensusContext } from './context.ts';
+
+/** How often to check that blocks are being committed. */
+const STALL_CHECK_MS = 60_000;
+
+/** Answers the `state` request, and logs a lost quorum or a stalled chain. */
+export class HealthMonitor {
+  readonly #context: ConsensusContext;
+  readonly #reporter: Reporter;
+  readonly #reachability: Earshot;
+  #cancelStallCheck = (): void => undefined;
+
+  constructor(context: ConsensusContext, reporter: Reporter, reachability: Earshot) {
+    this.#context = context;
+    this.#reporter = reporter;
+    this.#reachability = reachability;
+  }
+
+  /** Logs a warning once a minute while the chain is stalled. */
+  start(): void {
+    const { clock, config } = this.#context;
+    this.#cancelStallCheck = clock.after(STALL_CHECK_MS, () => {
+      if (!config.consensus.manual) this.#reporter.standstill(config.genesis.emptyBlockInterval_ms);
+      this.start();
+    });
+  }
+
+  stop(): void {
+    this.#cancelStallCheck();
+  }
+
+  /** Only a validator needs to reach a quorum of validators. */
+  checkQuorum(state: State | null): void {
+    if (!state?.isValidator) return;
+    const facts = { peers: this.#reachability.connected.length, validators: state.validators.list.length };
+    this.#reporter.quorum(this.#reachability.hasQuorum(state.validators, state.settings.self), facts);
+  }
+
+  describe(state: State): ConsensusState {
+    const { height, view, manual, isValidator, validators, settings } = state;
+    const isOnlyValidator = isValidator && validators.list.length === 1;
+    return {
+      height,
+      round: view.round,
+      step: view.step,
+      leader: toHex(view.leader.address),
+      isLeader: view.leads,
+      manual,
+      syncing: isSyncing(state),
+      // A full node needs only one peer that has the blocks.
+      quorum: !isValidator || this.#reachability.hasQuorum(validators, settings.self),
+      sync: syncView(state),
+      // A full node never requests a signature, so it would not notice that the signer has recovered.
+      signer: isValidator ? this.#reporter.refusal : '',
+      // In manual mode, blocks are produced on demand.
+      stalled_s: manual ? 0 : this.#reporter.stalled_s(settings.emptyBlockInterval_ms),
+      alone_s: isOnlyValidator ? 0 : this.#reporter.alone_s,
+    };
+  }
+}

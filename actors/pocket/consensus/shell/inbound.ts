@@ -1,0 +1,32 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { decodeConsensusMessage, verifyConsensusMessage } from '../../chain/consensus/consensus.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
+import { votersAt } from '../core/certificates.ts';
+import { isStale } from '../core/inbox.ts';
+import { isSpare } from '../core/relay.ts';
+import type { HeardMessage } from '../core/relay-state.ts';
+import type { State } from '../core/state.ts';
+
+type Verdict =
+  | { kind: 'valid'; message: HeardMessage }
+  /** Dropped before its signature was checked. */
+  | { kind: 'ignored'; reason: string }
+  /** Malformed or wrongly signed. The reason is an error code. */
+  | { kind: 'invalid'; reason: string };
+
+/** Decodes and verifies a message from a peer. The cheap checks run before the signature check. */
+export function validateMessage(state: State | null, from: Uint8Array, bytes: Uint8Array, nowMs: number): Verdict {
+  try {
+    const decoded = decodeConsensusMessage(bytes);
+    const message = equalBytes(decoded.address, from) ? decoded : { ...decoded, via: from };
+    if (!state) return { kind: 'ignored', reason: 'starting' };
+    if (message.networkId !== state.settings.networkId) return { kind: 'ignored', reason: 'other_network' };
+    if (isStale(state, message)) return { kind: 'ignored', reason: 'stale' };
+    if (isSpare(state, message, nowMs)) return { kind: 'ignored', reason: 'copy' };
+    verifyConsensusMessage(message, votersAt(state, message.height));
+    return { kind: 'valid', message };
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+    return { kind: 'invalid', reason: error.code };
+  }
+}

@@ -1,0 +1,186 @@
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { type SafetyRecord, signerProtocol } from '../../../host/signer/protocol.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { p2pProtocol } from '../../p2p/protocol.ts';
+import { persistenceProtocol } from '../../persistence/protocol.ts';
+import { utilityProtocol } from '../../utility/protocol.ts';
+import { type Peers, persist } from '../asking.ts';
+import type { Input } from '../core/input.ts';
+import { syncView } from '../core/sync.ts';
+import { Earshot } from '../earshot.ts';
+import { consensusMetrics } from '../metrics.ts';
+import type { ConsensusState } from '../protocol.ts';
+import { Reporter } from '../reporter.ts';
+import { SignerNews } from '../signer-news.ts';
+import type { ConsensusContext } from './context.ts';
+import { Driver } from './driver.ts';
+import { EffectRunner } from './effect-runner.ts';
+import { EventPublisher } from './events.ts';
+import { HealthMonitor } from './health.ts';
+import { validateMessage } from './inbound.ts';
+
+/** Starts the core and turns the actor's messages into its inputs. */
+export class Shell {
+  readonly events: EventPublisher;
+  readonly #context: ConsensusContext;
+  readonly #peers: Peers;
+  readonly #reporter: Reporter;
+  readonly #driver: Driver;
+  readonly #effects: EffectRunner;
+  readonly #health: HealthMonitor;
+  readonly #reachability: Earshot;
+  readonly #signerUpdates: SignerNews;
+  /** The last reported mempool size, kept for a core that starts later. */
+  #mempoolSize: number | null = null;
+  /** The validators whose messages peers have asked this node to forward. */
+  #wanted: readonly Uint8Array[] = [];
+
+  constructor(context: ConsensusContext) {
+    const { clock, log, config } = context;
+    const peers = {
+      signer: context.peer(signerProtocol),
+      persistence: context.peer(persistenceProtocol),
+      utility: context.peer(utilityProtocol),
+      p2p: context.peer(p2pProtocol),
+    };
+    const metrics = consensusMetrics(context.metrics, () => this.#driver.state && syncView(this.#driver.state));
+    const reporter = new Reporter(metrics, log, clock);
+    const driver = new Driver(context, reporter);
+    const events = new EventPublisher(context, driver);
+    const signerUpdates = new SignerNews({ ...peers, clock, log, isWanted: () => !driver.isStopped });
+    const input = (input: Input) => this.input(input);
+    this.events = events;
+    this.#context = context;
+    this.#peers = peers;
+    this.#reporter = reporter;
+    this.#driver = driver;
+    this.#signerUpdates = signerUpdates;
+    this.#effects = new EffectRunner({ context, peers, driver, reporter, events, signerUpdates, input });
+    this.#reachability = new Earshot(clock, config.genesis.emptyBlockInterval_ms);
+    this.#health = new HealthMonitor(context, reporter, this.#reachability);
+  }
+
+  /**
+   * Starts the core from the chain tip and the signer's record. A remote signer can be unreachable for longer than the
+   * actor may take to start, so startup does not wait for it: the record is loaded when the signer reconnects.
+   */
+  async start(): Promise<void> {
+    this.#health.start();
+    const { signer } = this.#peers;
+    const identity = await this.#retry(() => nullIfUnreachable(this.#reporter.watchSigner(signer.ask('identity', {}))));
+    const record =
+      identity && (await this.#retry(() => nullIfUnreachable(this.#reporter.watchSigner(signer.ask('record', {})))));
+    if (identity) await this.#startCore(identity.address, record);
+    if (record || this.#driver.isStopped) return;
+    this.#context.log.warn('remote signer is unreachable: this node does not vote until it reconnects');
+    this.#waitForSigner().catch((error) => this.#context.fail(error));
+  }
+
+  stop(): void {
+    this.#health.stop();
+    this.#effects.cancelTimers();
+    this.#driver.stop();
+  }
+
+  input(input: Input): void {
+    const { state } = this.#driver;
+    if (!state) return;
+    if (!state.isValidator) this.#reachability.follows();
+    this.#effects.run(this.#driver.apply(input));
+  }
+
+  onMessage(from: Uint8Array, bytes: Uint8Array): void {
+    this.#reporter.metrics.received.inc();
+    const verdict = validateMessage(this.#driver.state, from, bytes, this.#context.clock.now());
+    if (verdict.kind === 'valid') {
+      const { message } = verdict;
+      if (message.via) this.#reachability.heard(message.address);
+      this.input({ kind: 'message', message });
+      return;
+    }
+    const { reason } = verdict;
+    this.#reporter.report({ fact: 'drop', reason });
+    if (verdict.kind === 'ignored') return;
+    // An honest peer verifies a message before forwarding it, so a bad signature is the sender's fault.
+    if (reason === 'CONSENSUS_SIGNATURE_INVALID') this.#effects.run([{ kind: 'accuse', address: from, reason }]);
+    this.#context.log.debug({ from: toHex(from), code: reason }, 'consensus message rejected');
+  }
+
+  onMempoolChanged(transactions: number): void {
+    this.#mempoolSize = transactions;
+    this.input({ kind: 'mempool', transactions });
+  }
+
+  onPeersChanged(validators: number, addresses: readonly Uint8Array[]): void {
+    this.#reachability.connected = addresses;
+    this.#reporter.connected(addresses.length);
+    this.#reporter.metrics.validators.set(validators);
+    this.input({ kind: 'peers', addresses });
+    this.#health.checkQuorum(this.#driver.state);
+  }
+
+  onForwardingRequested(addresses: readonly Uint8Array[]): void {
+    this.#wanted = addresses;
+    this.input({ kind: 'wanted', addresses });
+  }
+
+  describe(): ConsensusState {
+    return this.#health.describe(this.#driver.requireState());
+  }
+
+  trigger(): { height: bigint; round: number } {
+    const state = this.#driver.requireState();
+    if (!state.manual) {
+      throw new CodedError('NOT_MANUAL', 'Views start automatically on this node. Switch it to manual mode first.');
+    }
+    this.input({ kind: 'trigger' });
+    return { height: state.height, round: state.view.round };
+  }
+
+  setManual(manual: boolean): { manual: boolean } {
+    this.#driver.requireState();
+    this.input({ kind: 'setManual', manual });
+    return { manual };
+  }
+
+  /** If the signer has already signed at the current height, the core restarts in order to restore its lock. */
+  async #waitForSigner(): Promise<void> {
+    const { signer } = this.#peers;
+    const identity = await this.#retry(() => this.#reporter.watchSigner(signer.ask('identity', {})));
+    const record = await this.#retry(() => this.#reporter.watchSigner(signer.ask('record', {})));
+    if (!identity || !record) return;
+    this.#reporter.signs();
+    const { state } = this.#driver;
+    if (!state || state.height === record.height) await this.#startCore(identity.address, record);
+  }
+
+  async #startCore(self: Uint8Array, record: SafetyRecord | null): Promise<void> {
+    const { config, log } = this.#context;
+    await this.#signerUpdates.followBriefly();
+    const tip = await this.#retry(() => this.#peers.persistence.ask('tip', {}));
+    if (this.#driver.isStopped || !tip) return;
+    this.#effects.cancelTimers();
+    const { state, effects } = this.#driver.start({ self, tip, record, mempool: this.#mempoolSize ?? 0 });
+    const { manual } = config.consensus;
+    const facts = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
+    if (state.isValidator) log.info(facts, 'consensus started');
+    else log.warn(facts, 'this node is not in the validator set: it follows the chain without voting');
+    void this.#signerUpdates.lookBack(tip);
+    this.#effects.run(effects);
+    this.input({ kind: 'peers', addresses: this.#reachability.connected });
+    this.input({ kind: 'wanted', addresses: this.#wanted });
+    if (this.#mempoolSize !== null) this.input({ kind: 'mempool', transactions: this.#mempoolSize });
+    this.#health.checkQuorum(this.#driver.state);
+  }
+
+  #retry<T>(request: () => Promise<T>): Promise<T | null> {
+    return persist(this.#context.clock, () => !this.#driver.isStopped, request);
+  }
+}
+
+function nullIfUnreachable<T>(response: Promise<T>): Promise<T | null> {
+  return response.catch((error: unknown) => {
+    if (hasCode(error, 'SIGNER_UNREACHABLE')) return null;
+    throw error;
+  });
+}
