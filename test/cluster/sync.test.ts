@@ -88,7 +88,7 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     assert.equal(sumOf(text, 'potoroo_consensus_bad_peers_total'), 0);
     assert.match(log(), /writing the genesis state/);
     assert.match(log(), /"to":"sync_mode".*behind the network: syncing/);
-    assert.match(log(), /"to":"pacemaker".*in sync with the network/);
+    assert.match(log(), /"to":"pacemaker".*synced with the network/);
     await network.goesOn(1);
     await network.agrees([]);
   });

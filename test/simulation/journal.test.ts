@@ -258,7 +258,7 @@ test('a file that is no journal is refused, and stays as it is', () => {
     Journal.open({ path, maxBytes: 1 << 20, circumstances: '', metrics, log: pino({ level: 'silent' }) });
   for (const text of ['{"genesis_time":"2026-01-31T12:00:00.000Z"}', 'POTCJR{', '{']) {
     writeFileSync(path, text);
-    assert.throws(open, { code: 'CONSENSUS_JOURNAL_FOREIGN', message: /consensus\.journal_file is .*genesis\.json/ });
+    assert.throws(open, { code: 'CONSENSUS_JOURNAL_FOREIGN', message: /consensus\.journal_file points to .*genesis\.json/ });
     assert.equal(readFileSync(path, 'utf8'), text);
   }
   for (const own of ['', 'P', 'POTCJRN', 'POTCJRN\x01\0\0', '\0'.repeat(100)]) {

@@ -14,14 +14,14 @@ export interface Court {
   readonly utility: Peer<UtilityProtocol>;
   readonly clock: Clock;
   readonly log: Logger;
-  /** @param until last height at which the evidence may be committed */
+  /** @param until the last height at which the evidence can be committed */
   isWanted(until: bigint): boolean;
 }
 
-/** A ledger that others keep busy, or without its database, must not let an offender off: the core accuses once for a height. */
+/** The core reports an offender only once per height, so a busy ledger or a database outage must be retried. */
 const PASSING = new Set([...AWAY, 'INTAKE_FULL', 'JOURNAL_FULL']);
 
-/** Hands evidence to the ledger, which gossips and pools it; repeated while the ledger is away and the evidence is fresh. */
+/** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
 export async function accuse(evidence: Evidence, court: Court): Promise<void> {
   const { genesis, utility, clock, log } = court;
   const maxAge_blocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
@@ -33,8 +33,8 @@ export async function accuse(evidence: Evidence, court: Court): Promise<void> {
     const submit = () => utility.ask('submit', { transactions: [transaction] });
     const answer = await persist(clock, isWanted, submit, PASSING);
     const result = answer?.results[0];
-    if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'evidence handed to the ledger');
+    if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'submitted double-sign evidence');
   } catch (error) {
-    log.error({ ...facts, error: toErrorRecord(error) }, 'evidence could not be handed to the ledger');
+    log.error({ ...facts, error: toErrorRecord(error) }, 'failed to submit double-sign evidence');
   }
 }

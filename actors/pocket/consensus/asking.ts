@@ -19,27 +19,31 @@ export interface Peers {
   readonly p2p: Peer<P2pProtocol>;
 }
 
-/** A peer that restarts or is full, a signer elsewhere that is away: it passes, and every ask here may be repeated. */
+/**
+ * Temporary failures: an actor is restarting or overloaded, or the remote signer is unreachable. All requests here are
+ * safe to retry.
+ */
 const TRANSIENT: ReadonlySet<string> = new Set([
   'ACTOR_RESTARTED',
   'MAILBOX_FULL',
   'DEADLINE_EXCEEDED',
   'SIGNER_UNREACHABLE',
 ]);
-/** Those of an actor that needs its database, where nothing else repeats what it was asked. */
+/** Also covers database outages, for requests that the core does not retry itself. */
 export const AWAY: ReadonlySet<string> = new Set([
   ...TRANSIENT,
   'DATABASE_UNREACHABLE',
   'DATABASE_REFUSED',
   'SNAPSHOT_RESTORING',
 ]);
-/** A restarted actor answers after some 40 ms. */
+/** A restarted actor responds after about 40 ms. */
 const FIRST_DELAY_MS = 25;
 const LAST_DELAY_MS = 1_000;
 
 /**
- * Runs an ask until it is answered, fails for good (this throws), or is not wanted any more (null).
- * @param passing codes of failures that pass
+ * Retries a request with exponential backoff. Returns null once the response is no longer wanted, and throws on a
+ * permanent failure.
+ * @param passing the error codes to retry
  */
 export async function persist<T>(
   clock: Clock,
@@ -59,14 +63,14 @@ export async function persist<T>(
 }
 
 /**
- * The trace of the work on one height: the same on every node, so that their logs and spans fit together.
+ * The trace id of one height. It is the same on every node, so their logs and spans can be correlated.
  * @returns a W3C trace id, 32 hex digits
  */
 export function heightTrace(networkId: string, height: bigint): string {
   return toHex(sha256(new TextEncoder().encode(`${networkId}/${height}`))).slice(0, 32);
 }
 
-/** One question of the core to the actor that answers it. */
+/** Sends one request of the core to the responsible actor, and returns the response as an input. */
 export async function put(peers: Peers, id: number, ask: Ask, trace: string): Promise<Input> {
   switch (ask.kind) {
     case 'sign': {
@@ -103,7 +107,7 @@ export async function put(peers: Peers, id: number, ask: Ask, trace: string): Pr
   }
 }
 
-/** Parts of a snapshot, into the database. */
+/** Writes the parts of a snapshot to the database. */
 async function restore({ persistence }: Peers, id: number, ask: Restore): Promise<Input> {
   if (ask.kind === 'restoreBegin') {
     const { missing } = await persistence.ask('restoreBegin', { manifest: ask.manifest });
@@ -114,17 +118,17 @@ async function restore({ persistence }: Peers, id: number, ask: Restore): Promis
   return { kind: 'stored', id };
 }
 
-/** @returns who decides the next height */
+/** @returns the validator set of the next height */
 async function commit(peers: Peers, ask: Extract<Ask, { kind: 'commit' }>, trace: string): Promise<Validator[]> {
   const { blockHash, commitQc } = ask;
   const { validators } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
   return validators;
 }
 
-/** For the block of a round, which all that have it are asked for in turn. */
+/** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */
 const BLOCK_PATIENCE_ms = 10_000;
 
-/** Another peer is asked instead of the same one again, so nothing of this is transient. */
+/** A failure is never retried here, because the core asks another peer instead. */
 async function fetchFrom({ p2p }: Peers, id: number, ask: Fetch): Promise<Input> {
   try {
     const request = requestOf(ask);
@@ -132,7 +136,7 @@ async function fetchFrom({ p2p }: Peers, id: number, ask: Fetch): Promise<Input>
     const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patience_ms });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind) return { ...answer, id };
-    return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer answered another question' };
+    return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };
   } catch (error) {
     return failure(id, error);
   }

@@ -2,19 +2,19 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { isQuorumOf, type ValidatorSet } from '../chain/consensus/validators.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 
-/** Of a validator that is there, something is heard at each height, and twice a second while nothing is decided. */
+/** A live validator sends at least one message per height, and two per second while the height is undecided. */
 const SILENT_HEIGHTS = 3n;
 const SILENT_ns = 10_000_000_000n;
 
-/** Who hears whom: the peers that are connected, and those whose words others bring. */
+/** Tracks which validators are reachable, either directly or through forwarded messages. */
 export class Earshot {
-  /** Addresses of the peers with which messages go both ways. */
+  /** The addresses of the peers with a two-way connection. */
   connected: readonly Uint8Array[] = [];
   readonly #clock: Clock;
   readonly #silent_ns: bigint;
-  /** When a message of another was brought last, by its author. */
+  /** When the last forwarded message arrived, by author. */
   readonly #heard_ns = new Map<string, bigint>();
-  /** When this node was last seen to be no validator. */
+  /** When this node was last seen outside the validator set. */
   #followed_ns: bigint | null = null;
 
   constructor(clock: Clock, blockInterval_ms: number) {
@@ -23,17 +23,19 @@ export class Earshot {
     this.#silent_ns = heights_ns > SILENT_ns ? heights_ns : SILENT_ns;
   }
 
-  /** A verified message of a validator was brought by another peer. */
+  /** Records a verified message that another peer forwarded. */
   heard(author: Uint8Array): void {
     this.#heard_ns.set(toHex(author), this.#clock.monotonic_ns());
   }
 
-  /** This node only follows, so no validator seeks it. Once it is one of them, they have their time to be heard. */
+  /**
+   * Records that this node is a full node. Validators do not dial it, so they get a grace period when it joins them.
+   */
   follows(): void {
     this.#followed_ns = this.#clock.monotonic_ns();
   }
 
-  /** Are there enough to decide anything? Strangers have no power, so it does not matter who else is connected. */
+  /** True if a quorum is reachable. Peers outside the validator set do not count. */
   hasQuorum(validators: ValidatorSet, self: Uint8Array): boolean {
     const since_ns = this.#clock.monotonic_ns() - this.#silent_ns;
     if (this.#followed_ns !== null && this.#followed_ns >= since_ns) return true;

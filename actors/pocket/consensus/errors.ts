@@ -1,13 +1,13 @@
-/** Coded errors of consensus. */
+/** The error codes of consensus. */
 export const CONSENSUS_ERRORS = {
-  NOT_MANUAL: 'Views are triggered by hand in manual mode only; this node runs them by itself.',
-  CONSENSUS_STARTING: 'Consensus is still reading the tip of the chain and the safety record; ask again.',
+  NOT_MANUAL: 'Views can be triggered only in manual mode. This node starts them automatically.',
+  CONSENSUS_STARTING: "Consensus is still loading the chain tip and the signer's record. Retry shortly.",
   CONSENSUS_FORK:
-    'Two different blocks of one height are certified, or the database has another block than the one decided: more validators than tolerated are faulty. Stop the network and compare the chains.',
+    'Two different blocks are certified at one height, or the database holds a block other than the decided one. More validators are faulty than the protocol tolerates. Stop the network and compare the chains.',
   CONSENSUS_LOCK_INVALID:
-    "The signer's record holds a certificate that the validators of this genesis did not sign: key, record and genesis do not belong together.",
+    "The signer's record contains a certificate that this network's validators did not sign. The key, the record and the genesis file do not belong to the same network.",
   CONSENSUS_JOURNAL_IO:
-    'The journal of consensus cannot be opened, read or written. Check the owner of its folder, the disk and its free space, or write another consensus.journal_file. A node that starts does not go on; one that runs goes on without a journal until the next height.',
+    'The consensus journal cannot be opened, read or written. Check the owner of its directory, the disk and the free space, or change consensus.journal_file. A starting node exits. A running node continues without a journal until the next height.',
   CONSENSUS_JOURNAL_FOREIGN:
-    'consensus.journal_file names a file that has something else in it than a journal; it was left as it is. Name a file of which nothing else makes use, or remove the entry.',
+    'consensus.journal_file points to a file that is not a consensus journal. The file was not modified. Choose an unused path, or remove the setting.',
 } as const;

@@ -4,7 +4,7 @@ import { heightTrace } from './asking.ts';
 import type { Fact } from './core/effect.ts';
 import { PHASES } from './reporter.ts';
 
-/** Notes the way of each height from its first view to its commit, where traces are recorded. */
+/** Records a span for each height and each of its steps, from the first view to the commit. */
 export class HeightSpans {
   readonly #tracer: Tracer;
   readonly #clock: Clock;

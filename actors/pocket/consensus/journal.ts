@@ -18,36 +18,36 @@ import {
 } from './io/journal-format.ts';
 import type { ConsensusMetrics } from './metrics.ts';
 
-/** A state that kills the actor without an input must not be brought back for ever. */
+/** A state that crashes the actor without any input must not be restored forever. */
 const MAX_RECOVERIES = 3;
 
-/** Why a journal is given up. too_large: it, or what it has to hold, exceeds `consensus.journal_max_mb`. */
+/** Why a journal is discarded. `too_large` means that it would exceed `consensus.journal_max_mb`. */
 type Discarded = Unfit | 'other_circumstances' | 'recovered_too_often' | 'too_large' | 'unreadable';
 
 export interface JournalOptions {
   /** Absolute path. */
   readonly path: string;
   readonly maxBytes: number;
-  /** Of `circumstancesOf`. */
+  /** The result of `circumstancesOf`. */
   readonly circumstances: string;
   readonly metrics: ConsensusMetrics['journal'];
   readonly log: Logger;
 }
 
 /**
- * The write-ahead journal of one height: what the state was at some moment, then every input before the core takes it,
- * and so before anything that follows from it can leave. The core is deterministic, so a new life that replays it goes
- * on in the view in which the former one died, with all that it had heard and said there.
+ * The write-ahead journal of one height: a checkpoint of the state, followed by every input. An input is written before
+ * the core processes it, and therefore before any of its effects. The core is deterministic, so a restarted actor that
+ * replays the journal resumes the same view with all received and sent messages.
  *
- * Nothing here is needed for safety. No write is synced, as a sync for each message would cost more than the rounds
- * that it saves: the death of thread or process loses nothing, a power failure maybe the end. The signer's record,
- * which is synced, then tells more than the journal does, and the next round is begun as if there were none. For the same
- * reason the node does not stop for a journal that it cannot write.
+ * Safety does not depend on the journal, so the node keeps running if it cannot be written. Writes are not fsynced,
+ * because an fsync per message would cost more than the rounds it saves. A thread or process crash loses nothing, but a
+ * power failure can lose the end. The signer's fsynced record is then ahead of the journal, and consensus starts the
+ * next round as if there were no journal.
  */
 export class Journal {
   readonly #file: JournalFile;
   readonly #options: JournalOptions;
-  /** Of the height that is or was journaled. */
+  /** The parent hash of the height that was last journaled. */
   #tipHash: Uint8Array | null = null;
   #sequence = 0;
   #failing = false;
@@ -61,20 +61,20 @@ export class Journal {
   static open(options: JournalOptions): Journal {
     const { path } = options;
     const file = JournalFile.open(path);
-    // A journal that is of no use is cut to nothing: a genesis file, named by mistake, would be too.
+    // An unusable journal is truncated. That must not happen to another file that was configured by mistake.
     if (beginsAsJournal(file.read(NAME_BYTES))) return new Journal(file, options);
     file.close();
     throw new CodedError(
       'CONSENSUS_JOURNAL_FOREIGN',
-      `consensus.journal_file is ${path}, which is no journal: it was left as it is. Name a file of which nothing else makes use, or remove the entry for consensus/journal in the home.`,
+      `consensus.journal_file points to ${path}, which is not a consensus journal. The file was not modified. Choose an unused path, or remove the setting to use consensus/journal in the home directory.`,
       { path },
     );
   }
 
   /**
-   * Goes on from where the journal ends. The attempt itself is journaled before it is made: a replay that ends the thread
-   * is not tried for ever.
-   * @returns null where there is nothing that fits `start`: `begin` then, and `follow`
+   * Replays the journal. The attempt is journaled first, so that a replay that crashes the thread is not repeated
+   * forever.
+   * @returns null if no journal matches `start`. In that case, call `begin` and then `follow`.
    */
   recover(start: Start, now_ms: number): Begun | null {
     return this.#attempt(() => {
@@ -90,7 +90,7 @@ export class Journal {
     });
   }
 
-  /** Writes an input down before the core takes it. */
+  /** Writes an input before the core processes it. */
   append(s: State, input: Input, now_ms: number): void {
     if (!this.#isKept) return;
     this.#attempt(() => {
@@ -100,15 +100,15 @@ export class Journal {
   }
 
   /**
-   * Follows the core to a new height, which begins a new journal; to be called after each input, before its effects happen.
-   * While blocks are fetched nothing is said, and what was heard is over: none is kept.
+   * Starts a new journal when the core has entered a new height. Call this after each input, before performing its
+   * effects. Nothing is journaled while catching up, because the node sends no messages then.
    */
   follow(s: State): void {
     this.#attempt(() => {
       if (!s.isValidator || s.catchup) return this.#rest();
       if (this.#tipHash && equalBytes(this.#tipHash, s.tip.blockHash)) return;
       this.#tipHash = s.tip.blockHash;
-      // Nothing has been said here yet that a death in between could make it forget.
+      // Truncating in place is safe: nothing has been sent at this height that a crash could lose.
       this.#renew(s, (bytes) => this.#file.restart(bytes));
     });
   }
@@ -117,7 +117,7 @@ export class Journal {
     this.#file.close();
   }
 
-  /** Sequence 0 is the head's: there is none while none is kept. */
+  /** Sequence 0 belongs to the checkpoint, so the sequence is positive only while a journal is being kept. */
   get #isKept(): boolean {
     return this.#sequence > 0;
   }
@@ -131,7 +131,7 @@ export class Journal {
     if (torn > 0) {
       this.#file.cut(whole);
       metrics.torn_bytes.inc(torn);
-      log.warn({ torn, records: payloads.length }, 'the end of the journal was torn and is cut off');
+      log.warn({ torn, records: payloads.length }, 'truncated a torn write at the end of the consensus journal');
     }
     const [first, ...others] = payloads;
     if (!first) return this.#discard('unreadable');
@@ -152,7 +152,7 @@ export class Journal {
     this.#tipHash = tip.blockHash;
     metrics.active.set(1);
     metrics.replayed.inc(past.inputs.length);
-    log.info({ height, round: view.round, inputs: past.inputs.length }, 'consensus goes on in the view that it left');
+    log.info({ height, round: view.round, inputs: past.inputs.length }, 'consensus resumed its view from the journal');
   }
 
   #write(taken: Taken) {
@@ -168,11 +168,11 @@ export class Journal {
     metrics.bytes.set(this.#file.length);
   }
 
-  /** Begins anew with the memory of this state, at a new height or in the middle of one. */
+  /** Starts the journal again from a checkpoint of this state, at a new height or in the middle of one. */
   #renew(s: State, put: (bytes: Uint8Array) => void) {
     const { circumstances, maxBytes, metrics } = this.#options;
     const bytes = encodeHead({ circumstances, memory: memoryOf(s) });
-    // It is renewed at half of its size: one that is nearly there from the start would be renewed all the time.
+    // The journal is compacted at half its limit. With a checkpoint near that size, it would be compacted constantly.
     if (bytes.length > maxBytes / 4) {
       this.#discard('too_large');
       return;
@@ -184,10 +184,10 @@ export class Journal {
     metrics.bytes.set(bytes.length);
     if (!this.#failing) return;
     this.#failing = false;
-    this.#options.log.info('the journal of consensus is kept again');
+    this.#options.log.info('consensus journal is writable again');
   }
 
-  /** Nothing is kept until the next height. */
+  /** Stops journaling until the next height. */
   #rest() {
     this.#sequence = 0;
     if (this.#file.length > 0) this.#file.cut(0);
@@ -199,15 +199,15 @@ export class Journal {
     const { metrics, log } = this.#options;
     metrics.discarded.inc({ reason });
     const facts = { reason, bytes: this.#file.length, ...(error === undefined ? {} : { error: toErrorRecord(error) }) };
-    const text = 'the journal of consensus is of no use and begun anew: a restart costs the round';
-    // A commit is the last thing that many a life does.
+    const text = 'discarded the consensus journal: a restart costs the current round';
+    // This is normal if the actor stopped right after a commit.
     if (reason === 'other_tip') log.info(facts, text);
     else log.warn(facts, text);
     this.#rest();
     return null;
   }
 
-  /** A journal that fails is left alone until the next height; what it holds is cut, or torn and found out. */
+  /** After a failure, journaling stops until the next height. A partial write is detected when the file is read. */
   #attempt<T>(action: () => T): T | null {
     try {
       return action();
@@ -224,7 +224,7 @@ export class Journal {
   }
 }
 
-/** A digest of all that decides the course of the core, besides the past itself: the software and its settings. */
+/** A digest of the software version and the settings. A replay is valid only if they have not changed. */
 export function circumstancesOf(version: string, manual: boolean, settings: Settings): string {
   const text = JSON.stringify([version, manual, settings], (_key, value: unknown) =>
     value instanceof Uint8Array ? toHex(value) : typeof value === 'bigint' ? value.toString() : value,

@@ -1,10 +1,10 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { SyncStatus } from './protocol.ts';
 
-/** Blocks take from milliseconds to the longest timeout. */
+/** A phase can take anything from a millisecond to the longest timeout. */
 const PHASE_SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 60];
 
-/** What the operator sees of consensus. */
+/** The metrics of consensus. */
 export interface ConsensusMetrics {
   readonly height: Gauge;
   readonly round: Gauge;
@@ -44,7 +44,7 @@ interface JournalMetrics {
   readonly failures: Counter;
 }
 
-/** @param sync how far the node is at the moment, if it is known; asked whenever the metrics are read */
+/** @param sync returns the current sync status, if known. It is called at every scrape. */
 export function consensusMetrics(registry: Registry, sync: () => SyncStatus | null = () => null): ConsensusMetrics {
   const registers = [registry];
   const gauge = (name: string, help: string) => new Gauge({ name: `potoroo_consensus_${name}`, help, registers });
@@ -60,94 +60,105 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
         if (status) this.set(of(status));
       },
     });
-  told('sync_target_height', 'Highest height that is known to be decided', ({ target }) => Number(target));
-  told('sync_blocks_per_second', 'Blocks committed per second of late', (status) => status.rate_blocks_per_s);
+  told('sync_target_height', 'Highest height known to be decided', ({ target }) => Number(target));
+  told('sync_blocks_per_second', 'Recent rate of committed blocks per second', (status) => status.rate_blocks_per_s);
   return {
-    height: gauge('height', 'Height being decided: last committed + 1; it must grow'),
-    round: gauge('round', 'Round of the height; above 0 means that a leader failed or messages were late'),
-    step: gauge('step', 'Step of the round: 1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE'),
-    syncing: gauge('syncing', '1 while blocks that others have decided are being fetched'),
+    height: gauge('height', 'Height being decided (last committed height + 1). It should keep increasing'),
+    round: gauge('round', 'Current round. A value above 0 means that a leader failed or messages were late'),
+    step: gauge('step', 'Current step: 1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE'),
+    syncing: gauge('syncing', '1 while the node is fetching blocks to catch up'),
     syncPhase: new Gauge({
       name: 'potoroo_consensus_sync_state',
-      help: '1 at the state of the node: unsynced, sync_mode, then pacemaker (a validator) or synced (any other node)',
+      help: '1 for the current sync state: unsynced, sync_mode, pacemaker (synced validator) or synced (synced full node)',
       labelNames: ['state'],
       registers,
     }),
     syncBlocks: counter(
       'sync_blocks_fetched',
-      'Blocks fetched for catching up, by the address of the peer; after the first hundred, other',
+      'Blocks fetched during sync, by peer address. Peers after the first 100 are labelled other',
       'peer',
     ),
     syncRequests: counter(
       'sync_requests',
-      'Requests for ranges of blocks, by the address of the peer (after the first hundred, other) and by outcome: ok, empty, unreachable, stalled, lie',
+      'Block range requests, by peer address (other after the first 100 peers) and outcome: ok, empty, unreachable, stalled or lie',
       'peer',
       'outcome',
     ),
-    snapshots: counter('snapshot_stages', 'Snapshots taken, by the stage that they entered', 'stage'),
-    validators: gauge('connected_validators', 'Validators with a proven consensus stream to this one'),
+    snapshots: counter('snapshot_stages', 'Snapshot sync stages entered, by stage', 'stage'),
+    validators: gauge(
+      'connected_validators',
+      'Validators connected to this node with an authenticated consensus stream',
+    ),
     views: counter(
       'views',
-      'Views entered, by cause: height, timeout, invalid proposal, jump after others, trigger, recovery of a restarted actor',
+      'Views entered, by cause: height, timeout, invalid (proposal), jump (to the round of other validators), trigger or recovery (after an actor restart)',
       'cause',
     ),
-    timeouts: counter('timeouts', 'Views that ended by timeout: the leader was silent, slow or unreachable'),
+    timeouts: counter('timeouts', 'Views that timed out because the leader was offline, slow or unreachable'),
     phase_seconds: new Histogram({
       name: 'potoroo_consensus_phase_seconds',
-      help: 'Duration of the phases of a block (newround includes the wait for the block interval), and of sign, propose, execute and commit_db inside them',
+      help: 'Duration of each consensus step (newround includes the block interval), and of the sign, propose, execute and commit_db requests within them',
       labelNames: ['phase'],
       buckets: PHASE_SECONDS,
       registers,
     }),
-    blocks: counter('blocks', 'Blocks committed, by how they came: vote or sync', 'how'),
-    received: counter('messages_received', 'Consensus messages from other validators'),
-    sent: counter('messages_sent', 'Consensus messages handed to the network, by how: send or broadcast', 'how'),
+    blocks: counter('blocks', 'Blocks committed, by source: vote or sync', 'how'),
+    received: counter('messages_received', 'Consensus messages received from other validators'),
+    sent: counter('messages_sent', 'Consensus messages passed to p2p, by method: send or broadcast', 'how'),
     dropped: counter(
       'messages_dropped',
-      'Messages and late answers without effect, by reason; repeats are normal',
+      'Messages and late responses that were ignored, by reason. Repeats are normal',
       'reason',
     ),
-    unsent: counter('messages_unsent', 'Messages that the network actor had no room for; they are repeated'),
+    unsent: counter('messages_unsent', 'Messages dropped because the p2p actor was overloaded. They are resent'),
     rejected: counter(
       'proposals_rejected',
-      'Proposals that broke a rule, by reason; time_ahead means that a clock is wrong',
+      'Invalid proposals, by reason. time_ahead means that a clock is wrong',
       'reason',
     ),
     equivocations: counter(
       'equivocations',
-      'Validators that signed two blocks in one place, once for each height: each is faulty or runs twice',
+      'Double-signing validators detected, counted once per height. Each is faulty or is running twice',
     ),
     ownKey: counter(
       'own_key_abuses',
-      'Messages with the key of this validator that it did not sign: another process has the key',
+      "Messages signed with this validator's key that this node did not send. Another process has the key",
     ),
-    signs: gauge(
-      'signs',
-      '0 while the signer is away, or refuses for a reason that lasts: this validator signs nothing; else 1',
+    signs: gauge('signs', '1 if this validator can sign, 0 while its signer is unreachable or refuses all requests'),
+    refusals: counter('sign_refusals', 'Messages that the signer refused to sign, by error code', 'code'),
+    failures: counter(
+      'failures',
+      'Requests to other actors that failed permanently, by request and error code',
+      'ask',
+      'code',
     ),
-    refusals: counter('sign_refusals', 'Messages that the signer refused to sign, by code', 'code'),
-    failures: counter('failures', 'Requests to other actors that failed for good, by request and code', 'ask', 'code'),
     badPeers: counter(
       'bad_peers',
-      'Peers that served false blocks, headers or snapshots, or stalled, by reason; all but stalled are provable lies',
+      'Peers that stalled or served invalid blocks, headers or snapshots, by reason. Every reason except stalled is provable misbehaviour',
       'reason',
     ),
     staleRecords: counter(
       'stale_records',
-      "Starts at which the signer's record held less than this validator had said: it is an old copy",
+      "Starts at which the signer's record lacked a message that this validator had sent. The record is an old copy",
     ),
     journal: {
-      active: gauge('journal_active', '1 while inputs are journaled; 0 while blocks are fetched or the journal fails'),
-      bytes: gauge('journal_bytes', 'Size of the journal of the present height'),
+      active: gauge(
+        'journal_active',
+        '1 while the journal is being written, 0 while syncing or after a journal failure',
+      ),
+      bytes: gauge('journal_bytes', 'Size of the journal of the current height'),
       records: counter('journal_records', 'Records written to the journal'),
-      replayed: counter('journal_replayed', 'Inputs replayed when this actor started; 0 means that it began anew'),
-      torn_bytes: counter('journal_torn_bytes', 'Bytes cut off the end of the journal because they were torn'),
+      replayed: counter(
+        'journal_replayed',
+        'Inputs replayed when this actor started. 0 means that it started without a journal',
+      ),
+      torn_bytes: counter('journal_torn_bytes', 'Bytes of torn writes truncated from the end of the journal'),
       discarded: counter(
         'journal_discarded',
-        'Journals of no use, by reason; other_tip is normal, any other costs a restart the round',
+        'Journals discarded, by reason. other_tip is normal. With any other reason, a restart costs the current round',
         'reason',
       ),
-      failures: counter('journal_failures', 'Reads and writes of the journal that failed: look at the disk'),
+      failures: counter('journal_failures', 'Failed reads and writes of the journal. Check the disk'),
     },
   };
 }

@@ -1,52 +1,54 @@
 import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
 
 export interface ConsensusState {
-  /** Height being decided: last committed + 1. */
+  /** The height being decided: the last committed height + 1. */
   height: bigint;
   round: number;
   step: number;
-  /** Hex address of the leader of this round. */
+  /** The hex address of the leader of this round. */
   leader: string;
   isLeader: boolean;
   manual: boolean;
-  /** True while the node does not take part in what the network does now, because it lacks blocks. */
+  /** True while the node is missing blocks and does not take part in the current height. */
   syncing: boolean;
-  /** True while more than two thirds of the validators, this one included, are there: without, nothing is decided. Always of who only follows. */
+  /** True if more than two thirds of the validators, including this one, are reachable. Always true on a full node. */
   quorum: boolean;
   sync: SyncStatus;
-  /** Code and reason with which the signer refuses to sign at all, or is away; empty while it signs. */
+  /** The error code and message if the signer is unreachable or refuses all requests. Empty otherwise. */
   signer: string;
-  /** Seconds since the last block was committed here, once they are far more than blocks take; 0: blocks come. */
+  /** Seconds since the last commit if the chain is stalled, otherwise 0. */
   stalled_s: number;
-  /** Seconds without a single proven peer, once these are many, where there are other validators; 0: it has peers. */
+  /** Seconds without an authenticated peer, if that has lasted too long and other validators exist. Otherwise 0. */
   alone_s: number;
 }
 
-/** How far a node is with the blocks that others have decided. */
+/** The progress of catching up with the network. */
 export interface SyncStatus {
   /**
-   * `unsynced`: it is not known what it lacks, or nobody gives it; `sync_mode`: blocks or a snapshot are being fetched;
-   * then `pacemaker` of a validator, which takes part, and `synced` of any other node, which follows.
+   * - `unsynced`: the network's height is unknown, or no peer serves the missing blocks.
+   * - `sync_mode`: blocks or a snapshot are being fetched.
+   * - `pacemaker`: a validator is synced and voting.
+   * - `synced`: a full node is synced and following the chain.
    */
   state: 'unsynced' | 'sync_mode' | 'pacemaker' | 'synced';
-  /** Highest height that is known to be decided. */
+  /** The highest height that is known to be decided. */
   target: bigint;
   rate_blocks_per_s: number;
-  /** Seconds until the target at this rate; 0 when it is reached, null where nothing moves or the target is not known. */
+  /** Estimated seconds until the target. 0 once it is reached, and null if it is unknown or there is no progress. */
   eta_s: number | null;
-  /** Peers that blocks can be asked of. */
+  /** The number of peers available for block requests. */
   peers: number;
-  /** Height of the snapshot that is being taken; null: none. */
+  /** The height of the snapshot being fetched, or null. */
   snapshot: bigint | null;
 }
 
-/** How long steps are told after somebody asked for them, ms: who wants more asks again in time. */
+/** How long a subscription to `step` events lasts. A subscriber renews it before it expires. */
 export const STEPS_TOLD_ms = 5_000;
 
-/** HotPOKT. A lost message costs at most a repeat of the round: the pacemaker re-sends what it last said. */
+/** The messages of the consensus actor. A lost message costs at most a round: the pacemaker resends the last one. */
 export const consensusProtocol = defineProtocol('consensus', {
   tell: {
-    /** Somebody wants to hear of every step, for STEPS_TOLD_ms. */
+    /** Subscribes to `step` events for STEPS_TOLD_ms. */
     follow: message<object>('control', []),
   },
   ask: {
@@ -69,14 +71,14 @@ export const consensusProtocol = defineProtocol('consensus', {
         'alone_s',
       ],
     ),
-    /** Manual mode: starts the next view. In automatic mode an error NOT_MANUAL. */
+    /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */
     trigger: question<object, { height: bigint; round: number }>('control', 5_000, [], ['height', 'round']),
     setManual: question<{ manual: boolean }, { manual: boolean }>('control', 5_000, ['manual'], ['manual']),
   },
   emit: {
     /** A view was entered. */
     view: message<{ height: bigint; round: number; leader: string }>('control', ['height', 'round', 'leader']),
-    /** A step was entered. Only told while somebody follows. */
+    /** A step was entered. Emitted only while there is a subscription (see `follow`). */
     step: message<{ height: bigint; round: number; step: number; leader: string }>('control', [
       'height',
       'round',

@@ -64,9 +64,9 @@ test('the log says what a validator waits for, and that nothing comes', () => {
   reporter.standstill(1_000);
   clock.moveTo(61_500);
   reporter.standstill(1_000);
-  const waiting = 'waiting for validators: blocks need more than two thirds of them';
-  const standstill = 'no new block for 61 s: `potoroo status` tells what is missing';
-  assert.deepEqual(said, [waiting, 'enough validators are there: blocks go on', waiting, standstill]);
+  const waiting = 'waiting for validators: more than two thirds must be online to produce blocks';
+  const standstill = 'no new block for 61 s: run `potoroo status` to find the cause';
+  assert.deepEqual(said, [waiting, 'enough validators are online: block production resumes', waiting, standstill]);
 });
 
 test('a node without a peer for a minute is alone, counted from when it lost the last one', () => {
@@ -132,9 +132,9 @@ test('a signer that is away or refuses for good is said once, and until it signs
     assert.equal(reporter.refusal, '');
     assert.equal(await gauge('signs'), 1);
     assert.deepEqual(said, [
-      'this validator signs nothing: at height 1',
-      'in sync with the network, but the signer signs nothing',
-      'the signer answers again',
+      'this validator cannot sign: at height 1',
+      'synced with the network, but the signer cannot sign',
+      'signer is responding again',
     ]);
   }
 });

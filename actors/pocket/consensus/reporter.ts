@@ -5,38 +5,38 @@ import { type ErrorRecord, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Fact, SyncPhase } from './core/effect.ts';
 import type { ConsensusMetrics } from './metrics.ts';
 
-/** Steps by number, as metrics and traces name them. */
+/** The names of the steps in metrics and traces, by step number. */
 export const PHASES = ['', 'newround', 'prepare', 'precommit', 'commit', 'decide'];
 
 const SYNC_PHASES: readonly SyncPhase[] = ['unsynced', 'sync_mode', 'pacemaker', 'synced'];
 const PHASE_TEXTS: Readonly<Record<SyncPhase, string>> = {
-  unsynced: 'not in sync: nobody serves what is missing here',
+  unsynced: 'not synced: no peer serves the missing blocks',
   sync_mode: 'behind the network: syncing',
-  pacemaker: 'in sync with the network: taking part',
-  synced: 'in sync with the network: following',
+  pacemaker: 'synced with the network: voting',
+  synced: 'synced with the network: following the chain',
 };
 
-/** Without a block for longer, something is wrong: rounds that fail take seconds each. */
+/** The chain counts as stalled after this long without a block. A failed round takes only seconds. */
 const MIN_PATIENCE_s = 60;
 const PATIENCE_BLOCKS = 10;
-/** Without a peer for longer, something is wrong: a restart of either side takes seconds. */
+/** The node counts as isolated after this long without a peer. A restart of either side takes only seconds. */
 const LONELINESS_s = 60;
 
-/** Lines of the log about a lasting refusal: the first, and then one a minute. */
+/** A persistent failure is logged when it first occurs, and then once a minute. */
 const REMINDERS = { perSecond: 1 / 60, burst: 1 };
-/** Codes that follow each other, and requests that fail of them. */
+/** The most distinct failures that the log rate limiter tracks. */
 const MAX_REMINDERS = 32;
 
-/** Peers with figures of their own. Anybody can connect under new keys, and a metric forgets no label. */
+/** The most peers with their own metric label. Anyone can connect with a new key, and labels are never removed. */
 const MAX_COUNTED_PEERS = 100;
 const OTHER_PEERS = 'other';
 
-/** Refusals of the signer that more than one message meets. The others are the safety rules at work. */
+/** True for a signer error that affects later messages too. The other codes are safety rules working as intended. */
 function isLasting(code: string): boolean {
   return code === 'SIGN_BELOW_FLOOR' || code.startsWith('SIGNER_');
 }
 
-/** Turns the facts of the core into metrics and logs. */
+/** Turns the events of the core into metrics and log lines. */
 export class Reporter {
   readonly metrics: ConsensusMetrics;
   readonly #log: Logger;
@@ -44,13 +44,13 @@ export class Reporter {
   readonly #reminders = new RateLimiter(REMINDERS, MAX_REMINDERS);
   readonly #countedPeers = new Set<string>();
   #phase: { step: number; since_ns: bigint } | null = null;
-  /** When the last block was committed, or this actor began. */
+  /** When the last block was committed, or when this actor started. */
   #block_ns: bigint;
-  /** When the last peer was lost, or this actor began; null while there is one. */
+  /** When the last peer disconnected, or when this actor started. Null while a peer is connected. */
   #alone_ns: bigint | null;
-  /** Whether enough validators are connected; null while nobody has asked. */
+  /** Whether a quorum is reachable. Null before the first check. */
   #quorum: boolean | null = null;
-  /** What keeps the signer from signing; null while it signs. */
+  /** Why the signer cannot sign, or null if it can. */
   #refusal: ErrorRecord | null = null;
 
   constructor(metrics: ConsensusMetrics, log: Logger, clock: Clock) {
@@ -62,63 +62,63 @@ export class Reporter {
     metrics.signs.set(1);
   }
 
-  /** Why nothing is signed, for people; empty while the signer signs. */
+  /** Why the signer cannot sign, as text for the operator. Empty if it can. */
   get refusal(): string {
     return this.#refusal ? `${this.#refusal.code}: ${this.#refusal.message}` : '';
   }
 
-  /** Whole seconds since a block came if that is long ago; else 0. @param interval_ms of blocks, at most */
+  /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
   stalled_s(interval_ms: number): number {
     const passed_s = this.#secondsSince(this.#block_ns);
     const patience_s = Math.max(MIN_PATIENCE_s, (PATIENCE_BLOCKS * interval_ms) / 1_000);
     return passed_s > patience_s ? Math.floor(passed_s) : 0;
   }
 
-  /** Whole seconds since the last peer was lost if that is long ago; else 0. */
+  /** Seconds without a peer if the node is isolated, otherwise 0. */
   get alone_s(): number {
     const passed_s = this.#alone_ns === null ? 0 : this.#secondsSince(this.#alone_ns);
     return passed_s > LONELINESS_s ? Math.floor(passed_s) : 0;
   }
 
-  /** @param peers with which messages go both ways */
+  /** @param peers the number of peers with a two-way connection */
   connected(peers: number) {
     if (peers > 0) this.#alone_ns = null;
     else this.#alone_ns ??= this.#clock.monotonic_ns();
   }
 
-  /** Says when too few validators are connected for a block, and when enough are again. */
+  /** Logs when the quorum is lost and when it is restored. */
   quorum(has: boolean, facts: { peers: number; validators: number }) {
     if (has === this.#quorum) return;
-    const text = 'waiting for validators: blocks need more than two thirds of them';
+    const text = 'waiting for validators: more than two thirds must be online to produce blocks';
     if (has) this.#goesOn();
     else if (this.#quorum === null) this.#log.info(facts, text);
     else this.#log.warn(facts, text);
     this.#quorum = has;
   }
 
-  /** Enough are connected, or were heard through others: a block proves it, too. */
+  /** A quorum is reachable, directly or through forwarding. A block decided by vote also proves that. */
   #goesOn() {
-    if (this.#quorum === false) this.#log.info('enough validators are there: blocks go on');
+    if (this.#quorum === false) this.#log.info('enough validators are online: block production resumes');
     this.#quorum = true;
   }
 
-  /** Says that nothing was committed for long. @param interval_ms of blocks, at most */
+  /** Logs a warning if the chain is stalled. `interval_ms` is the longest block interval. */
   standstill(interval_ms: number) {
     const stalled_s = this.stalled_s(interval_ms);
     if (stalled_s === 0) return;
     const facts = { seconds: stalled_s, peers: this.#alone_ns === null, quorum: this.#quorum === true };
-    this.#log.warn(facts, `no new block for ${stalled_s} s: \`potoroo status\` tells what is missing`);
+    this.#log.warn(facts, `no new block for ${stalled_s} s: run \`potoroo status\` to find the cause`);
   }
 
-  /** The signer has signed, or is back: what it is asked next tells whether it signs. */
+  /** Clears the signer error after a signature or a reconnect. The next request shows whether it really signs. */
   signs() {
     if (!this.#refusal) return;
     this.#refusal = null;
     this.metrics.signs.set(1);
-    this.#log.info('the signer answers again');
+    this.#log.info('signer is responding again');
   }
 
-  /** What the signer was asked failed: it counts if the next question will fail of the same. */
+  /** Records a failed signer request, if later requests will fail in the same way. */
   failedToSign(failure: ErrorRecord) {
     const { code, message } = failure;
     if (!isLasting(code)) return;
@@ -127,7 +127,7 @@ export class Reporter {
     this.metrics.signs.set(0);
     const mayRemind = this.#mayRemind(code);
     if (isReminder && !mayRemind) return;
-    this.#log.error({ code }, `this validator signs nothing: ${message}`);
+    this.#log.error({ code }, `this validator cannot sign: ${message}`);
   }
 
   /** Passes a response through, and records a failure that shows that the signer cannot sign. */
@@ -144,7 +144,7 @@ export class Reporter {
       case 'view':
         return this.#view(fact);
       case 'elected':
-        return this.#log.debug(fact, 'a better candidate leads the view');
+        return this.#log.debug(fact, 'leader changed to a better candidate');
       case 'step':
         return this.#step(fact.step);
       case 'committed':
@@ -158,9 +158,9 @@ export class Reporter {
         metrics.timeouts.inc();
         return this.#log.info(fact, 'view timed out');
       case 'behind':
-        return this.#log.debug(fact, 'blocks are decided that are missing here');
+        return this.#log.debug(fact, 'node is missing decided blocks');
       case 'caughtUp':
-        return this.#log.debug(fact, 'no decided block is missing here');
+        return this.#log.debug(fact, 'node has all decided blocks');
       case 'phase':
       case 'progress':
       case 'fetched':
@@ -171,7 +171,7 @@ export class Reporter {
     }
   }
 
-  /** Measures a request that is part of a block's way. */
+  /** Records the duration of one phase of a block. */
   timed(phase: string, since_ns: bigint) {
     this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(since_ns));
   }
@@ -180,7 +180,7 @@ export class Reporter {
     this.metrics.height.set(Number(fact.height));
     this.metrics.round.set(fact.round);
     this.metrics.views.inc({ cause: fact.cause });
-    // The phases of a failed round say how long a timeout is, not how long a phase takes.
+    // The duration of a phase in a failed round would only measure the timeout.
     if (fact.cause !== 'height') this.#phase = null;
     this.#log.debug(fact, 'view entered');
   }
@@ -198,10 +198,10 @@ export class Reporter {
       for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === fact.to ? 1 : 0);
       metrics.syncing.set(fact.to === 'sync_mode' ? 1 : 0);
       if (fact.to === 'pacemaker' && this.#refusal)
-        this.#log.warn({ ...fact, signer: this.refusal }, 'in sync with the network, but the signer signs nothing');
+        this.#log.warn({ ...fact, signer: this.refusal }, 'synced with the network, but the signer cannot sign');
       else this.#log.info(fact, PHASE_TEXTS[fact.to]);
     } else if (fact.fact === 'progress') {
-      const left = fact.eta_s === null ? 'no end in sight' : `${fact.eta_s} s to go`;
+      const left = fact.eta_s === null ? 'remaining time unknown' : `${fact.eta_s} s remaining`;
       this.#log.info(fact, `syncing: ${fact.height} of ${fact.target}, ${fact.rate_blocks_per_s} blocks/s, ${left}`);
     } else if (fact.fact === 'fetched') {
       const peer = this.#counted(fact.address);
@@ -213,7 +213,7 @@ export class Reporter {
     }
   }
 
-  /** The label under which a peer is counted: the first have their own. */
+  /** The metric label of a peer. Only the first MAX_COUNTED_PEERS peers get their own. */
   #counted(address: string): string {
     if (this.#countedPeers.size < MAX_COUNTED_PEERS) this.#countedPeers.add(address);
     return this.#countedPeers.has(address) ? address : OTHER_PEERS;
@@ -241,39 +241,36 @@ export class Reporter {
       this.#log.warn(fact, 'proposal rejected');
     } else if (fact.fact === 'equivocation') {
       metrics.equivocations.inc();
-      this.#log.warn(fact, 'a validator signed two blocks in one place: the evidence goes to the ledger');
+      this.#log.warn(fact, 'a validator double-signed: submitting the evidence');
     } else if (fact.fact === 'ownKey') {
       metrics.ownKey.inc();
       this.#log.error(
         fact,
-        'another process signs with the key of this validator: stop one of the two before its stake is burned',
+        "another process is signing with this validator's key: stop one of the two before the stake is slashed",
       );
     } else if (fact.fact === 'refused') {
       metrics.refusals.inc({ code: fact.code });
-      // What lasts was said when the signer was asked.
-      if (!isLasting(fact.code)) this.#log.warn(fact, 'the signer refused: this validator is silent in this step');
+      // A persistent error was already logged by `failedToSign`.
+      if (!isLasting(fact.code)) this.#log.warn(fact, 'signer refused a message: this validator skips the step');
     } else if (fact.fact === 'badPeer') {
       metrics.badPeers.inc({ reason: fact.reason });
-      this.#log.warn(fact, 'a peer did not serve what it claims to have: it is not asked for a while');
+      this.#log.warn(fact, 'peer did not serve the data it advertised: backing off');
     } else if (fact.fact === 'recordBehind') {
       metrics.staleRecords.inc();
       this.#log.error(
         fact,
-        "the signer's record is older than what this validator has said, and the signer is shown it: find out whether a backup of the record was restored, and whether another node signs with this key",
+        "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
       );
     } else if (fact.fact === 'undecidable') {
-      this.#log.error(
-        fact,
-        'a block that the network agreed on cannot be executed here: the state of this node is wrong',
-      );
+      this.#log.error(fact, 'cannot execute a block that the network has certified: the state of this node is wrong');
     } else {
       metrics.failures.inc({ ask: fact.ask, code: fact.code });
-      // It is tried again at the next tick, twice a second: a full disk must not be filled with lines about it.
+      // The request is retried twice a second. Logging each failure could fill the disk.
       if (!isLasting(fact.code) && this.#mayRemind(`${fact.ask} ${fact.code}`)) this.#log.warn(fact, 'request failed');
     }
   }
 
-  /** What goes on failing is said once a minute. */
+  /** Limits a repeated failure to one log line per minute. */
   #mayRemind(what: string): boolean {
     return this.#reminders.take(what, 1, this.#clock.now());
   }

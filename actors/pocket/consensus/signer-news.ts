@@ -11,20 +11,20 @@ import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import { AWAY, persist } from './asking.ts';
 
 /**
- * Certificates that wait for a signer that is away, or slower than blocks are fetched. Of more the oldest are left out: a
- * vote that only they tell of is below all that is signed by then.
+ * The most certificates queued for a signer that is unreachable or slower than block sync. The oldest are dropped: any
+ * vote in them is below everything that is signed by then.
  */
 const MAX_WAITING = 64;
 /**
- * How far below the tip a start looks for votes of the key. The certificate that decides a block leaves out the slowest third
- * of the validators; the one in the header after it has the late votes, too, and hardly ever misses the same one so often.
+ * How many blocks below the tip are searched at startup for votes by this key. A commit QC omits the slowest third of
+ * the validators, but the copy in the next header includes late votes and rarely omits one validator this often.
  */
 const LOOKED_BACK = 16n;
 /** A reachable signer applies a validator set change within milliseconds. */
 const FOLLOW_TIMEOUT_MS = 1_000;
-/** A chain that began with a snapshot has not got the changes before it. */
+/** A node that was restored from a snapshot does not have the earlier validator set changes. */
 const UNFOLLOWED =
-  'the signer does not follow a change of the validators: it signs nothing for which it needs their certificates. Put the file record.voters of its former home beside its record, or have this node take the chain anew while the signer is there';
+  'the signer cannot verify a validator set change and will refuse certificates of the new set. Copy record.voters from its previous home directory next to its record, or resync this node while the signer is connected';
 
 export interface NewsParts {
   readonly signer: Peer<SignerProtocol>;
@@ -35,14 +35,14 @@ export interface NewsParts {
 }
 
 /**
- * Tells the signer what it cannot see itself: which headers changed the set of validators, so that it can tell the
- * certificates of the new set, and which certificates name its key, so that it finds out when somebody else signs with it.
+ * Keeps the signer informed about the chain. Headers that change the validator set let it verify the certificates of
+ * the new set. Commit QCs let it detect that another process is signing with its key.
  */
 export class SignerNews {
   readonly #parts: NewsParts;
-  /** Ends when all that was shown before is shown: a change is believed on the one before it. */
+  /** The end of the queue of validator set changes. Each change is verified against the one before it. */
   #last: Promise<void> = Promise.resolve();
-  /** A turn of `follow` that has not begun: it will show all that there is by then. */
+  /** A queued `follow` that has not started yet. It will send every change that exists by then. */
   #toFollow: Promise<void> | null = null;
   readonly #certificates: Uint8Array[] = [];
   #isWitnessing = false;
@@ -52,7 +52,7 @@ export class SignerNews {
     this.#parts = parts;
   }
 
-  /** Shows every change that the chain has made since the signer was told last. */
+  /** Sends every validator set change that the signer has not seen yet. */
   follow(): Promise<void> {
     this.#toFollow ??= this.#inTurn(async () => {
       this.#toFollow = null;
@@ -85,12 +85,12 @@ export class SignerNews {
     if (hasChange) await this.followBriefly();
   }
 
-  /** Shows a change that this node has proven without the blocks before it. */
+  /** Sends a validator set change that this node verified during snapshot sync. */
   show(shown: ShownHeader): Promise<void> {
     return this.#inTurn(() => this.#show(shown));
   }
 
-  /** Shows the certificate of a block, after those before it. */
+  /** Queues the commit QC of a block for the signer. */
   witness(qc: Uint8Array): void {
     this.#certificates.push(qc);
     if (this.#certificates.length > MAX_WAITING) this.#certificates.shift();
@@ -98,15 +98,15 @@ export class SignerNews {
   }
 
   /**
-   * Shows the certificates with which the chain ends, newest first: a fresh record takes from the first one where the chain
-   * is, so the others are left out where the tip's was not looked at.
+   * Sends the most recent commit QCs, newest first. A new record takes the chain height from the first one, so the
+   * others are skipped if the signer did not process the tip's.
    */
   async lookBack({ height, commitQc }: { height: bigint; commitQc: Uint8Array | null }): Promise<void> {
     if (commitQc === null || !(await this.#witness(commitQc))) return;
     for (const qc of (await this.#before(height)).reverse()) await this.#witness(qc);
   }
 
-  /** Certificates of the blocks before a height, as the headers after them have them, ascending. */
+  /** The commit QCs of the blocks before a height, taken from the headers that follow them, in ascending order. */
   async #before(height: bigint): Promise<Uint8Array[]> {
     const { persistence, log } = this.#parts;
     const first = height > LOOKED_BACK ? height - LOOKED_BACK : 1n;
@@ -115,7 +115,7 @@ export class SignerNews {
       const page = await this.#ask(() => persistence.ask('headers', range));
       return (page?.headers ?? []).map(({ header }) => decodeHeader(header).quorumCertificate);
     } catch (error) {
-      log.warn({ error: toErrorRecord(error) }, 'the signer is not shown the certificates before the last one');
+      log.warn({ error: toErrorRecord(error) }, 'cannot load recent certificates for the signer');
       return [];
     }
   }
@@ -126,7 +126,7 @@ export class SignerNews {
     this.#isWitnessing = false;
   }
 
-  /** Shows what this validator has said and the signer's record does not hold. */
+  /** Sends a message of this validator that is missing from the signer's record. */
   async recognize(message: ConsensusMessage): Promise<void> {
     const { type, height, round, step, blockHash, justify, signature } = message;
     const said = { type, height, round, step, blockHash, justify, signature };
@@ -137,7 +137,7 @@ export class SignerNews {
     return this.#judged(() => this.#parts.signer.ask('witness', { qc }));
   }
 
-  /** @returns false if the signer has not looked at it */
+  /** @returns false if the signer did not process the request */
   async #judged(show: () => Promise<{ ok: boolean }>): Promise<boolean> {
     try {
       const answer = await this.#ask(show);
@@ -145,14 +145,14 @@ export class SignerNews {
       return answer !== null;
     } catch (error) {
       const { log } = this.#parts;
-      log.warn({ error: toErrorRecord(error) }, 'the signer could not look at what its key is seen to have signed');
+      log.warn({ error: toErrorRecord(error) }, 'signer failed to check a signature made with its key');
       return false;
     }
   }
 
   #noteRefusal(): void {
     if (!this.#refuses) {
-      this.#parts.log.error('the signer refuses to sign from now on: see its log, and potoroo signer status');
+      this.#parts.log.error('signer has stopped signing: see its log and run `potoroo signer status`');
     }
     this.#refuses = true;
   }
@@ -163,7 +163,7 @@ export class SignerNews {
     await this.#ask(() => signer.ask('trust', { header, commitQc, validators: voters }));
   }
 
-  /** One after the other. What fails for good is logged: the signer then refuses certificates of the new set. */
+  /** Runs tasks in order. A permanent failure is logged, and the signer then refuses certificates of the new set. */
   #inTurn(work: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(work).catch((error: unknown) => {
       this.#parts.log.error({ error: toErrorRecord(error) }, UNFOLLOWED);

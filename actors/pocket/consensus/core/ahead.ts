@@ -4,22 +4,22 @@ import { ask, type KnownBlock, known, mayAsk, type State } from './state.ts';
 import type { Arrival } from './sync-state.ts';
 import { currentSetHash } from './sync-window.ts';
 
-/** Fetched blocks that may be executed above the one that is decided: with it, as many as persistence stages. */
+/** The most blocks executed ahead of the decided one. Together they match what persistence can stage. */
 const MAX_AHEAD = 15;
-/** Blocks of so many bytes, some hundred payments, are worth a commit of their own. */
+/** A batch of this size (several hundred transfers) is large enough to justify its own commit. */
 const RUN_BYTES = 256_000;
 
-/** Once the decided block is executed, those after it are executed on it. */
+/** Once the decided block is executed, executes the fetched blocks that follow it. */
 export function executeAhead(s: State) {
   const found = s.decided && known(s, s.decided.qc.blockHash);
   if (!found?.executed || !mayAsk(s, 'execute')) return;
   const next = followersOf(s, found.hash).find(({ ahead }) => ahead !== 'executed');
-  // What has failed is tried again when its turn comes, and then it counts.
+  // A block that failed here is retried when its height is reached. Only that failure is reported.
   if (next?.ahead !== 'waiting') return;
   ask(s, { kind: 'execute', block: next.block, blockHash: next.hash, isDecided: true });
 }
 
-/** True while a small block should wait for those after it, which are here: to commit it costs more than to execute it. */
+/** True while small blocks should wait to be committed with their successors: a commit costs more than execution. */
 export function isRunGrowing(s: State, first: KnownBlock): boolean {
   let bytes = first.bytes.length;
   for (const { ahead, block } of followersOf(s, first.hash)) {
@@ -29,17 +29,17 @@ export function isRunGrowing(s: State, first: KnownBlock): boolean {
   return false;
 }
 
-/** A block of the window was executed before its turn, or could not be. */
+/** Records the result of executing a fetched block before its height was reached. */
 export function triedAhead(s: State, blockHash: Uint8Array, outcome: 'executed' | 'failed') {
   for (const arrival of s.sync.window.values()) if (equalBytes(arrival.hash, blockHash)) arrival.ahead = outcome;
 }
 
-/** Persistence was replaced, and has lost what was executed. */
+/** Persistence restarted and lost its staged blocks, so they must be executed again. */
 export function forgetAhead(s: State) {
   for (const arrival of s.sync.window.values()) arrival.ahead = 'waiting';
 }
 
-/** The blocks after this one that are executed already, in order: they can be committed with it. */
+/** The executed blocks that follow this one, in order. They can be committed with it. */
 export function executedAfter(s: State, hash: Uint8Array): Decided[] {
   const followers = followersOf(s, hash);
   const end = followers.findIndex(({ ahead }) => ahead !== 'executed');
@@ -48,7 +48,7 @@ export function executedAfter(s: State, hash: Uint8Array): Decided[] {
     .map(({ header, certified }) => ({ header, certified: certified! }));
 }
 
-/** The fetched blocks after this one, in order, as far as the validators of this height decide them. */
+/** The fetched blocks that follow this one, in order, up to the next change of the validator set. */
 function followersOf(s: State, hash: Uint8Array): Arrival[] {
   const followers: Arrival[] = [];
   let parent = hash;

@@ -5,17 +5,16 @@ import { certificateOf } from './certificates.ts';
 import { emit, type State } from './state.ts';
 
 /**
- * Who took part: validators that miss block after block are paused, and the proof of presence is the commit QC of the
- * parent that a header carries. The leader of a height needs two thirds of the COMMIT votes and waits for no more, so the
- * slowest honest validators would always be missing. Therefore COMMIT votes go to the leader of the next height too, which
- * adds what has come meanwhile.
+ * Late COMMIT votes. A validator that misses too many blocks is paused, and its presence is proven by the parent's
+ * commit QC in each header. A leader stops waiting once it has a quorum, so the slowest honest validators would always
+ * appear absent. COMMIT votes therefore also go to the leader of the next height, which adds them to the QC.
  */
 
 export function isCommitVote({ type, step }: { type: number; step: number }): boolean {
   return type === MESSAGE_VOTE && step === STEP_COMMIT;
 }
 
-/** Remembers the newest COMMIT vote of each validator, of this height and of the tip. */
+/** Keeps the newest COMMIT vote of each validator for the current height and the tip. */
 export function noteCommitVote(s: State, message: ConsensusMessage) {
   const { height, round, blockHash, address, signature } = message;
   if (!isCommitVote(message) || !blockHash || height < s.tip.height || height > s.height) return;
@@ -24,12 +23,12 @@ export function noteCommitVote(s: State, message: ConsensusMessage) {
   s.commitVotes.set(toHex(address), { height, round, blockHash, address, signature });
 }
 
-/** Forgets the votes of heights that no header certifies any more. */
+/** Drops the votes of heights below the tip, which no future header can include. */
 export function forgetCommitVotes(s: State) {
   for (const [sender, vote] of s.commitVotes) if (vote.height < s.tip.height) s.commitVotes.delete(sender);
 }
 
-/** Shows our COMMIT vote to whoever may propose the next block. */
+/** Sends this validator's COMMIT vote to every validator that may propose the next block. */
 export function showCommitVote(s: State, message: ConsensusMessage) {
   noteCommitVote(s, message);
   if (s.settings.election === 'sortition') return emit(s, { kind: 'broadcast', message });
@@ -38,7 +37,7 @@ export function showCommitVote(s: State, message: ConsensusMessage) {
   if (!isKnown) emit(s, { kind: 'send', to: [address], message });
 }
 
-/** The certificate of the tip with every vote for it that is known here; null for genesis. */
+/** The commit QC of the tip, extended with all known late votes. Null at genesis. */
 export function fullCertificate(s: State): Uint8Array | null {
   const { commitQc, height, blockHash } = s.tip;
   if (!commitQc) return null;

@@ -4,13 +4,13 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Ask } from './effect.ts';
 import { ask, asking, emit, forget, type KnownBlock, known, mayAsk, type State } from './state.ts';
 
-/** Blocks of one height in memory. A view adds one; those in use stay, the others can be loaded again. */
+/** The most blocks of one height kept in memory. Each view adds one. Unused blocks are evicted and can be reloaded. */
 const MAX_BLOCKS = 8;
 
-/** Remembers the block with that hash; null if the bytes are none, or another one. */
+/** Decodes and stores a block. Returns null if the bytes are malformed or do not match the hash. */
 export function admit(s: State, bytes: Uint8Array, hash: Uint8Array, executed: boolean): KnownBlock | null {
   const earlier = known(s, hash);
-  // Who passes on a false body under the hash of a true one would be taken for its maker.
+  // Compare the bytes: a false body under a known hash would otherwise be accepted and forwarded as genuine.
   if (earlier) return equalBytes(earlier.bytes, bytes) ? earlier : null;
   try {
     const block = decodeBlock(bytes);
@@ -21,7 +21,7 @@ export function admit(s: State, bytes: Uint8Array, hash: Uint8Array, executed: b
   }
 }
 
-/** Remembers the block that our ledger built; null if it is not of the form of a block. */
+/** Stores a block that this node's ledger built. Returns null if it is malformed. */
 export function admitOwn(s: State, bytes: Uint8Array): KnownBlock | null {
   try {
     const block = decodeBlock(bytes);
@@ -42,7 +42,7 @@ function remember(s: State, found: KnownBlock): KnownBlock {
   return found;
 }
 
-/** The block, if it is in memory; else it is looked for, and the next call may have it. */
+/** Returns the block if it is in memory. Otherwise starts or continues a search for it and returns null. */
 export function obtain(s: State, hash: Uint8Array): KnownBlock | null {
   const found = known(s, hash);
   if (found) return found;
@@ -56,12 +56,12 @@ export function obtain(s: State, hash: Uint8Array): KnownBlock | null {
   return null;
 }
 
-/** An answer of persistence or of a validator to a search. */
+/** Handles the response of persistence or a validator to a block search. */
 export function searched(s: State, question: Extract<Ask, { kind: 'load' | 'fetchBlock' }>, bytes: Uint8Array | null) {
   const { search } = s;
   if (!search) return;
   const local = question.kind === 'load';
-  // Persistence has executed blocks only.
+  // Persistence stores only executed blocks.
   if (bytes && admit(s, bytes, search.blockHash, local)) {
     s.search = null;
     return;
@@ -75,7 +75,7 @@ export function searched(s: State, question: Extract<Ask, { kind: 'load' | 'fetc
   nextSource(s);
 }
 
-/** True once the block is executed and staged; else it is asked for, once at a time. */
+/** True if the block is executed and staged. Otherwise requests its execution, one block at a time. */
 export function isExecuted(s: State, found: KnownBlock): boolean {
   if (found.executed) return true;
   const running = asking(s, 'execute');
@@ -90,7 +90,7 @@ export function others(s: State): readonly Validator[] {
   return s.validators.list.filter(({ address }) => toHex(address) !== s.selfHex);
 }
 
-/** The validator that is asked for blocks. */
+/** The validator to ask for a block next. */
 function source(s: State): Uint8Array {
   const list = others(s);
   return list[s.source % list.length]!.address;
@@ -100,7 +100,7 @@ export function nextSource(s: State) {
   s.source = (s.source + 1) % Math.max(1, others(s).length);
 }
 
-/** Asks this validator first: it spoke of the block. */
+/** Asks this validator first, because it has referred to the block. */
 export function preferSource(s: State, address: Uint8Array) {
   const index = others(s).findIndex((one) => equalBytes(one.address, address));
   if (index >= 0) s.source = index;

@@ -8,14 +8,14 @@ import { cancelTimer, forget, known, report, type State } from './state.ts';
 import type { Arrival } from './sync-state.ts';
 import { currentSetHash, distrust, prove, takeFromWindow } from './sync-window.ts';
 
-/** A block that contradicts our own chain: who serves it need not be wrong, so it is looked at again later. */
+/** How long fetching pauses after a certified block contradicts the local chain. The peer may well be right. */
 const HOLD_ms = 10_000;
-/** How long, after the last block that came, one more is waited for before the rounds begin again. */
+/** How long to wait for another fetched block before rejoining the rounds. */
 const SETTLE_ms = 1_000;
 
 /**
- * A certificate from a greater height. It proves that blocks are decided that we lack, so a liar cannot make us
- * stop: only then the rounds of a height that is long decided are left alone.
+ * Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such a proof
+ * suspends the rounds, so a lying peer cannot stop a validator from voting.
  */
 export function learn(s: State, certified: Certified, from: Uint8Array) {
   const target = provenHeight(certified);
@@ -27,7 +27,7 @@ export function learn(s: State, certified: Certified, from: Uint8Array) {
   fallBehind(s, target);
 }
 
-/** It is proven that `target` is decided: until we are there, blocks are taken from others and no round is played. */
+/** `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
 export function fallBehind(s: State, target: bigint) {
   if (s.catchup) {
     if (target > s.catchup.target) s.catchup.target = target;
@@ -41,10 +41,10 @@ export function fallBehind(s: State, target: bigint) {
   report(s, { fact: 'behind', height: s.height, target });
 }
 
-/** All that is proven is committed, and nothing more comes: the rounds begin again. */
+/** Resumes the rounds once every proven block is committed and no more are arriving. */
 export function endCatchup(s: State) {
   if (!s.catchup || s.height <= s.catchup.target) return;
-  // Blocks that are not proven are claims, however many: they may hold up the rounds only as long as heights are entered.
+  // Unverified blocks are only claims. They can delay the rounds only as long as the height keeps advancing.
   if (s.now_ms - s.sync.entered_ms < SETTLE_ms && isMoreExpected(s)) return;
   s.catchup = null;
   report(s, { fact: 'caughtUp', height: s.tip.height });
@@ -58,7 +58,7 @@ function isMoreExpected(s: State): boolean {
   );
 }
 
-/** The fetched block of this height, if there is a good one, is decided. */
+/** Decides the current height with a fetched block, if a valid one is available. */
 export function takeFetched(s: State) {
   while (!(s.decided && known(s, s.decided.qc.blockHash))) {
     const next = takeFromWindow(s);
@@ -69,7 +69,7 @@ export function takeFetched(s: State) {
   }
 }
 
-/** Null, or what is wrong with the block or its certificate. */
+/** Returns the reason why the block or its certificate is invalid, or null. */
 function take(s: State, arrival: Arrival): string | null {
   const { header, hash, block, commitQc, peer } = arrival;
   const ahead = arrival.certified && equalBytes(header.valSetHash, currentSetHash(s)) ? arrival.certified : null;
@@ -77,7 +77,7 @@ function take(s: State, arrival: Arrival): string | null {
   if (!certified) return 'qc_invalid';
   prove(peer);
   if (!equalBytes(header.parentHash, s.tip.blockHash)) {
-    const message = `it follows ${toHex(header.parentHash)}, and our tip is ${toHex(s.tip.blockHash)}`;
+    const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
     report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
     s.sync.holdUntil_ms = s.now_ms + HOLD_ms;
     return null;

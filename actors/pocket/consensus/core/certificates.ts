@@ -7,18 +7,18 @@ import type { HeardMessage } from './relay-state.ts';
 import type { Certified } from './rules.ts';
 import { emit, type State } from './state.ts';
 
-/** A view sees the parent's QC and three of its own, each in few variants; 64 spares verifying any of them twice. */
+/** The cache size. A view sees the parent's QC and three of its own, each in a few variants. */
 const MAX_VERIFIED = 64;
 
-/** Who decides a height, as far as is known here: of the tip, of this height; beyond it nobody knows yet. */
+/** The validator set of the tip or of the current height. Later sets are unknown, so the current one stands in. */
 export function votersAt(s: State, height: bigint): ValidatorSet {
   return height < s.height ? s.voters : s.validators;
 }
 
 /**
- * Decodes and verifies; null for what is no valid certificate. Who decides a height beyond this one is not known yet: there
- * the set of this height has to do, and fails where validators come and go. The answer for valid bytes is remembered.
- * @param shownBy who signed the message that it came in: exposed if it is forged
+ * Decodes and verifies a certificate, or returns null if it is invalid. Valid results are cached. A certificate of a
+ * later height is checked against the current validator set, so it can fail if the set has changed.
+ * @param shownBy the author of the message that carried the certificate, who is blamed if it is forged
  */
 export function certify(s: State, bytes: Uint8Array, shownBy: Uint8Array | null = null): Certified | null {
   const key = toHex(bytes);
@@ -29,20 +29,20 @@ export function certify(s: State, bytes: Uint8Array, shownBy: Uint8Array | null 
     s.rules.verifyQc(qc, votersAt(s, qc.height), s.settings.networkId);
     return qc.height > s.height ? { qc, bytes } : remember(s, key, { qc, bytes });
   } catch (error) {
-    // Whoever decides a height: a validator known here has not signed what is said to be its vote.
+    // A known validator's signature is invalid. That is a forgery, whichever set decides that height.
     if (shownBy && hasCode(error, 'QC_SIGNATURE_INVALID')) expose(s, shownBy);
     return null;
   }
 }
 
-/** The certificate that a message justifies itself with, as `certify` has it. */
+/** Verifies the `justify` certificate of a message with `certify`. */
 export function certifyJustify(s: State, { justify, address }: HeardMessage): Certified | null {
   return justify && certify(s, justify, address);
 }
 
 /**
- * False signatures cost us as much as good ones, and their sender nothing, who is the one that signed the message. So it is
- * looked at once: no certificate of this validator counts at this height any more, and p2p is told.
+ * Marks the sender of a forgery. Invalid signatures are free to produce and as expensive to verify as valid ones, so
+ * the sender's certificates are ignored for the rest of this height, and p2p is notified.
  */
 export function expose(s: State, address: Uint8Array, reason = 'certificate_forged') {
   const sender = toHex(address);
@@ -51,7 +51,7 @@ export function expose(s: State, address: Uint8Array, reason = 'certificate_forg
   emit(s, { kind: 'accuse', address, reason });
 }
 
-/** Is a proposal's round due: the first one, or entered by a quorum? Who brings a forged certificate for it is exposed. */
+/** True if a proposal is for round 0 or carries a valid timeout certificate. The sender of a forgery is blamed. */
 export function isRoundDue(s: State, { height, round, timeout, address, via }: HeardMessage): boolean {
   if (round === 0 || !timeout) return round === 0;
   if (s.due?.height === height && s.due.round === round && equalBytes(s.due.bytes, timeout)) return true;
@@ -67,7 +67,7 @@ export function isRoundDue(s: State, { height, round, timeout, address, via }: H
   }
 }
 
-/** The certificate that we made of votes verified one by one. */
+/** Builds a certificate from votes that were already verified individually. */
 export function certificateOf(s: State, qc: QuorumCertificate): Certified {
   const bytes = encodeQc(qc);
   return remember(s, toHex(bytes), { qc: s.rules.decodeQc(bytes), bytes });
@@ -80,7 +80,7 @@ function remember(s: State, key: string, certified: Certified): Certified {
   return certified;
 }
 
-/** True for a commit QC of our tip: what justifies a fresh block. */
+/** True for a commit QC of the tip, which is what justifies a new block. */
 export function decidesTip(s: State, certified: Certified): boolean {
   const { qc } = certified;
   return qc.step === STEP_COMMIT && qc.height === s.tip.height && equalBytes(qc.blockHash, s.tip.blockHash);
@@ -92,7 +92,7 @@ export function preparesHeight(s: State, certified: Certified, round: number): b
   return qc.step === STEP_PREPARE && qc.height === s.height && qc.round < round;
 }
 
-/** The height that a certificate proves to be decided: whoever voted at a height had committed the one before. */
+/** The height that a certificate proves to be decided. Voters at one height have committed the previous one. */
 export function provenHeight({ qc }: Certified): bigint {
   return qc.step === STEP_COMMIT ? qc.height : qc.height - 1n;
 }

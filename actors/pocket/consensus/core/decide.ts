@@ -8,7 +8,7 @@ import { enterHeight, learnPace } from './pacemaker.ts';
 import type { Certified } from './rules.ts';
 import { ask, cancelTimer, emit, forget, known, mayAsk, report, type State } from './state.ts';
 
-/** A verified commit QC of this height: nothing else can be decided here any more. */
+/** Records a verified commit QC of the current height. A second one for a different block is a fork. */
 export function decide(s: State, certified: Certified) {
   if (s.decided) return contradict(s, s.decided, certified.qc.blockHash);
   s.decided = certified;
@@ -25,12 +25,12 @@ function contradict(s: State, decided: Certified, other: Uint8Array) {
   emit(s, {
     kind: 'fatal',
     code: 'CONSENSUS_FORK',
-    message: `Two blocks of height ${s.height} are certified: more validators than tolerated are faulty. Stop the network and compare the chains.`,
+    message: `Two different blocks are certified at height ${s.height}: more validators are faulty than the protocol tolerates. Stop the network and compare the chains.`,
     data: { height: s.height, blockHash: toHex(decided.qc.blockHash), other: toHex(other) },
   });
 }
 
-/** Goes on towards the commit: the body, its execution, the database. */
+/** Advances the decided block towards its commit: obtains the body, executes it, then commits it. */
 export function commitDecided(s: State) {
   if (!s.decided) return;
   const found = obtain(s, s.decided.qc.blockHash);
@@ -41,8 +41,9 @@ export function commitDecided(s: State) {
 }
 
 /**
- * @param after blocks that were committed with that of this height
- * @param validators who decide the next height
+ * Handles a completed commit and enters the next height.
+ * @param after later blocks that were committed together with the block of this height
+ * @param validators the validator set of the next height
  */
 export function committed(s: State, after: readonly Decided[], validators: Tip['validators']) {
   const { decided } = s;
@@ -70,7 +71,7 @@ export function commitFailed(s: State, code: string) {
   else s.paused.add('commit');
 }
 
-/** Persistence disagreed with what we think the tip is: its word counts. */
+/** Handles the tip that was reread after persistence disagreed with the core. Persistence is authoritative. */
 export function tipRead(s: State, tip: Tip) {
   s.paused.add('commit').add('execute').add('propose');
   if (s.decided && tip.height === s.height) contradict(s, s.decided, tip.blockHash);

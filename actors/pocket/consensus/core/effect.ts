@@ -5,19 +5,19 @@ import type { Evidence } from '../../chain/transactions/evidence.ts';
 import type { TimerName } from './input.ts';
 import type { Certified } from './rules.ts';
 
-/** A block with what decides it. */
+/** A block header with its commit QC. */
 export interface Decided {
   readonly header: Header;
   readonly certified: Certified;
 }
 
 /**
- * A question whose answer comes back as an input with the same id. The shell repeats it while the peer is
- * restarting or full and the core still wants the answer; any other error comes back as `failed`.
+ * A request to another actor. The response comes back as an input with the same id. The shell retries while that actor
+ * is restarting or overloaded and the core still wants the response. Any other error comes back as `failed`.
  */
 export type Ask =
   | { kind: 'sign'; request: SignRequest }
-  /** The VRF proof with which this validator stands for the lead of a view. */
+  /** This validator's VRF proof for the leader election of a view. */
   | { kind: 'prove'; height: bigint; round: number; parentHash: Uint8Array }
   | {
       kind: 'propose';
@@ -27,40 +27,40 @@ export type Ask =
       proposer: Uint8Array;
       quorumCertificate: Uint8Array;
     }
-  /** @param isDecided it is committed next, and can be had again: it need not be durable before */
+  /** With `isDecided`, the block is about to be committed and can be fetched again, so staging need not be durable. */
   | { kind: 'execute'; block: Uint8Array; blockHash: Uint8Array; isDecided: boolean }
-  /** The block of this height; or the last of those after it that are executed, too, and so committed with it. */
+  /** Commits the block of this height and the executed blocks in `after`. The hash and QC are those of the last. */
   | { kind: 'commit'; blockHash: Uint8Array; commitQc: Uint8Array; after: readonly Decided[] }
-  /** A block that persistence may have, staged or committed. */
+  /** A staged or committed block from persistence. */
   | { kind: 'load'; blockHash: Uint8Array }
-  /** A block that another validator may have. */
+  /** A block of this height from another validator. */
   | { kind: 'fetchBlock'; from: Uint8Array; blockHash: Uint8Array }
   /** Committed blocks from a peer. */
   | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeout_ms: number }
-  /** What a peer has for others. */
+  /** The blocks and snapshots that a peer can serve. */
   | { kind: 'fetchMetadata'; from: Uint8Array; timeout_ms: number }
-  /** One header with what proves it. */
+  /** One header with its commit QC. */
   | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; timeout_ms: number }
   | { kind: 'fetchManifest'; from: Uint8Array; height: bigint; timeout_ms: number }
   | { kind: 'fetchChunk'; from: Uint8Array; height: bigint; index: number; timeout_ms: number }
-  /** Persistence takes a snapshot: what it lacks of it, a chunk, all of it. */
+  /** Restoring a snapshot in persistence: begin (returns the missing chunks), store each chunk, finish. */
   | { kind: 'restoreBegin'; manifest: Uint8Array }
   | { kind: 'restoreChunk'; index: number; chunk: Uint8Array }
   | { kind: 'restoreEnd' }
   | { kind: 'tip' };
 export type AskKind = Ask['kind'];
-/** Questions to a peer; of these, all but the search for one block belong to catching up. */
+/** Requests to a peer. All except `fetchBlock` are part of sync. */
 export type Fetch = Extract<Ask, { kind: `fetch${string}` }>;
 export type SyncFetch = Exclude<Fetch, { kind: 'fetchBlock' }>;
 export type Restore = Extract<Ask, { kind: `restore${string}` }>;
 
-/** Where a node stands between not knowing and taking part: a validator ends in `pacemaker`, another node in `synced`. */
+/** The sync state of a node. A validator ends in `pacemaker`, and a full node in `synced`. */
 export type SyncPhase = 'unsynced' | 'sync_mode' | 'pacemaker' | 'synced';
 
-/** Why a view was entered. recovery: by a new life of this actor, which goes on in it. */
+/** Why a view was entered. `recovery` means that a restarted actor resumed it from the journal. */
 export type ViewCause = 'height' | 'timeout' | 'invalid' | 'jump' | 'trigger' | 'recovery';
 
-/** What the operator may want to know: the shell turns it into logs and metrics. Nothing depends on it. */
+/** An event for operators, which the shell turns into logs and metrics. The protocol does not depend on it. */
 export type Fact =
   | { fact: 'view'; height: bigint; round: number; leader: string; cause: ViewCause }
   | { fact: 'elected'; height: bigint; round: number; leader: string }
@@ -69,22 +69,22 @@ export type Fact =
   | { fact: 'committed'; height: bigint; round: number; blockHash: string; synced: boolean }
   | { fact: 'drop'; reason: string }
   | { fact: 'rejected'; reason: string; leader: string; height: bigint; round: number }
-  /** Somebody else signs with our key. */
+  /** Another process is signing with this validator's key. */
   | { fact: 'ownKey'; height: bigint; round: number; step: number }
   | { fact: 'equivocation'; address: string; height: bigint; round: number; step: number }
   | { fact: 'refused'; code: string; step: number; height: bigint; round: number }
   | { fact: 'failed'; ask: AskKind; code: string; message: string }
-  /** The signer's record knows less than this validator has said. */
+  /** The signer's record lacks a message that this validator has sent. */
   | { fact: 'recordBehind'; height: bigint; round: number; step: number }
   | { fact: 'undecidable'; blockHash: string; code: string; message: string }
   | { fact: 'behind'; height: bigint; target: bigint }
   | { fact: 'caughtUp'; height: bigint }
   | { fact: 'phase'; from: SyncPhase; to: SyncPhase; height: bigint; target: bigint }
-  /** Every few seconds while blocks or a snapshot are being fetched. `eta_s` null: not known. */
+  /** Reported every few seconds while syncing. `eta_s` is null if unknown. */
   | { fact: 'progress'; height: bigint; target: bigint; rate_blocks_per_s: number; eta_s: number | null }
   | { fact: 'fetched'; address: string; blocks: number; outcome: FetchOutcome }
   | { fact: 'snapshot'; stage: SnapshotStage; height: bigint; chunks: number; missing: number }
-  /** A peer whose answer was a lie, or none: it is not asked for a while. */
+  /** A peer served false data or stalled, and is skipped for `rest_ms`. */
   | { fact: 'badPeer'; address: string; reason: string; rest_ms: number };
 
 /** How a request to a peer ended. */
@@ -95,19 +95,19 @@ export type Effect =
   | { kind: 'ask'; id: number; ask: Ask }
   | { kind: 'send'; to: readonly Uint8Array[]; message: ConsensusMessage }
   | { kind: 'broadcast'; message: ConsensusMessage }
-  /** What another validator said, for peers that cannot hear it from itself; not to who brought it. */
+  /** Forwards another validator's message to the peers that cannot reach it, except to `from`. */
   | { kind: 'relay'; message: ConsensusMessage; from: Uint8Array }
-  /** A peer served what is provably false: the network may shut it out. */
+  /** A peer served provably false data, and p2p may ban it. */
   | { kind: 'accuse'; address: Uint8Array; reason: string }
-  /** Replaces the timer of that name. */
+  /** Replaces any timer with the same name. */
   | { kind: 'setTimer'; timer: TimerName; token: number; delay_ms: number }
   | { kind: 'cancelTimer'; timer: TimerName }
-  /** A header that changes who decides, proven on the way to a snapshot: the signer cannot read it in the chain. */
+  /** A validator set change that was verified during snapshot sync. The signer cannot get it from the local chain. */
   | { kind: 'setChanged'; shown: ShownHeader }
-  /** Said by this validator, and not in the signer's record: it proves to the signer that its record is old. */
+  /** A message of this validator that is missing from the signer's record. It proves that the record is stale. */
   | { kind: 'recognize'; message: ConsensusMessage }
-  /** For the ledger: whoever made it is punished. */
+  /** Double-sign evidence to submit to the ledger. */
   | { kind: 'evidence'; evidence: Evidence }
   | { kind: 'fact'; fact: Fact }
-  /** The chain and this node contradict each other; going on would only hide it. */
+  /** This node contradicts the chain. Continuing would only hide the problem. */
   | { kind: 'fatal'; code: string; message: string; data: Record<string, unknown> };

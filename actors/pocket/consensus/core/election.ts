@@ -14,16 +14,18 @@ import type { LeaderElection } from '../../chain/state/genesis.ts';
 import { ask, drop, mayAsk, report, type State } from './state.ts';
 
 /**
- * Who leads a view: one interface over two ways, of which the genesis names one (spec 2.3). By round robin the leader is
- * known from the start. By sortition every validator draws for itself and shows its proof with NEWROUND; the best
- * candidate that is known leads, until a proposal binds this validator to its sender. Two validators may know different
- * candidates, so a round may have two leaders: that costs the round, as a silent leader does, and never safety.
+ * Leader election (section 2.3 of the Pocket consensus specification). The genesis file selects the method.
+ *
+ * With round robin, the leader is known in advance. With sortition, each validator computes a VRF and sends the proof
+ * with its NEWROUND. The best known candidate leads, until the validator accepts a proposal and keeps its sender as
+ * leader. Validators can know different candidates, so a round can have two leaders. That wastes the round, as an
+ * offline leader does, but never affects safety.
  */
 
-/** How long a leader that was drawn waits for candidates better than itself, once a quorum is in its view. */
+/** How long a sortition leader waits for better candidates after a quorum has entered the view. */
 const CANDIDATES_WAIT_ms = 50;
 
-/** Who leads while no candidate is known. */
+/** The leader of a view before any sortition candidate is known. */
 export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigint, round: number): Validator {
   if (way === 'round_robin') return leaderOf(set, height, round);
   const entries = set.list.map((validator) => ({ ...validator, stake: validator.power }));
@@ -31,27 +33,29 @@ export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigi
   return set.byAddress(toHex(address))!;
 }
 
-/** Can the proposal of a later view be that of its leader? Where leaders are drawn, nobody can tell before. */
+/**
+ * True if the sender leads the later view that its proposal is for. With sortition, this cannot be known in advance.
+ */
 export function mayLeadLater(s: State, { height, round, address }: ConsensusMessage): boolean {
   if (s.settings.election === 'sortition') return false;
   return equalBytes(leaderOf(s.validators, height, round).address, address);
 }
 
-/** True once this validator may enter the race of the view; else its proof is asked for. */
+/** True if this validator has its VRF proof for the view, or needs none. Otherwise requests the proof. */
 export function isDrawn(s: State): boolean {
   if (s.settings.election === 'round_robin' || s.view.proof) return true;
   if (mayAsk(s, 'prove')) ask(s, { kind: 'prove', ...drawOf(s) });
   return false;
 }
 
-/** Is the proof of a message, of any round of this height, its author's? Where leaders take turns, nobody shows one. */
+/** True if the VRF proof in a message of this height is its author's. With round robin, no proof is valid. */
 export function proofFits(s: State, { round, address, proof }: ConsensusMessage): boolean {
   const validator = s.validators.byAddress(toHex(address));
   if (s.settings.election === 'round_robin' || !proof || !validator) return false;
   return s.rules.draw(validator, inputOf(s, round), proof) !== null;
 }
 
-/** Takes the proof that a NEWROUND or PREPARE of this view shows; each validator's once. */
+/** Processes the VRF proof in a NEWROUND or PREPARE of this view, once per validator. */
 export function takeProof(s: State, { address, proof }: ConsensusMessage) {
   const { view, validators } = s;
   const sender = toHex(address);
@@ -64,12 +68,12 @@ export function takeProof(s: State, { address, proof }: ConsensusMessage) {
   elect(s);
 }
 
-/** Binds this validator to the sender of a proposal that it accepted. */
+/** Fixes the leader of the view after its proposal is accepted. */
 export function bindLeader(s: State) {
   s.view.bound = true;
 }
 
-/** Does the leader wait for candidates? Where it does, for how long still, in ms. */
+/** How many more milliseconds the leader waits for better candidates. */
 export function candidatesWait_ms(s: State): number {
   const { view, settings, validators, now_ms } = s;
   if (settings.election === 'round_robin' || view.newRounds.length >= validators.list.length) return 0;

@@ -4,15 +4,15 @@ import { type Evidence, evidenceBetween, type Statement, statementOf } from '../
 import { emit, report, type State } from './state.ts';
 
 /**
- * Watches what validators sign. Two statements of one key for one place of the protocol, for different blocks, are evidence: it
- * goes to the ledger as a transaction. Who hears only one of the two has nothing to show; nor did the two do any harm
- * there.
+ * Double-sign detection. Two signatures by one key for the same type, view and step but different blocks are evidence,
+ * which is submitted to the ledger as a transaction. A node that sees only one of the two has no evidence, and is not
+ * harmed by them either.
  */
 
-/** Statements remembered of each validator and height: a view has at most four, so these are of eight rounds. */
+/** The most statements kept per validator and height. A view has at most four, so this covers eight rounds. */
 const MAX_STATEMENTS = 32;
 
-/** Remembers what a validator has signed at the last two heights, and accuses it if it contradicts itself. */
+/** Records what a validator has signed at the last two heights, and reports it if it double-signs. */
 export function watch(s: State, message: ConsensusMessage) {
   const statement = statementOf(message);
   if (!statement || statement.height < s.tip.height || statement.height > s.height) return;
@@ -30,13 +30,13 @@ export function watch(s: State, message: ConsensusMessage) {
   if (ofHeight.length > MAX_STATEMENTS) said.splice(said.indexOf(farthest(s, ofHeight)), 1);
 }
 
-/** The statement of the round farthest from ours: a flood of other rounds does not make us forget what was said in this one. */
+/** The statement whose round is farthest from the current one. A flood of other rounds cannot evict this round's. */
 function farthest({ view }: State, statements: readonly Statement[]): Statement {
   const distance = ({ round }: Statement) => Math.abs(round - view.round);
   return statements.reduce((worst, one) => (distance(one) >= distance(worst) ? one : worst));
 }
 
-/** Forgets heights that nobody speaks of any more. */
+/** Drops the statements of heights below the tip. */
 export function forgetStatements(s: State) {
   for (const [sender, said] of s.statements) {
     const recent = said.filter(({ height }) => height >= s.tip.height);
@@ -46,7 +46,7 @@ export function forgetStatements(s: State) {
   for (const [sender, height] of s.accused) if (height < s.tip.height) s.accused.delete(sender);
 }
 
-/** Once for a height: the ledger punishes all offences of a height together. */
+/** Reports a validator once per height, because the ledger punishes all offences of a height together. */
 function accuse(s: State, evidence: Evidence) {
   const address = toHex(evidence.address);
   const { height, round, step } = evidence.first;

@@ -20,17 +20,17 @@ import { receiveDecide, receiveProposal } from './replica.ts';
 import { drop, emit, isOpen, placeOf, report, type State } from './state.ts';
 import { suspectAhead } from './sync-peers.ts';
 
-/** Messages with certificates that are looked at, of one validator, between two ticks or in one view. */
+/** The most messages with certificates or proofs that are verified per validator, per tick or view. */
 const MAX_PROOFS = 8;
 
-/** A message of another validator. What is for later waits, what is over is dropped and counted. */
+/** Handles a message from another validator. Future messages are buffered. Old ones are dropped and counted. */
 export function receive(s: State, message: HeardMessage) {
   const sender = toHex(message.address);
   if (sender === s.selfHex) return receiveOwn(s, message);
   watch(s, message);
   noteCommitVote(s, message);
   if (!mayProve(s, sender, message)) return drop(s, s.forgers.has(sender) ? 'forger' : 'too_many_proofs');
-  // After that: what is not looked at must not make the copy that somebody else brings count as seen.
+  // This follows the rate limit: a dropped message must not mark another peer's copy of it as already seen.
   if (!relay(s, message)) return;
   if (message.height < s.height) return receiveLate(s, message);
   if (message.height > s.height) return receiveAhead(s, sender, message);
@@ -43,27 +43,27 @@ export function receive(s: State, message: HeardMessage) {
 }
 
 /**
- * Certificates and proofs cost us more to look at than their sender to make up, and of good ones there are as many
- * variants as one likes. An honest validator shows a handful in a view.
+ * Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to forge,
+ * and a valid certificate has any number of variants. An honest validator sends only a few per view.
  */
 function mayProve(s: State, sender: string, { justify, proof, timeout, via }: HeardMessage): boolean {
   if (!justify && !proof && !timeout) return true;
   if (s.forgers.has(sender) || (via && s.forgers.has(toHex(via)))) return false;
-  // Who brings the words of another must not use up what that one may show.
+  // A forwarding peer has its own budget, so that it cannot use up the author's.
   const shower = via ? `${sender} ${toHex(via)}` : sender;
   const shown = (s.proofs.get(shower) ?? 0) + 1;
   s.proofs.set(shower, shown);
   return shown <= MAX_PROOFS;
 }
 
-/** Nobody sends us our own words: another process has our key, or plays back what we said. */
+/** A message signed with this node's key is either a replay or proof that another process has the key. */
 function receiveOwn(s: State, { type, height, round, step, signature }: ConsensusMessage) {
   drop(s, 'own_key');
   const said = height === s.height && round === s.view.round ? s.view.said.get(placeOf({ type, step })) : null;
   if (said && !equalBytes(said.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
 }
 
-/** True for what would be dropped anyway: its signature need not be verified. */
+/** True for a message that would be dropped anyway, so that its signature need not be verified. */
 export function isStale(s: State, message: ConsensusMessage): boolean {
   if (message.height === s.tip.height && isCommitVote(message)) return false;
   if (message.height < s.height) return message.height !== s.lastDecide?.height;
@@ -72,7 +72,7 @@ export function isStale(s: State, message: ConsensusMessage): boolean {
   );
 }
 
-/** A message of this view, of others or our own. */
+/** Dispatches a message of the current view, whether it is a peer's or this validator's own. */
 export function take(s: State, message: HeardMessage) {
   takeProof(s, message);
   if (message.type === MESSAGE_VOTE) receiveVote(s, message);
@@ -85,14 +85,14 @@ function isDecide({ type, step }: ConsensusMessage): boolean {
   return type === MESSAGE_PROPOSE && step === STEP_DECIDE;
 }
 
-/** Someone has not heard the decision of the last height. */
+/** Resends the last DECIDE to a validator that is still at the previous height. */
 function receiveLate(s: State, message: HeardMessage) {
   const { lastDecide, reminded } = s;
   if (isCommitVote(message)) return;
   const sender = toHex(message.address);
-  // Who is not connected learns of it from its peers: an answer through all of ours would be a flood, for old words played back.
+  // Only a directly connected sender gets a reply. Otherwise replayed old messages could flood all peers.
   if (lastDecide?.height === message.height && !message.via && !reminded.has(sender)) {
-    // Once between two ticks: the answer can be a hundred times as large as the question.
+    // At most once per tick, because the reply can be a hundred times larger than the message.
     reminded.add(sender);
     emit(s, { kind: 'send', to: [message.address], message: lastDecide });
   }
@@ -109,7 +109,7 @@ function receiveAhead(s: State, sender: string, message: HeardMessage) {
   }
 }
 
-/** Keeps the newest message of each validator and place: 10 places at most. */
+/** Buffers a future message. Only the newest per validator and position is kept, so at most 10 per validator. */
 function hold(s: State, sender: string, message: HeardMessage) {
   const { height, round, step, type } = message;
   if (type === MESSAGE_PROPOSE && step >= STEP_PREPARE) {
@@ -123,7 +123,7 @@ function hold(s: State, sender: string, message: HeardMessage) {
   if (earlier || !newer) drop(s, 'superseded');
 }
 
-/** A QC of a later round, or a timeout certificate for it, proves that a quorum is there. */
+/** Jumps to a later round if a QC or a timeout certificate proves that a quorum has entered it. */
 function followCertificate(s: State, message: HeardMessage) {
   if (!isOpen(s) || message.round <= s.view.round) return;
   if (message.timeout && isRoundDue(s, message)) return enterView(s, message.round, 'jump');
@@ -132,7 +132,7 @@ function followCertificate(s: State, message: HeardMessage) {
   enterView(s, certified.qc.round, 'jump');
 }
 
-/** Takes one waiting message of the current view; false when there is none. */
+/** Processes one buffered message of the current view. Returns false if there is none. */
 export function takeWaiting(s: State): boolean {
   if (!isOpen(s)) return false;
   for (const messages of s.buffer.values()) {
@@ -141,7 +141,7 @@ export function takeWaiting(s: State): boolean {
       const current = message.height === s.height && (message.round === s.view.round || isDecide(message));
       if (!current && message.height === s.height && message.round > s.view.round) continue;
       messages.delete(place);
-      // At an earlier height it could not be told whether it is whole.
+      // The unsigned parts of the message could not be checked while the node was at an earlier height.
       if (!current || (isEnlarged(message) && !relay(s, message))) continue;
       take(s, message);
       return true;

@@ -3,43 +3,47 @@ import type { Tip } from '../../persistence/protocol.ts';
 import type { HeardMessage } from './relay-state.ts';
 
 /**
- * view: the round fails. propose: the block interval is over. tick: nothing was sent for a while, so send it
- * again and repeat what failed.
+ * - `view`: the round has timed out.
+ * - `propose`: the block interval has elapsed.
+ * - `tick`: nothing was sent for a while, so messages are resent and failed requests are retried.
  */
 export type TimerName = 'view' | 'propose' | 'tick';
 
-/** What happened. Answers carry the id of the ask; those that nobody waits for any more change nothing. */
+/**
+ * An event for the core. A response carries the id of its request and is ignored if that was cancelled. The journal
+ * stores these kinds and field names, so they must not change.
+ */
 export type Input =
-  /** Of a validator, its form and its signature checked; the QC and the block inside are not. */
+  /** A validator's message with a verified format and signature. Its QC and block are not verified yet. */
   | { kind: 'message'; message: HeardMessage }
   | { kind: 'timer'; timer: TimerName; token: number }
   | { kind: 'mempool'; transactions: number }
-  /** A peer actor is back: what was told to it may be lost. */
+  /** Another actor has restarted, so messages sent to it may be lost. */
   | { kind: 'rebound' }
-  /** A new life of this actor goes on in this state: what was under way died with the former one. */
+  /** This actor has restarted and replayed its journal. Pending requests and timers were lost. */
   | { kind: 'recovered' }
-  /** The peers that are connected and have proven an address, validators or not. */
+  /** All connected peers with an authenticated address, including non-validators. */
   | { kind: 'peers'; addresses: readonly Uint8Array[] }
-  /** The validators whose messages peers want to have passed on. */
+  /** The validators whose messages peers have asked this node to forward. */
   | { kind: 'wanted'; addresses: readonly Uint8Array[] }
   | { kind: 'trigger' }
   | { kind: 'setManual'; manual: boolean }
   | { kind: 'signed'; id: number; signature: Uint8Array }
-  /** Our VRF proof for the view. */
+  /** This validator's VRF proof for the view. */
   | { kind: 'proved'; id: number; proof: Uint8Array }
   | { kind: 'proposed'; id: number; block: Uint8Array }
   | { kind: 'executed'; id: number }
   | { kind: 'committed'; id: number; validators: Tip['validators'] }
-  /** From the database or from another validator; null: not known there. */
+  /** A block from the database or from another validator, or null if it was not found. */
   | { kind: 'block'; id: number; block: Uint8Array | null }
   | { kind: 'blocks'; id: number; blocks: SyncedBlock[] }
   | { kind: 'metadata'; id: number; metadata: SyncMetadata }
   | { kind: 'headers'; id: number; headers: SyncedHeader[] }
   | { kind: 'manifest'; id: number; manifest: Uint8Array | null }
   | { kind: 'chunk'; id: number; chunk: Uint8Array | null }
-  /** The chunks of a snapshot that persistence has not got. */
+  /** The chunks of a snapshot that persistence does not have yet. */
   | { kind: 'missing'; id: number; missing: number[] }
   | { kind: 'stored'; id: number }
-  /** What persistence says the tip is: asked for it, or after a snapshot. */
+  /** The tip according to persistence, either on request or after a snapshot restore. */
   | { kind: 'tip'; id: number; tip: Tip }
   | { kind: 'failed'; id: number; code: string; message: string };

@@ -19,14 +19,14 @@ import { draft, type Speech } from './replica.ts';
 import type { Certified } from './rules.ts';
 import { ask, clock_ms, drop, mayAsk, placeOf, report, type State, setTimer } from './state.ts';
 
-/** Every validator says NEWROUND to everyone: the leader collects them. */
+/** Records a NEWROUND. Every validator broadcasts one, and the leader needs a quorum of them. */
 export function receiveNewRound(s: State, message: ConsensusMessage) {
   const justify = certifyJustify(s, message);
   const prepareQc = justify && preparesHeight(s, justify, message.round) ? justify : null;
   const opens = justify ? decidesTip(s, justify) : !message.justify && s.tip.height === 0n;
   if (!prepareQc && !opens) return drop(s, 'newround_justify');
   const { address, signature } = message;
-  // Nobody shows a timeout certificate for the first round.
+  // Round 0 has no timeout certificate, so the hash is not needed there.
   const justifyHash = message.justify && message.round > 0 ? sha256(message.justify) : new Uint8Array();
   s.view.newRounds = s.rules.collect(s.view.newRounds, { address, justifyHash, signature, prepareQc });
 }
@@ -34,7 +34,7 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
 export function receiveVote(s: State, message: ConsensusMessage) {
   const { view } = s;
   const { step, blockHash, address, signature } = message;
-  // The leader of the next height hears COMMIT votes, too: they are noted already.
+  // COMMIT votes also go to the leader of the next height. Those have already been recorded.
   if (!view.leads) return isCommitVote(message) ? undefined : drop(s, 'not_for_us');
   const proposal = view.proposals.get(step);
   if (!proposal || !blockHash || !equalBytes(proposal.blockHash, blockHash)) return drop(s, 'vote_other_block');
@@ -47,7 +47,7 @@ export function receiveVote(s: State, message: ConsensusMessage) {
   if (step === STEP_COMMIT) decide(s, certified);
 }
 
-/** Goes on towards a block to propose: quorum, then the prepared block or, after the interval, a fresh one. */
+/** Advances the leader towards a proposal: waits for a quorum, then takes the prepared block or builds a new one. */
 export function leadOn(s: State) {
   const { lead } = s.view;
   if (!s.view.leads || lead.block) return;
@@ -99,10 +99,15 @@ export function proposed(s: State, block: Uint8Array) {
   s.view.lead.block = admitOwn(s, block);
   if (s.view.lead.block) return;
   s.paused.add('propose');
-  report(s, { fact: 'failed', ask: 'propose', code: 'BLOCK_MALFORMED', message: 'the ledger built no block' });
+  report(s, {
+    fact: 'failed',
+    ask: 'propose',
+    code: 'BLOCK_MALFORMED',
+    message: 'the ledger returned a malformed block',
+  });
 }
 
-/** The leader's next proposal: a QC leads to the next step, the block to PREPARE. */
+/** The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
 export function nextProposal(s: State): Speech | null {
   const { view } = s;
   if (!view.leads) return null;
@@ -126,7 +131,7 @@ function firstProposal(s: State): Speech | null {
   return { message: draft(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
 }
 
-/** Proves to those who are in an earlier round that a quorum is in this one. */
+/** Proves to validators in earlier rounds that a quorum has entered this one. */
 function timeoutCertificate(s: State): Uint8Array | null {
   const { round, newRounds } = s.view;
   if (round === 0) return null;

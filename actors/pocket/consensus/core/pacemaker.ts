@@ -8,14 +8,14 @@ import { firstLeader } from './election.ts';
 import { forgetStatements } from './evidence.ts';
 import { cancelTimer, forget, forgetHeight, placeOf, report, type State, setTimer, type View } from './state.ts';
 
-/** A round that failed gets half as much time again. */
+/** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
-/** The next round may take so many times as long as the last. */
+/** A round is given this multiple of the time that recent deciding rounds took. */
 const PACE_ROOM = 2;
-/** Rounds in which growth is computed; beyond, any cap is long reached. */
+/** The timeout stops growing after this many rounds. Every possible cap is reached long before. */
 const MAX_EXPONENT = 40;
 
-/** A view as it is entered. */
+/** Creates the initial state of a view. */
 export function newView(
   place: Pick<State, 'settings' | 'validators' | 'selfHex' | 'height' | 'now_ms'>,
   round: number,
@@ -50,7 +50,7 @@ export function newView(
   };
 }
 
-/** Enters a round of the height and starts it. What the round before asked for is not waited for any more. */
+/** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
 export function enterView(s: State, round: number, cause: ViewCause) {
   s.view = newView(s, round);
   s.rounds.set(s.selfHex, round);
@@ -64,7 +64,7 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   s.view.started = true;
 }
 
-/** Follows a committed block: round 0 of the next height is prepared, and started unless something holds it. */
+/** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
   s.lastDecide = s.view.said.get(placeOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
   s.tip = tip;
@@ -86,7 +86,7 @@ export function enterHeight(s: State, tip: Tip) {
   s.view.started = !s.manual && s.catchup === null;
 }
 
-/** The rounds that waiting messages of the new height show. Who is no validator any more has no say in them. */
+/** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */
 function countRounds(s: State) {
   s.rounds.clear();
   for (const [sender, messages] of s.buffer) {
@@ -106,11 +106,11 @@ export function noteRound(s: State, sender: string, round: number) {
 }
 
 /**
- * Joins the highest round that one validator more than may be faulty has reached. A prepared view of manual mode is
- * started when as many others have started it.
+ * Jumps to the highest round that f + 1 other validators have reached. In manual mode, also starts the current view
+ * once f + 1 others have started it.
  */
 export function followOthers(s: State) {
-  // After every input: the common case, that nobody is ahead, must cost next to nothing.
+  // This runs after every input, so the common case (nobody is ahead) must be cheap.
   if (s.view.started && !isAnyoneAhead(s)) return;
   const reached = roundOfOthers(s);
   if (reached === null) return;
@@ -123,7 +123,7 @@ function isAnyoneAhead(s: State): boolean {
   return false;
 }
 
-/** The highest round that more validators have reached than may be faulty; null if so many were not heard. */
+/** The highest round reached by more voting power than can be faulty, or null if too few validators have reported. */
 function roundOfOthers(s: State): number | null {
   const others = [...s.rounds].filter(([sender]) => sender !== s.selfHex).sort(([, a], [, b]) => b - a);
   let power = 0n;
@@ -135,9 +135,9 @@ function roundOfOthers(s: State): number | null {
 }
 
 /**
- * The clock of a view runs only from when a quorum is known to have reached it, or its leader to have spoken: alone,
- * nobody runs ahead of the others, so that all come to share a round for the whole length of a timeout. A
- * validator whose NEWROUND the signer refused cannot wait for that.
+ * Starts the view timer once a quorum has entered the view or its leader has proposed. This stops a validator from
+ * running ahead alone, so all validators eventually share a round for a full timeout. If the signer refused a message
+ * of this view, such as the NEWROUND, the timer starts at once.
  */
 export function timeView(s: State) {
   const { view } = s;
@@ -149,7 +149,7 @@ export function timeView(s: State) {
   setTimer(s, 'view', viewTimeout_ms(s));
 }
 
-/** Waiting for the block interval, and then the round's time. */
+/** The remaining wait for the block interval, plus the duration of the round. */
 function viewTimeout_ms(s: State): number {
   return Math.max(0, proposalTime_ms(s, s.settings.emptyBlockInterval_ms) - s.now_ms) + roundTime_ms(s);
 }
@@ -161,9 +161,9 @@ function roundTime_ms(s: State): number {
 }
 
 /**
- * The view has decided a block. Where the last two took long, the next height gets as much time: else, where the machines have
- * too much to do, each would go through all the rounds that are too short, which gives them more to do. One alone may have
- * waited for somebody who was away; for that nobody is given more time to be away.
+ * Adapts the round duration after a decision. If the last two heights were both slow, the next one gets more time.
+ * Otherwise overloaded machines would run through the too-short rounds at every height, which adds more load. One slow
+ * height is not enough: it may just have waited for a validator that was offline.
  */
 export function learnPace(s: State) {
   const timer = s.timers.get('view');
@@ -174,14 +174,14 @@ export function learnPace(s: State) {
 }
 
 /**
- * When the leader proposes a fresh block: the interval after the parent. A parent from a clock ahead of ours does not
- * make us wait longer than the interval.
+ * When the leader proposes a new block: one interval after the parent. A parent timestamp in the future does not extend
+ * the wait beyond the interval.
  */
 function proposalTime_ms(s: State, interval_ms: number): number {
   return Math.min(Number(s.tip.timestamp_ms) + s.setBack_ms, s.view.entered_ms) + interval_ms;
 }
 
-/** The same for what waits for a block now. */
+/** When the next block is due. The interval depends on whether the mempool is empty. */
 export function proposalDue_ms(s: State): number {
   const { blockInterval_ms, emptyBlockInterval_ms } = s.settings;
   return proposalTime_ms(s, s.mempool > 0 ? blockInterval_ms : emptyBlockInterval_ms);
@@ -194,8 +194,8 @@ export function viewTimedOut(s: State) {
 }
 
 /**
- * Manual mode: starts the next view. Only the very first view of a chain is started as prepared; else, as in the
- * earlier node, a trigger interrupts the round that is prepared or under way.
+ * Manual mode: starts the next view. The first trigger on a chain starts round 0. As in earlier Pocket clients, every
+ * later trigger abandons the current round, whether or not it has started, and enters the next one.
  */
 export function trigger(s: State) {
   if (s.catchup || s.decided) return;

@@ -8,7 +8,7 @@ import { clock_ms, type Proposal, type State } from './state.ts';
 
 const NONE = new Uint8Array();
 
-/** Why a PREPARE proposal is not voted for: the leader broke a rule, or our clock is wrong. */
+/** Why a PREPARE proposal is rejected. Either the leader broke a rule or the local clock is wrong. */
 export type Refusal =
   | 'block_too_large'
   | 'block_malformed'
@@ -24,7 +24,7 @@ export type Refusal =
   | 'justify_foreign'
   | 'locked';
 
-/** Everything about a PREPARE proposal except its execution. The sender is the leader of the view. */
+/** Validates a PREPARE proposal from the leader of the view. Does not execute the block. */
 export function judgePrepare(s: State, message: ConsensusMessage): Proposal | Refusal {
   const { block: bytes, blockHash: hash } = message;
   if (!bytes || !hash) return 'block_malformed';
@@ -45,7 +45,7 @@ export function judgePrepare(s: State, message: ConsensusMessage): Proposal | Re
   return s.rules.mayPrepare(s.lockedQc, hash, prepareQc) ? { blockHash: hash, justify } : 'locked';
 }
 
-/** A block proposed for the first time: it must be this leader's, of this time, and carry the parent's QC. */
+/** Validates a newly proposed block: its proposer, its timestamp and the QC of its parent. */
 function judgeFresh(s: State, header: Header, leader: Uint8Array, justify: Certified | null): Refusal | null {
   if (justify ? !decidesTip(s, justify) : s.tip.height !== 0n) return 'justify_foreign';
   if (!equalBytes(header.quorumCertificate, justify?.bytes ?? NONE)) return 'parent_qc_differs';

@@ -9,7 +9,7 @@ import type { Certified } from './rules.ts';
 import { asking, type KnownBlock, type Start, type State, type View } from './state.ts';
 import { type Begun, initialState, step } from './step.ts';
 
-/** What a new life has anyway: from settings, tip and peers, or because it is a cache (`verified`, `due`) or over (`out`). */
+/** Fields that are not journaled: those rebuilt from the settings and the tip, the caches, and the effect buffer. */
 type Given =
   | 'settings'
   | 'rules'
@@ -22,69 +22,71 @@ type Given =
   | 'due'
   | 'out';
 
-/** A block whose content can be decoded again: it would be most of the memory, twice. */
+/** A block without its decoded form, which would nearly double the size of a checkpoint. */
 type BareBlock = Omit<KnownBlock, 'block'>;
 
-/** All of a state that only this validator knows. Plain data: numbers, bigints, bytes, maps and sets of them. */
+/** A checkpoint of the state, as plain data. The journal stores its field names, so they must not change. */
 export interface Memory extends Omit<State, Given | 'blocks' | 'view'> {
-  /** Hash of the tip on which the height is decided. */
+  /** The hash of the parent of the current height. */
   readonly tipHash: Uint8Array;
   readonly blocks: ReadonlyMap<string, BareBlock>;
   readonly view: Omit<View, 'lead'> & { readonly lead: Omit<View['lead'], 'block'> & { block: BareBlock | null } };
 }
 
-/** An input as it was taken. */
+/** A journaled input. */
 export interface Taken {
   readonly now_ms: number;
-  /** The state's next number before it was taken: a replay that takes another course shows here. */
+  /** The state's `nextNumber` before the input. It reveals a replay that diverges. */
   readonly number: number;
   readonly input: Input;
 }
 
-/** What a former life has left: a memory, and all inputs that it took from there on, in order. */
+/** The contents of a journal: a checkpoint and all later inputs, in order. */
 export interface Past {
   readonly memory: Memory;
   readonly inputs: readonly Taken[];
 }
 
 /**
- * Why a past is of no use. other_tip: its height is over. diverged: the replay failed, or took another course.
- * record_ahead: something was signed of which it knows nothing.
+ * Why a journal cannot be used.
+ * - `other_tip`: it belongs to another height.
+ * - `diverged`: the replay failed or produced a different state.
+ * - `record_ahead`: the signer has signed something that the journal does not contain.
  */
 export type Unfit = 'other_tip' | 'diverged' | 'record_ahead';
 
-/** What the state knows and nothing else does. It shares its parts with the state: encode it before the next input. */
+/** Takes a checkpoint. It shares objects with the state, so encode it before the next input. */
 export function memoryOf(s: State): Memory {
   const { settings, rules, selfHex, voters, validators, isValidator, tip, verified, due, out, ...own } = s;
   const { lead, ...view } = s.view;
   const blocks = new Map([...s.blocks].map(([key, block]) => [key, bare(block)]));
   const led = lead.block && bare(lead.block);
-  // Sets of validators are the tip's; what is made of them is made anew.
+  // Validator sets come from the tip, and everything derived from them is rebuilt.
   const sync = { ...s.sync, set: null, setHash: null, snapshot: null };
-  // What was passed on is over; what is to be passed on is looked at earlier, and blocks in it are known.
+  // Only the set of authors to forward is kept. The record of already forwarded messages is not needed.
   const relay = { ...newRelay(), wanted: s.relay.wanted };
   return { ...own, relay, sync, tipHash: tip.blockHash, blocks, view: { ...view, lead: { ...lead, block: led } } };
 }
 
 /**
- * Goes on in the state in which a former life ended. What the replayed inputs led to has happened already, so those
- * effects are left out; the effects of the last input, `recovered`, take up what was under way. Parts of the past
- * become the state's.
+ * Rebuilds the state of the previous incarnation by replaying its journal. The effects of replayed inputs have already
+ * happened and are discarded. A final `recovered` input resumes whatever was in progress. The state takes ownership of
+ * the objects in `past`.
  *
- * @param start as for `begin`; the past must be of its tip, and must know what its record says was signed
- * @returns or why the past does not fit, and the error if one was thrown: `begin` then, as if there were none
+ * @param start as for `begin`. The journal must match its tip and contain everything that its record shows as signed.
+ * @returns the state, or the reason why the journal cannot be used. In that case, call `begin` instead.
  */
 export function recover(start: Start, past: Past, now_ms: number): Begun | { unfit: Unfit; error?: unknown } {
   if (!isOf(start.tip, past.memory.height, past.memory.tipHash)) return { unfit: 'other_tip' };
   try {
     const s = restored(start, past.memory);
     if (!replay(s, past.inputs)) return { unfit: 'diverged' };
-    // The last that it took was a commit which the database has lost.
+    // The journal ends with a commit that the database has lost.
     if (!isOf(start.tip, s.height, s.tip.blockHash)) return { unfit: 'other_tip' };
     const order = compare(s, start.record);
     if (order === 'ahead') return { unfit: 'record_ahead' };
     const effects = step(s, { kind: 'recovered' }, now_ms);
-    // The signer hears of it before it is asked for more.
+    // The signer must learn that its record is stale before it is asked to sign again.
     return { state: s, effects: order === 'behind' ? [...recordBehind(s), ...effects] : effects };
   } catch (error) {
     return { unfit: 'diverged', error };
@@ -108,7 +110,7 @@ function restored(start: Start, memory: Memory): State {
   return { ...initialState(start, memory.now_ms), ...own, blocks, view: { ...memory.view, lead } };
 }
 
-/** False where the course is not the one that was recorded, or ended the actor. */
+/** Returns false if the replay diverges from the recorded run or hits a fatal error. */
 function replay(s: State, inputs: readonly Taken[]): boolean {
   return inputs.every(({ now_ms, number, input }) => {
     if (s.nextNumber !== number && input.kind !== 'recovered') return false;
@@ -117,10 +119,10 @@ function replay(s: State, inputs: readonly Taken[]): boolean {
 }
 
 /**
- * How the signer's record stands to the state. ahead: the tail of the past is lost, and whoever goes on from an
- * earlier state would be refused for the rest of the view. behind: this validator has said what the record does not
- * hold, so the record is an old copy: every signature was in it durably before consensus got it, and so before the journal
- * had it. The signer is shown it and signs no more.
+ * Compares the signer's record with the replayed state.
+ * - `ahead`: the end of the journal is lost. The signer would refuse this state's messages for the rest of the view.
+ * - `behind`: the record is an old copy, because a signature is durable in the record before it reaches the journal.
+ *   The signer is shown the missing message and stops signing.
  */
 function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
   const spoken = lastSaid(s);
@@ -129,7 +131,7 @@ function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
   if (record.height < s.height) return spoken ? 'behind' : 'equal';
   if (!holds(s.prepareQc, record.prepareQc) || !holds(s.lockedQc, record.lockedQc)) return 'ahead';
   if (record.round < round) return spoken ? 'behind' : 'equal';
-  // Signed, and the answer was not heard: it is asked for again and given again.
+  // The message was signed but the response was lost. A repeated request returns the same signature.
   if (record.step === asking(s, 'sign')?.request.step) return 'equal';
   const step = spoken?.step ?? 0;
   return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
@@ -139,7 +141,7 @@ function lastSaid(s: State) {
   return [...s.view.said.values()].findLast((message) => message !== null);
 }
 
-/** True if the certificate is the recorded one or a later one. */
+/** True if `own` is the recorded certificate or one of a later round. */
 function holds(own: Certified | null, recorded: Uint8Array | null): boolean {
   if (!recorded) return true;
   return own !== null && (equalBytes(own.bytes, recorded) || own.qc.round > decodeQc(recorded).round);

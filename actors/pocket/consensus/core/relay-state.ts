@@ -1,17 +1,17 @@
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 
-/** A message, and who brought it where that is not its author. */
+/** A received message. `via` is the forwarding peer, if it did not come directly from its author. */
 export interface HeardMessage extends ConsensusMessage {
   readonly via?: Uint8Array;
 }
 
-/** What is to be passed on, and what was. */
+/** The state of message forwarding. */
 export interface Relay {
-  /** Authors whose messages peers want from us, in hex. */
+  /** The hex addresses of the authors whose messages peers have asked this node to forward. */
   wanted: ReadonlySet<string>;
-  /** When a message was taken, in ms of the clock, by its signature; oldest first. */
+  /** When each message was processed, by signature, oldest first. */
   readonly taken: Map<string, number>;
-  /** Messages passed on since the last tick, and in this view, by author: whoever signs all the time has no ticks. */
+  /** Forwarded messages by author. Reset at each tick and each view, because a busy validator has no ticks. */
   readonly passed: Map<string, number>;
 }
 

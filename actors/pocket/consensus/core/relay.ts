@@ -12,23 +12,23 @@ import type { HeardMessage } from './relay-state.ts';
 import { drop, emit, type State } from './state.ts';
 
 /**
- * Not every validator is connected with every other: some can only dial, some have lost a line. What one of them says
- * reaches the others through those who hear it. Each peer tells whose messages it cannot get from their authors
- * (`wanted`), and gets them from whoever has them; where all are connected, nobody wants anything, and this costs nothing.
+ * Message forwarding. Validators are not always fully connected: some can only dial out, and links can fail. Each peer
+ * announces the authors that it cannot reach directly (`wanted`), and any peer that receives their messages forwards
+ * them. In a fully connected network nothing is requested and nothing is forwarded.
  *
- * A signature tells the author, whoever brings the message. It does not cover the body of a block, the timeout
- * certificate and the proof of a draw, which prove themselves: they are looked at before a message is passed on, so that a
- * wrong one is the fault of who brought it and not of its author.
+ * The signature identifies the author, whichever peer delivers the message. It does not cover the block body, the
+ * timeout certificate or the VRF proof, which can be verified on their own. They are checked before a message is
+ * forwarded, so an invalid one is blamed on the forwarding peer and not on the author.
  */
 
-/** All that the validators of a large network say in some views. */
+/** Enough for all messages of a large network over several views. */
 const MAX_TAKEN = 8_192;
-/** Messages of one author between two ticks or in one view. Its flood must not become ours. */
+/** The most messages forwarded per author, per tick or view. This keeps the node from amplifying a flood. */
 const MAX_PASSED = 64;
 
 /**
- * True for what need not even be verified: a copy that came by another way, or what its author, who is connected, says
- * itself. What is said again comes after `resend_ms`; copies come sooner.
+ * True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded message
+ * from a directly connected author. A real resend arrives after `resend_ms`, and copies arrive sooner.
  */
 export function isSpare(s: State, message: HeardMessage, now_ms: number): boolean {
   const { address, signature, via } = message;
@@ -38,11 +38,11 @@ export function isSpare(s: State, message: HeardMessage, now_ms: number): boolea
   return taken_ms !== undefined && Math.abs(now_ms + s.setBack_ms - taken_ms) < s.settings.resend_ms / 2;
 }
 
-/** Passes a message on to those who want it. @returns false if it was altered on its way, and is of no use */
+/** Forwards a message to the peers that want it. @returns false if it was altered in transit and must be dropped */
 export function relay(s: State, message: HeardMessage): boolean {
   if (!isConcerned(s, message)) return true;
   const { address, via } = message;
-  // Who has brought a false one is not looked at again at this height.
+  // After one forgery, a peer's blocks and proofs are not verified again at this height.
   const verdict = isEnlarged(message) && s.forgers.has(toHex(via ?? address)) ? 'altered' : examine(s, message);
   if (verdict === 'altered') {
     if (!via) return true;
@@ -60,15 +60,15 @@ export function relay(s: State, message: HeardMessage): boolean {
 }
 
 /**
- * True for the latest NEWROUND of an author that a peer misses. It is passed on even if its round is over here: those who are still in
- * it start their clocks only when they have heard of a quorum, and may hear of each other through this node alone.
+ * True for the latest NEWROUND of an author that a peer cannot reach. It is forwarded even if this node has left that
+ * round: validators still in it start their timers only after seeing a quorum, and this node may be their only link.
  */
 export function isWantedNewRound(s: State, { address, round, step }: ConsensusMessage): boolean {
   const author = toHex(address);
   return step === STEP_NEWROUND && s.relay.wanted.has(author) && round >= (s.rounds.get(author) ?? 0);
 }
 
-/** Has it anything but what its author signed? */
+/** True if the message carries a block body or a VRF proof, which its signature does not cover. */
 export function isEnlarged({ block, proof }: ConsensusMessage): boolean {
   return block !== null || proof !== null;
 }
@@ -77,7 +77,7 @@ function isConcerned({ relay: { wanted } }: State, { address, via }: HeardMessag
   return via !== undefined || (wanted.size > 0 && wanted.has(toHex(address)));
 }
 
-/** unknown: who decides another height cannot tell. */
+/** Checks the unsigned parts of a message. The result is `unknown` for a message of another height. */
 function examine(s: State, message: HeardMessage): 'whole' | 'altered' | 'unknown' {
   const { height, block, blockHash, proof } = message;
   if (!proof && mustProve(s, message)) return 'altered';
@@ -89,7 +89,7 @@ function examine(s: State, message: HeardMessage): 'whole' | 'altered' | 'unknow
   return isBlock && isRoundDue(s, message) ? 'whole' : 'altered';
 }
 
-/** Where leaders are drawn: without its proof, the author would be no candidate for whoever hears this. */
+/** With sortition, stripping the proof would remove the author from the receiver's candidates. */
 function mustProve({ settings }: State, { type, step }: ConsensusMessage): boolean {
   return settings.election === 'sortition' && type === MESSAGE_PROPOSE && step <= STEP_PREPARE;
 }

@@ -18,13 +18,13 @@ import { judgePrepare } from './proposal.ts';
 import type { Certified } from './rules.ts';
 import { drop, emit, type Proposal, placeOf, report, type State } from './state.ts';
 
-/** What is to be signed: the message without its signature, and the QC that the signer wants to see. */
+/** A message waiting to be signed, with the QC that the signer requires for it. */
 export interface Speech {
   readonly message: ConsensusMessage;
   readonly justify: Uint8Array | null;
 }
 
-/** A PREPARE, PRECOMMIT or COMMIT proposal of this view. */
+/** Handles a PREPARE, PRECOMMIT or COMMIT proposal of the current view. */
 export function receiveProposal(s: State, message: ConsensusMessage) {
   const { view } = s;
   if (!equalBytes(message.address, view.leader.address)) return drop(s, 'not_leader');
@@ -34,7 +34,7 @@ export function receiveProposal(s: State, message: ConsensusMessage) {
   else receiveCertified(s, message);
 }
 
-/** The leader waits for votes: ours may be lost. */
+/** A repeated proposal means that the leader is missing votes, so this validator resends its own. */
 function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
   const { view } = s;
   if (!message.blockHash || !equalBytes(earlier.blockHash, message.blockHash)) return drop(s, 'second_proposal');
@@ -45,7 +45,7 @@ function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
 
 function receivePrepare(s: State, message: ConsensusMessage) {
   if (s.view.step > STEP_PREPARE) {
-    // Overtaken by a later step: only the body is of use.
+    // A later step has already arrived, so only the block body is still useful.
     if (message.block && message.blockHash) admit(s, message.block, message.blockHash, false);
     return;
   }
@@ -64,7 +64,7 @@ function receiveCertified(s: State, message: ConsensusMessage) {
   accept(s, message.step, { blockHash, justify: certified });
 }
 
-/** The QC that a PRECOMMIT, COMMIT or DECIDE must carry: of the step before, the same view and block. */
+/** The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
 function certificateFor(s: State, message: ConsensusMessage): Certified | null {
   const { blockHash, height, round, step } = message;
   const certified = blockHash && certifyJustify(s, message);
@@ -74,7 +74,7 @@ function certificateFor(s: State, message: ConsensusMessage): Certified | null {
   return fits && equalBytes(qc.blockHash, blockHash) ? certified : null;
 }
 
-/** The QC speaks for itself: any round's, and anyone's. */
+/** Handles a DECIDE. The commit QC is proof in itself, so it is accepted from any sender and for any round. */
 export function receiveDecide(s: State, message: ConsensusMessage) {
   const certified = certificateFor(s, message);
   if (!certified) return drop(s, 'qc_invalid');
@@ -90,14 +90,14 @@ function accept(s: State, step: number, proposal: Proposal) {
   report(s, { fact: 'step', step });
 }
 
-/** An invalid proposal ends the round for us: there is nothing more to expect of its leader. */
+/** An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
 function reject(s: State, reason: string) {
   const { view, height } = s;
   report(s, { fact: 'rejected', reason, leader: toHex(view.leader.address), height, round: view.round });
   enterView(s, view.round + 1, 'invalid');
 }
 
-/** The vote that is due, once its block is executed and durable here; while it is not, that is asked for. */
+/** The next vote to sign. Returns null, and requests what is missing, until the block is executed and staged. */
 export function nextVote(s: State): Speech | null {
   const { view } = s;
   for (const step of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
@@ -112,14 +112,14 @@ export function nextVote(s: State): Speech | null {
   return null;
 }
 
-/** The COMMIT vote that came too late for the decision: it shows that this validator was there. */
+/** A COMMIT vote signed after the decision. It proves that this validator did not miss the block. */
 export function lateVote(s: State): Speech | null {
   const proposal = s.view.proposals.get(STEP_COMMIT);
   const isDecided = s.decided?.qc.round === s.view.round && proposal !== undefined;
   return isDecided ? nextVote(s) : null;
 }
 
-/** The announcement that this validator has entered the view, with the best that the next leader can build on. */
+/** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
 export function nextNewRound(s: State): Speech | null {
   if (s.view.place >= placeOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }) || !isDrawn(s)) return null;
   const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
@@ -148,7 +148,7 @@ export function draft(
   };
 }
 
-/** The block of the view could not be executed. Prepared by a quorum, it is us who are wrong. */
+/** Handles a block that failed to execute. If a quorum has certified it, this node is at fault, not the leader. */
 export function executionFailed(s: State, blockHash: Uint8Array, message: string) {
   const proposal = s.view.proposals.get(STEP_PREPARE);
   const agreed = s.decided ?? s.prepareQc;

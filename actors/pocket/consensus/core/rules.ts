@@ -4,32 +4,32 @@ import { type TimeoutCertificate, verifyTimeoutCertificate } from '../../chain/c
 import { isQuorumOf, type Validator, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 
-/** A certificate whose signatures were verified, with its canonical bytes. */
+/** A certificate with verified signatures, and its canonical encoding. */
 export interface Certified {
   readonly qc: QuorumCertificate;
   readonly bytes: Uint8Array;
 }
 
 /**
- * The rules on which safety rests, apart from the machinery that applies them: a test replaces one of them by
- * a liar's or by a known mistake and must see the network fork, or not.
+ * The rules that safety depends on. They are separate from the code that applies them, so that a test can substitute a
+ * Byzantine or known-broken rule and check whether the network forks.
  */
 export interface Rules {
-  /** What a leader goes on with: the highest prepareQC that a quorum reports, null for a fresh block. */
+  /** The prepareQC that a leader builds on: the highest that a quorum reports. Null means a new block. */
   highest(reported: readonly Certified[]): Certified | null;
-  /** May a block be voted for at PREPARE? `justify` is the proposal's prepareQC of this height, if it has one. */
+  /** The lock rule: may this block get a PREPARE vote? `justify` is the proposal's prepareQC of this height, if any. */
   mayPrepare(locked: Certified | null, blockHash: Uint8Array, justify: Certified | null): boolean;
-  /** Adds a vote to those of the same step and block, or a NEWROUND to those of the same view. */
+  /** Adds a vote to the votes for the same step and block, or a NEWROUND to those of the same view. */
   collect<T extends { readonly address: Uint8Array }>(ballots: readonly T[], ballot: T): T[];
-  /** Do these suffice to enter a view, and to certify a step of it? */
+  /** True if these validators are enough to enter a view or to certify a step. */
   isQuorum(validators: ValidatorSet, ballots: Iterable<{ readonly address: Uint8Array }>): boolean;
-  /** The output of a VRF proof by this validator, 64 bytes; null if it is none. */
+  /** Verifies a validator's VRF proof. Returns its 64-byte output, or null if the proof is invalid. */
   draw(validator: Validator, input: Uint8Array, proof: Uint8Array): Uint8Array | null;
   /** @throws if the certificate does not prove that a quorum has entered its round */
   verifyTimeout(certificate: TimeoutCertificate, validators: ValidatorSet, networkId: string): void;
-  /** @throws if the bytes are not of the form of a certificate */
+  /** @throws if the bytes are not a well-formed certificate */
   decodeQc(bytes: Uint8Array): QuorumCertificate;
-  /** @throws if the certificate does not prove that a quorum voted for what it says */
+  /** @throws if the certificate does not prove that a quorum voted for its block */
   verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networkId: string): void;
 }
 
@@ -37,8 +37,8 @@ export const hotpokt: Rules = {
   highest: (reported) =>
     reported.reduce<Certified | null>((best, one) => (best && best.qc.round >= one.qc.round ? best : one), null),
 
-  // The block of a prepareQC newer than the lock is safe: a quorum prepared it after ours locked, so the locked
-  // block was not decided. The QC must be for the very block; for another it proves nothing.
+  // A prepareQC newer than the lock releases it: a quorum prepared that block after this validator locked, so the
+  // locked block was not decided. The QC must be for the proposed block. A QC for another block proves nothing.
   mayPrepare: (locked, blockHash, justify) =>
     locked === null ||
     equalBytes(locked.qc.blockHash, blockHash) ||

@@ -15,10 +15,10 @@ import { proposalDue_ms } from './pacemaker.ts';
 import { lateVote, nextNewRound, nextVote, type Speech } from './replica.ts';
 import { ask, emit, isOpen, mayAsk, placeOf, report, type State, setTimer } from './state.ts';
 
-/** At 10 Mbit/s a tenth of a second. */
+/** A block of this size takes 0.1 s to send at 10 Mbit/s. */
 const LARGE_BLOCK_BYTES = 131_072;
 
-/** Asks for the signature of what is to be said next: one at a time, in the order in which the signer allows it. */
+/** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
 export function speak(s: State) {
   if (!mayAsk(s, 'sign')) return;
   const speech = nextSpeech(s);
@@ -30,12 +30,12 @@ export function speak(s: State) {
 
 function nextSpeech(s: State): Speech | null {
   if (isOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
-  // While the decision is being committed here, it is announced, and shown that we took part in it.
+  // While the decided block is being committed, the leader can still send DECIDE and a replica its late vote.
   const isAnnouncing = s.isValidator && s.view.started && s.decided && !s.catchup;
   return isAnnouncing ? (nextProposal(s) ?? lateVote(s)) : null;
 }
 
-/** Signed, so it is said: to the leader, to everyone, and to ourselves. */
+/** Sends the signed message (a vote to the leader, anything else to all validators) and applies it locally. */
 export function signed(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
@@ -51,10 +51,10 @@ export function signed(s: State, signature: Uint8Array) {
   setTimer(s, 'tick', s.settings.resend_ms);
 }
 
-/** What the signer answers once it has stopped signing: it is asked again in the next step, not at every tick. */
+/** The error of a signer that has stopped signing. It is retried at the next step, not at every tick. */
 const STOPPED_SIGNING = 'SIGNER_RECORD_STALE';
 
-/** A safety rule forbids it: silence in this step. Any other failure is tried again. */
+/** If a safety rule forbids the message, the validator skips this step. Any other failure is retried. */
 export function signFailed(s: State, code: string) {
   const { draft } = s;
   s.draft = null;
@@ -68,7 +68,7 @@ export function signFailed(s: State, code: string) {
   report(s, { fact: 'refused', code, step, height, round });
 }
 
-/** Silence: says again what was said last, and that this validator is in the view. */
+/** Resends this validator's NEWROUND and its last proposal or vote. */
 export function repeat(s: State) {
   const { view } = s;
   if (!s.isValidator || !view.started || s.catchup || isQuietExpected(s)) return;
@@ -78,7 +78,7 @@ export function repeat(s: State) {
   else repeatVote(s);
 }
 
-/** Between two blocks nobody has anything to say: silence begins when the next one is due. */
+/** No messages are expected between blocks, so nothing is resent until the next block is overdue. */
 function isQuietExpected(s: State): boolean {
   const { round, proposals } = s.view;
   return round === 0 && proposals.size === 0 && s.now_ms < proposalDue_ms(s) + s.settings.resend_ms;
@@ -89,7 +89,7 @@ function repeatVote(s: State) {
   if (message?.type === MESSAGE_VOTE) emit(s, { kind: 'send', to: [s.view.leader.address], message });
 }
 
-/** Only those whose vote is missing need the proposal, which may carry a block. */
+/** A proposal can carry a block, so it is resent only to validators whose vote is missing. */
 function repeatProposal(s: State) {
   for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
     const message = s.view.said.get(placeOf({ type: MESSAGE_PROPOSE, step }));
@@ -101,7 +101,7 @@ function repeatProposal(s: State) {
   }
 }
 
-/** A large block may still be on its way to who is silent: it goes again after 1, 2, 4, 8 … ticks only. */
+/** A large block may still be in transit, so it is resent only after 1, 2, 4, 8, ... ticks. */
 function isRepeatDue(s: State, { block }: ConsensusMessage): boolean {
   const { silences } = s.view.lead;
   const isPowerOfTwo = (silences & (silences - 1)) === 0;

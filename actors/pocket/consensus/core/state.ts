@@ -14,10 +14,10 @@ import type { HeardMessage, Relay } from './relay-state.ts';
 import type { Certified, Rules } from './rules.ts';
 import type { Sync } from './sync-state.ts';
 
-/** What does not change while the actor lives. */
+/** Fixed for the lifetime of the actor. */
 export interface Settings {
   readonly networkId: string;
-  /** 20 bytes. While it is no validator's, the node follows the chain and says nothing. */
+  /** This node's address, 20 bytes. If it is not in the validator set, the node follows the chain without signing. */
   readonly self: Uint8Array;
   readonly blockInterval_ms: number;
   readonly emptyBlockInterval_ms: number;
@@ -27,11 +27,11 @@ export interface Settings {
   readonly resend_ms: number;
   readonly maxClockDrift_ms: number;
   readonly election: LeaderElection;
-  /** How many blocks a node must lack to take a snapshot instead of them; 0: only if nobody has them. */
+  /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
   readonly snapshotThreshold_blocks: number;
 }
 
-/** What the core starts from: the database, the signer's record and the settings. */
+/** What the core starts from: the chain tip, the signer's record and the settings. */
 export interface Start {
   readonly settings: Settings;
   readonly rules: Rules;
@@ -41,95 +41,95 @@ export interface Start {
   readonly mempool: number;
 }
 
-/** A block of the height being decided. */
+/** A block of the current height. */
 export interface KnownBlock {
   readonly hash: Uint8Array;
   readonly bytes: Uint8Array;
   readonly block: Block;
-  /** Executed and durable in persistence. */
+  /** True once the block is executed and durably staged in persistence. */
   executed: boolean;
 }
 
-/** An accepted proposal of the view; `justify` is null for a fresh block at height 1 only. */
+/** An accepted proposal of the view. `justify` is null only for a new block at height 1. */
 export interface Proposal {
   readonly blockHash: Uint8Array;
   readonly justify: Certified | null;
 }
 
-/** A validator that entered the view, and the prepareQC of this height that it reports. */
+/** A validator that has entered the view, with the prepareQC that it reports for this height. */
 interface NewRound extends RoundEntry {
   readonly prepareQc: Certified | null;
 }
 
-/** A COMMIT vote that the leader of a later height may add to the certificate. */
+/** A COMMIT vote that the leader of the next height may add to the commit QC. */
 interface CommitVote extends PartialSignature {
   readonly height: bigint;
   readonly round: number;
   readonly blockHash: Uint8Array;
 }
 
-/** What the leader of the view does. */
+/** The state that only the leader of a view uses. */
 interface Lead {
-  /** Chosen once a quorum has entered the view. */
+  /** Whether to propose a new block or a prepared one. Chosen once a quorum has entered the view. */
   plan: { readonly kind: 'fresh' } | { readonly kind: 'again'; readonly prepareQc: Certified } | null;
-  /** Since when a quorum is in the view. */
+  /** When a quorum had entered the view. */
   quorum_ms: number | null;
-  /** When the propose timer fires, in ms of the clock; null while it is not set. */
+  /** When the propose timer fires, or null if it is not set. */
   due_ms: number | null;
   /** The block to propose. */
   block: KnownBlock | null;
-  /** By step. */
+  /** Votes by step. */
   readonly votes: Map<number, PartialSignature[]>;
   readonly certificates: Map<number, Certified>;
-  /** Ticks since something was said, or may have been lost. */
+  /** Ticks since the last message was sent, or since messages may have been lost. */
   silences: number;
 }
 
 /** One round of one height. */
 export interface View {
   readonly round: number;
-  /** As far as is known: of candidates that are drawn, a better one may come. */
+  /** The best leader known so far. With sortition, a better candidate can still appear. */
   leader: Validator;
   leads: boolean;
-  /** A proposal was accepted, so the leader stays. */
+  /** True once a proposal is accepted. The leader no longer changes after that. */
   bound: boolean;
-  /** Our own proof, where leaders are drawn. */
+  /** This validator's VRF proof. Used only with sortition. */
   proof: Uint8Array | null;
-  /** By sender: the candidates, and null for those whose proof makes them none. */
+  /** Sortition results by sender. Null means that the sender was not selected as a candidate. */
   readonly drawn: Map<string, Candidate | null>;
   readonly entered_ms: number;
-  /** False while syncing, and in manual mode before the trigger: nothing is said. */
+  /** False while syncing, and in manual mode before the trigger. Nothing is sent until the view starts. */
   started: boolean;
   timed: boolean;
   step: number;
-  /** The leader broke the protocol: no vote for it in this view. */
+  /** True if the leader violated the protocol. It gets no vote in this view. */
   rejected: boolean;
   newRounds: NewRound[];
-  /** By step. */
+  /** Accepted proposals by step. */
   readonly proposals: Map<number, Proposal>;
-  /** Our messages by place; null where the signer refused. */
+  /** This validator's messages by position (see `placeOf`). Null where the signer refused. */
   readonly said: Map<number, ConsensusMessage | null>;
-  /** The highest place in `said`: nothing is said below it. */
+  /** The highest position in `said`. Nothing is signed at a lower one. */
   place: number;
   readonly lead: Lead;
 }
 
-/** A search for a block by hash: first in the database, then at one validator after the other. */
+/** A search for a block by hash: first in the database, then at each validator in turn. */
 interface Search {
   readonly blockHash: Uint8Array;
   loaded: boolean;
-  /** Validators asked since the last pause. */
+  /** The number of validators asked since the search last started over. */
   asked: number;
 }
 
-/** A timer that runs, and when it was set for how long: a new life sets it to what is left of it. */
+/** A running timer. Its start and duration let a restarted actor set it to the remaining time. */
 interface RunningTimer {
   readonly token: number;
   readonly set_ms: number;
   readonly delay_ms: number;
 }
 
-/** Catching up: certificates prove that `target` is decided. */
+/** Present while the node is behind: certificates prove that `target` is decided. */
 interface Catchup {
   target: bigint;
 }
@@ -138,25 +138,25 @@ export interface State {
   readonly settings: Settings;
   readonly rules: Rules;
   readonly selfHex: string;
-  /** Who decided the tip: a certificate of it is theirs. */
+  /** The validator set that decided the tip and signed its certificate. */
   voters: ValidatorSet;
-  /** Who decides this height. */
+  /** The validator set of the current height. */
   validators: ValidatorSet;
   isValidator: boolean;
-  /** Time as what lasts is measured: it never goes back. `clock_ms` is the time of day. */
+  /** Monotonic time, for measuring durations. Use `clock_ms` for the wall-clock time. */
   now_ms: number;
-  /** How far the clock was put back so far, all times together. */
+  /** The total amount by which the wall clock has been set back. */
   setBack_ms: number;
-  /** What a round gets at least, learned from those that decided a block; and how long the last of them took. */
+  /** The minimum round duration, learned from recent deciding rounds. `lastTook_ms` is the duration of the last one. */
   pace_ms: number;
   lastTook_ms: number;
   out: Effect[];
   nextNumber: number;
-  /** Asks whose answer is wanted: at most one of each kind, but for those to peers and the chunks of a snapshot. */
+  /** Pending requests by id. There is at most one of each kind, except for requests to peers and snapshot chunks. */
   readonly asks: Map<number, Ask>;
-  /** What failed and is asked again at the next tick. */
+  /** Request kinds that failed. They are retried at the next tick. */
   readonly paused: Set<AskKind>;
-  /** The message whose signature is asked for. */
+  /** The message that is waiting for its signature. */
   draft: ConsensusMessage | null;
   readonly timers: Map<TimerName, RunningTimer>;
   tip: Tip;
@@ -164,47 +164,47 @@ export interface State {
   view: View;
   prepareQc: Certified | null;
   lockedQc: Certified | null;
-  /** The certificate that decides this height. */
+  /** The commit QC of the current height, once it is known. */
   decided: Certified | null;
   readonly blocks: Map<string, KnownBlock>;
   search: Search | null;
   catchup: Catchup | null;
   readonly sync: Sync;
-  /** Which validator is asked next for blocks. */
+  /** The index of the validator to ask for a block next. */
   source: number;
-  /** Highest round of this height by validator. */
+  /** The highest round that each validator has reached at this height. */
   readonly rounds: Map<string, number>;
-  /** How many messages with certificates or proofs came lately, by sender. */
+  /** The number of recent messages with certificates or proofs, by sender. */
   readonly proofs: Map<string, number>;
-  /** Senders of certificates that nobody signed, at this height. */
+  /** Senders of forged certificates at this height. */
   readonly forgers: Set<string>;
-  /** Who was told the last decision since the last tick. */
+  /** Validators to which the last DECIDE was resent since the last tick. */
   readonly reminded: Set<string>;
-  /** Messages for later, by sender and place. */
+  /** Messages for a later view, by sender and position. */
   readonly buffer: Map<string, Map<number, HeardMessage>>;
-  /** Verified certificates by their bytes in hex, oldest first. */
+  /** A cache of verified certificates, keyed by their hex encoding, oldest first. */
   readonly verified: Map<string, Certified>;
-  /** The last timeout certificate that was found good. */
+  /** The last timeout certificate that was verified. */
   due: { readonly height: bigint; readonly round: number; readonly bytes: Uint8Array } | null;
-  /** The newest COMMIT vote of each validator, of this height or of the tip. */
+  /** The newest COMMIT vote of each validator, for the current height or the tip. */
   readonly commitVotes: Map<string, CommitVote>;
-  /** By sender: what it signed lately. */
+  /** What each validator has signed recently, for detecting double-signing. */
   readonly statements: Map<string, Statement[]>;
-  /** Senders that contradicted themselves, and the height at which they last did. */
+  /** Validators that double-signed, with the last height at which they did. */
   readonly accused: Map<string, bigint>;
-  /** Our DECIDE of the last height, for whoever missed it. */
+  /** This validator's DECIDE for the previous height, kept for validators that missed it. */
   lastDecide: ConsensusMessage | null;
   mempool: number;
   manual: boolean;
   readonly relay: Relay;
 }
 
-/** The time of day, to be compared with that of blocks. */
+/** The wall-clock time, for comparison with block timestamps. */
 export function clock_ms(s: State): number {
   return s.now_ms - s.setBack_ms;
 }
 
-/** Order of what a validator says inside a view; the signer has the same order. */
+/** The position of a message within a view. Messages are signed in this order, which the signer also enforces. */
 export function placeOf(message: { type: number; step: number }): number {
   return message.step * 2 + message.type;
 }
@@ -221,7 +221,7 @@ export function drop(s: State, reason: string) {
   report(s, { fact: 'drop', reason });
 }
 
-/** @returns the id that the answer will carry */
+/** Sends a request through the shell. @returns the id that the response will carry */
 export function ask(s: State, question: Ask): number {
   const id = s.nextNumber++;
   s.asks.set(id, question);
@@ -238,18 +238,18 @@ export function mayAsk(s: State, kind: AskKind): boolean {
   return !s.paused.has(kind) && asking(s, kind) === undefined;
 }
 
-/** Ignores the answers to come. */
+/** Cancels pending requests of these kinds. Their responses will be ignored. */
 export function forget(s: State, ...kinds: AskKind[]) {
   for (const [id, question] of s.asks) if (kinds.includes(question.kind)) s.asks.delete(id);
 }
 
-/** A height is entered: what was asked for the one before is not waited for any more. */
+/** Cancels the requests that belong to the height just left. */
 export function forgetHeight(s: State) {
   for (const [id, question] of s.asks) if (!outlivesHeight(s, question)) s.asks.delete(id);
   s.paused.clear();
 }
 
-/** What is fetched from peers, what is made of a snapshot, and fetched blocks that are executed before their turn. */
+/** Sync requests, snapshot restores and the early execution of fetched blocks continue across heights. */
 function outlivesHeight(s: State, question: Ask): boolean {
   if (question.kind === 'execute') {
     return [...s.sync.window.values()].some(({ hash }) => equalBytes(hash, question.blockHash));
@@ -268,12 +268,12 @@ export function cancelTimer(s: State, timer: TimerName) {
   if (s.timers.delete(timer)) emit(s, { kind: 'cancelTimer', timer });
 }
 
-/** The block of this height with that hash, if it is in memory. */
+/** Returns the block of this height with the given hash, if it is in memory. */
 export function known(s: State, blockHash: Uint8Array): KnownBlock | undefined {
   return s.blocks.get(toHex(blockHash));
 }
 
-/** True when the view may go on: it was started, and its height is still open. */
+/** True if this validator takes part in the view: the view has started and its height is undecided. */
 export function isOpen(s: State): boolean {
   return s.isValidator && s.view.started && s.decided === null && s.catchup === null;
 }

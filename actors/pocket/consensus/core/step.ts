@@ -20,13 +20,13 @@ import { isSyncAsk, measureProgress, syncAnswered, synchronize } from './sync.ts
 import { peersConnected } from './sync-peers.ts';
 import { newSync } from './sync-state.ts';
 
-/** A state, and the effects with which it begins. */
+/** A new state and its initial effects. */
 export interface Begun {
   state: State;
   effects: Effect[];
 }
 
-/** The state of a validator that starts, or starts again, and its first effects. */
+/** Creates the state at startup, or after a restart without a usable journal. */
 export function begin(start: Start, now_ms: number): Begun {
   const s = initialState(start, now_ms);
   const { record } = start;
@@ -34,7 +34,7 @@ export function begin(start: Start, now_ms: number): Begun {
   if (record.height === s.height) {
     s.prepareQc = restored(s, record.prepareQc);
     s.lockedQc = restored(s, record.lockedQc);
-    // What else was said in that round is forgotten: contradicting it would be refused, so the next one is entered.
+    // The other messages of that round are lost, and the signer would refuse to contradict them: skip the round.
     round = record.step > STEP_NEWROUND ? record.round + 1 : record.round;
   }
   enterView(s, round, 'height');
@@ -43,9 +43,9 @@ export function begin(start: Start, now_ms: number): Begun {
   return { state: s, effects: settle(s) };
 }
 
-/** Takes one input; the answer is what the shell has to do. Changes `s`. */
+/** Processes one input. Mutates `s` and returns the effects that the shell must perform. */
 export function step(s: State, input: Input, now_ms: number): Effect[] {
-  // A clock that is put back must not make anything last longer: from then on, the time that it lost is added.
+  // Setting the clock back must not extend any timeout, so the lost time is added to all later readings.
   s.setBack_ms += Math.max(0, clock_ms(s) - now_ms);
   s.now_ms = now_ms + s.setBack_ms;
   s.out = [];
@@ -53,12 +53,12 @@ export function step(s: State, input: Input, now_ms: number): Effect[] {
   return settle(s);
 }
 
-/** True while the answer to an ask would still be used. */
+/** True while the core is still waiting for the response to this request. */
 export function isWanted(s: State, id: number): boolean {
   return s.asks.has(id);
 }
 
-/** The state before anything has happened. */
+/** The state before the first input. */
 export function initialState(start: Start, now_ms: number): State {
   const { settings, rules, tip, manual, mempool } = start;
   const height = tip.height + 1n;
@@ -109,14 +109,14 @@ export function initialState(start: Start, now_ms: number): State {
   };
 }
 
-/** A lock that cannot be read must not be forgotten. */
+/** Verifies a certificate from the signer's record. An invalid one is fatal, because a lock must never be dropped. */
 function restored(s: State, bytes: Uint8Array | null): Certified | null {
   if (!bytes) return null;
   const certified = certify(s, bytes);
   if (certified && certified.qc.height === s.height) return certified;
   throw new CodedError(
     'CONSENSUS_LOCK_INVALID',
-    "The signer's record holds a certificate that this network's validators did not sign; check that key, record and genesis belong together.",
+    "The signer's record contains a certificate that this network's validators did not sign. Check that the key, the record and the genesis file belong to the same network.",
     { height: s.height },
   );
 }
@@ -222,7 +222,7 @@ function timerFired(s: State, timer: TimerName, token: number) {
   else if (timer === 'view' && isOpen(s)) viewTimedOut(s);
 }
 
-/** The open questions are asked again, the timers set to what is left of them, and what was said last is repeated. */
+/** After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
 function recovered(s: State) {
   const { view, height, now_ms } = s;
   report(s, { fact: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
@@ -236,7 +236,7 @@ function recovered(s: State) {
   repeat(s);
 }
 
-/** Silence: what was said is said again, and what failed is tried again. */
+/** Nothing was sent for `resend_ms`: resends the last messages and retries failed requests. */
 function tick(s: State) {
   s.paused.clear();
   s.proofs.clear();
@@ -249,7 +249,7 @@ function tick(s: State) {
   setTimer(s, 'tick', s.settings.resend_ms);
 }
 
-/** Does all that the new state allows. Every turn consumes a waiting message or enters a later view. */
+/** Makes all the progress that the state allows. The loop ends because each pass consumes a buffered message. */
 function settle(s: State): Effect[] {
   synchronize(s);
   do {

@@ -7,7 +7,7 @@ import { emit, type State } from './state.ts';
 import { liedPeer } from './sync-peers.ts';
 import type { Anchor, SyncPeer } from './sync-state.ts';
 
-/** Our tip is trusted: it came by certificates, or it is genesis. */
+/** The local tip is trusted: it is either the genesis block or was verified by certificates. */
 export function anchorAtTip(s: State): Anchor {
   const { height, stateHash, timestamp_ms, blockHash: hash } = s.tip;
   const { networkId } = s.settings;
@@ -20,20 +20,20 @@ export function anchorAtTip(s: State): Anchor {
 }
 
 /**
- * The header to ask for next on the way to `goal`: the goal itself while the validators may have stayed the same; else
- * by halves towards the last header that the trusted validators decided, which names the next ones.
+ * The height of the next header to request on the way to `goal`. This is the goal itself unless the validator set is
+ * known to have changed. Then it bisects towards the last header signed by the trusted set, which names the next set.
  */
 export function nextProbe({ trusted, changed }: Anchor, goal: bigint): bigint {
   return changed ? (trusted.header.height + changed.height) / 2n : goal;
 }
 
-/** Takes the answer to a probe. What is provably false costs the peer that said it. */
+/** Verifies a probed header and advances the anchor. A peer that sends a provably false header is penalized. */
 export function judgeProbe(s: State, anchor: Anchor, probe: bigint, shown: SyncedHeader, peer: SyncPeer) {
   const header = headerOf(shown.header);
   if (!header || header.height !== probe) return liedPeer(s, peer, 'header_malformed');
   const { trusted, validators } = anchor;
   if (!equalBytes(header.valSetHash, trusted.header.nextValSetHash)) {
-    // The header after the trusted one is known to be decided by those that the trusted one names.
+    // The trusted header names the set of the next height, so a different set there is a lie.
     if (probe === trusted.header.height + 1n) return liedPeer(s, peer, 'header_validators');
     anchor.changed = { height: probe, peer };
     return;
@@ -69,7 +69,7 @@ function isProven(s: State, { trusted, validators }: Anchor, header: Header, com
   }
 }
 
-/** Those that decide the height after the header: the same, or the set that is shown with it. */
+/** The validator set of the height after the header: unchanged, or the one sent with it. Null if that is invalid. */
 function nextSet(header: Header, shown: Uint8Array, same: ValidatorSet): ValidatorSet | null {
   if (equalBytes(header.nextValSetHash, header.valSetHash)) return same;
   try {

@@ -5,38 +5,38 @@ import type { FetchOutcome, SyncFetch } from './effect.ts';
 import { ask, emit, report, type State } from './state.ts';
 import { type Flight, type SyncPeer, smoothed } from './sync-state.ts';
 
-/** Blocks, headers or chunks that one peer is asked for at once: one comes while the next is on its way. */
+/** Concurrent requests per peer. With two, one response arrives while the next is being prepared. */
 const FLIGHTS_PER_PEER = 2;
-/** Of all peers: the network actor has eight places. */
+/** Concurrent requests in total. The p2p actor allows eight. */
 const FLIGHTS = 6;
-/** Metadata requests at once. */
+/** Concurrent metadata requests. */
 const QUESTIONS = 4;
-/** Metadata of a node that is behind or only follows: it learns of a block within a second. */
+/** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
 const POLL_ms = 1_000;
-/** Of a validator in its rounds, which hears of blocks anyway. */
+/** The poll interval of a voting validator, which learns of blocks through consensus. */
 const POLL_IN_ROUNDS_ms = 10_000;
-/** Messages come by hundreds a second: the table is not searched for each of them. */
+/** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
 const POLL_PAUSE_ms = 100;
-/** A request to a peer of unknown speed. */
+/** The timeout for a peer whose speed is unknown. */
 const FIRST_TIMEOUT_ms = 4_000;
-/** A peer may be so many times slower than it was. */
+/** A request times out if the peer is this many times slower than its measured rate. */
 const TIMEOUT_FACTOR = 4;
 const MIN_TIMEOUT_ms = 1_000;
 const MAX_TIMEOUT_ms = 10_000;
-/** Rest after a failure; it doubles with each further one. */
+/** The backoff after a failure. It doubles with each consecutive failure. */
 const REST_ms: Record<Exclude<FetchOutcome, 'ok' | 'lie'>, { first: number; last: number }> = {
   unreachable: { first: 500, last: 4_000 },
   empty: { first: 1_000, last: 60_000 },
   stalled: { first: 2_000, last: 60_000 },
 };
-/** Rest after a lie; it doubles with each further one. */
+/** The backoff after provably false data. It doubles with each further offence. */
 const LIE_REST_ms = 30_000;
 const MAX_LIE_REST_ms = 600_000;
-/** A peer that has lied is this much less attractive, for each lie. */
+/** Each offence multiplies the peer's cost in `choosePeer` by this factor. */
 const LIE_FACTOR = 4;
 const MAX_EXPONENT = 6;
 
-/** Makes the table fit the validators of the height and the connected peers. */
+/** Updates the peer table to hold the current validators and the connected peers. */
 export function refreshPeers(s: State) {
   const { sync } = s;
   if (sync.set === s.validators) return;
@@ -68,7 +68,7 @@ function newPeer(address: Uint8Array, hex: string): SyncPeer {
   };
 }
 
-/** Who has just come is asked at once; only a liar goes on resting. */
+/** A newly connected peer is polled at once and its backoff is cleared, unless it has served false data. */
 export function peersConnected(s: State, addresses: readonly Uint8Array[]) {
   const { sync } = s;
   const before = new Set(sync.connected.map(toHex));
@@ -88,7 +88,7 @@ function askSoon(s: State, peer: SyncPeer) {
   s.sync.pollAt_ms = 0;
 }
 
-/** Asks peers what they have, those first that were not asked for longest. */
+/** Requests metadata from peers, starting with those polled least recently. */
 export function pollPeers(s: State) {
   const { peers, flights } = s.sync;
   if (s.now_ms < s.sync.pollAt_ms) return;
@@ -112,13 +112,13 @@ export function pollPeers(s: State) {
   }
 }
 
-/** No height was decided for longer than a round takes. */
+/** True if no height was decided for longer than a round should take. */
 export function isSilent(s: State): boolean {
   const { timeout_ms, emptyBlockInterval_ms } = s.settings;
   return s.now_ms - s.sync.entered_ms > 2 * timeout_ms + emptyBlockInterval_ms;
 }
 
-/** Asks this peer next time: it spoke of a height that cannot be proven yet. */
+/** Polls this peer soon, because it referred to a height that cannot be verified yet. */
 export function suspectAhead(s: State, address: Uint8Array) {
   const peer = s.sync.peers.get(toHex(address));
   if (peer && s.now_ms - peer.asked_ms >= POLL_ms) askSoon(s, peer);
@@ -132,7 +132,7 @@ export function heardOf(s: State, peer: SyncPeer, metadata: SyncMetadata) {
   peer.snapshots = metadata.snapshots;
 }
 
-/** The peer that will have answered soonest, of those that serve it and have room; ties go to the preferred source. */
+/** Picks the eligible peer with a free slot that should respond soonest. Ties go to the preferred source. */
 export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncPeer | null {
   if (inFlight(s) >= FLIGHTS) return null;
   const list = [...s.sync.peers.values()];
@@ -142,7 +142,7 @@ export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncP
   for (let at = 0; at < list.length; at++) {
     const peer = list[(at + s.source) % list.length]!;
     if (!rested(s, peer) || peer.inFlight >= FLIGHTS_PER_PEER || !serves(peer)) continue;
-    // Who was never measured is thought to be quick, so that it is tried.
+    // An unmeasured peer is assumed to be fast, so that it gets tried.
     const lies = LIE_FACTOR ** Math.min(peer.lies, MAX_EXPONENT);
     const cost = ((peer.inFlight + 1) * lies) / (peer.rate ?? fastest);
     if (cost >= bestCost) continue;
@@ -156,7 +156,7 @@ export function rested(s: State, peer: SyncPeer): boolean {
   return peer.restUntil_ms <= s.now_ms;
 }
 
-/** Requests for blocks, headers, manifests and chunks that are not answered yet. */
+/** The number of pending requests for blocks, headers, manifests and chunks. */
 function inFlight(s: State): number {
   let count = 0;
   for (const { ask } of s.sync.flights.values()) if (ask.kind !== 'fetchMetadata') count++;
@@ -169,14 +169,14 @@ export function send(s: State, peer: SyncPeer, question: SyncFetch) {
   if (question.kind !== 'fetchMetadata') peer.inFlight++;
 }
 
-/** How long this peer may take for so many bytes, from how quick it was, ms. */
+/** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
 export function timeoutFor(peer: SyncPeer, bytes: number): number {
   if (peer.rate === null) return FIRST_TIMEOUT_ms;
   const expected_ms = MIN_TIMEOUT_ms + (TIMEOUT_FACTOR * bytes) / peer.rate;
   return Math.round(Math.min(MAX_TIMEOUT_ms, expected_ms));
 }
 
-/** The request is over; undefined if it was given up. */
+/** Removes and returns a pending request, or undefined if it is no longer tracked. */
 export function landed(s: State, id: number): Flight | undefined {
   const flight = s.sync.flights.get(id);
   if (!flight) return undefined;
@@ -185,13 +185,13 @@ export function landed(s: State, id: number): Flight | undefined {
   return flight;
 }
 
-/** Bytes came: how quick the peer is. */
+/** Updates the peer's rate from a response. */
 export function measure(s: State, { peer, sent_ms }: Flight, bytes: number) {
   const rate = bytes / Math.max(1, s.now_ms - sent_ms);
   peer.rate = smoothed(peer.rate, rate);
 }
 
-/** No answer, or none that helps: others are asked for a while. */
+/** Backs off from a peer that sent no response or a useless one. */
 export function failPeer(s: State, peer: SyncPeer, outcome: keyof typeof REST_ms) {
   const { first, last } = REST_ms[outcome];
   const rest_ms = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
@@ -200,7 +200,7 @@ export function failPeer(s: State, peer: SyncPeer, outcome: keyof typeof REST_ms
   if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms });
 }
 
-/** What the peer served is provably false. What else it has brought is not trusted either. */
+/** Penalizes a peer that served provably false data, and discards its claims. */
 export function liedPeer(s: State, peer: SyncPeer, reason: string) {
   const rest_ms = Math.min(MAX_LIE_REST_ms, LIE_REST_ms * 2 ** Math.min(peer.lies, MAX_EXPONENT));
   peer.lies++;

@@ -13,25 +13,26 @@ import { choosePeer, failPeer, liedPeer, measure, rested, send, timeoutFor } fro
 import type { Flight, Offer, SnapshotSync, SyncPeer } from './sync-state.ts';
 import { highestOffer } from './sync-window.ts';
 
-/** Chunks that persistence writes at once. */
+/** The most chunks that persistence writes concurrently. */
 const STORING = 4;
-/** Failures of a peer, one after the other, after which no more chunks are hoped for from it: a minute or two. */
+/** A peer is given up after this many consecutive failures, which take one or two minutes. */
 const GIVE_UP_FAILURES = 6;
-/** After a snapshot that came to nothing; it doubles with each time that all who offer one have disappointed. */
+/** The delay after an abandoned snapshot. It doubles each time that all peers offering one have failed. */
 const RETRY_ms = 5_000;
 const MAX_RETRY_EXPONENT = 5;
-/** A snapshot that takes longer may be a liar's, who lets it drip: the blocks are fetched as well. */
+/** After this time, blocks are fetched in parallel, because a malicious peer may be trickling the snapshot. */
 const PATIENCE_ms = 60_000;
-/** Until its header is proven, a snapshot is a claim: it holds up the blocks for a moment only. */
+/** A snapshot with an unverified header is only a claim, so it delays block sync only briefly. */
 const CLAIM_PATIENCE_ms = 1_000;
-/** A chunk, until one has come. */
+/** The assumed size of a chunk or manifest, if the real size is unknown. */
 const CHUNK_BYTES = 1_000_000;
-/** A header with its certificates. */
+/** The assumed size of a header with its certificates. */
 const HEADER_BYTES = 4_000;
 
 /**
- * Takes a snapshot where that is quicker than all the blocks, or where nobody has them any more. Nothing of it is
- * believed: a chain of certificates from our own tip proves its header, and its rows must give the header's state hash.
+ * Syncs from a snapshot if that is faster than fetching all blocks, or if no peer serves them any more. Nothing is
+ * trusted: certificates link the local tip to the snapshot's header, and the data must produce that header's state
+ * hash.
  */
 export function syncSnapshot(s: State) {
   s.sync.snapshot ??= begin(s);
@@ -53,14 +54,14 @@ export function syncSnapshot(s: State) {
   }
 }
 
-/** True while a snapshot is taken instead of the blocks up to it. */
+/** True while a snapshot is being fetched instead of the blocks up to it. */
 export function isInsteadOfBlocks(s: State): boolean {
   const { snapshot } = s.sync;
   if (!snapshot) return false;
   return s.now_ms - snapshot.begun_ms < (snapshot.stage === 'headers' ? CLAIM_PATIENCE_ms : PATIENCE_ms);
 }
 
-/** The block after the tip is fetched as a block. */
+/** A snapshot is not needed for the block after the tip, which is fetched as a block. */
 function isReached(s: State, height: bigint): boolean {
   return height <= s.tip.height + 1n;
 }
@@ -83,7 +84,7 @@ function begin(s: State): SnapshotSync | null {
   return snapshot;
 }
 
-/** The height of the snapshot to take; null for none. */
+/** The height of the snapshot to fetch, or null if none is worthwhile. */
 function worthwhile(s: State): bigint | null {
   const { snapshotThreshold_blocks } = s.settings;
   const { height: tip } = s.tip;
@@ -96,7 +97,7 @@ function worthwhile(s: State): bigint | null {
   return isFar || !isServed(s, s.height) ? height : null;
 }
 
-/** The highest snapshot of who has disappointed least: whoever claims the most, and has none, keeps us from no other. */
+/** The highest snapshot among the peers with the fewest abandoned ones, so that a false claim cannot block others. */
 function bestOffer(s: State): { height: bigint; letDowns: number } | null {
   let best = null;
   for (const peer of s.sync.peers.values()) {
@@ -111,7 +112,7 @@ function bestOffer(s: State): { height: bigint; letDowns: number } | null {
   return best;
 }
 
-/** Somebody has this very block. */
+/** True if an available peer serves the block of this height. */
 function isServed(s: State, height: bigint): boolean {
   for (const peer of s.sync.peers.values()) {
     if (peer.known && rested(s, peer) && peer.min <= height && height <= peer.max) return true;
@@ -129,7 +130,7 @@ function askHeader(s: State, snapshot: SnapshotSync) {
   send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeout_ms: timeoutFor(peer, HEADER_BYTES) });
 }
 
-/** The answer to a probe; proven up to the snapshot, so many blocks are decided. */
+/** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
 export function headerCame(s: State, { peer, ask: question }: Flight, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
@@ -141,7 +142,7 @@ export function headerCame(s: State, { peer, ask: question }: Flight, headers: r
   enter(s, snapshot, 'manifests');
 }
 
-/** Every peer that offers the snapshot shows its manifest: who has shown the same answers for the same chunks. */
+/** Requests the manifest from every peer that offers the snapshot. Peers with the same manifest share its chunks. */
 function askManifests(s: State, snapshot: SnapshotSync) {
   const isDue = (one: SyncPeer) => offers(one, snapshot) && !snapshot.asked.has(one);
   for (let peer = choosePeer(s, isDue); peer; peer = choosePeer(s, isDue)) {
@@ -171,7 +172,7 @@ export function manifestCame(s: State, { peer }: Flight, bytes: Uint8Array | nul
   snapshot.offers.set(key, offer);
 }
 
-/** Its header and its voters prove each other; its certificate becomes that of our tip, and is shown to others. */
+/** Decodes a manifest and verifies its certificate, which becomes the tip's commit QC and is served to peers. */
 function manifestOf(s: State, bytes: Uint8Array): SnapshotManifest | null {
   try {
     const manifest = decodeSnapshotManifest(bytes);
@@ -186,7 +187,7 @@ function open(s: State, { chosen }: SnapshotSync) {
   if (chosen && mayAsk(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
 }
 
-/** What persistence has from before, a restart between, is not fetched again. */
+/** Chunks that persistence stored before a restart are not fetched again. */
 export function restoreBegun(s: State, missing: readonly number[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'opening' || !snapshot.chosen) return;
@@ -231,13 +232,13 @@ export function chunkStored(s: State) {
   if (s.sync.snapshot) s.sync.snapshot.storing--;
 }
 
-/** Nothing else is under way in the ledger while its state is replaced. */
+/** Finishes the restore. No other ledger request may be pending while the state is replaced. */
 function close(s: State) {
   if (asking(s, 'commit') || asking(s, 'execute') || asking(s, 'propose') || !mayAsk(s, 'restoreEnd')) return;
   ask(s, { kind: 'restoreEnd' });
 }
 
-/** The state of the snapshot is ours now. */
+/** The snapshot has replaced the local state. */
 export function restored(s: State, tip: Tip) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
@@ -246,7 +247,7 @@ export function restored(s: State, tip: Tip) {
   enterHeight(s, tip);
 }
 
-/** Persistence refused or failed. */
+/** Handles a restore request that persistence rejected or could not complete. */
 export function restoreFailed(s: State, question: Restore, code: string) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
@@ -257,15 +258,15 @@ export function restoreFailed(s: State, question: Restore, code: string) {
     if (code === 'SNAPSHOT_NOT_BEGUN') openAgain(s, snapshot);
     return;
   }
-  // Rows that do not give the state hash of the proven header are a lie of all who showed this manifest.
+  // If the data does not produce the verified state hash, every peer that served this manifest has lied.
   const isFalse = code === 'STATE_HASH_MISMATCH' || code === 'SNAPSHOT_INVALID';
   if (isFalse) for (const peer of snapshot.chosen?.peers ?? []) liedPeer(s, peer, 'snapshot_false');
   abandon(s, snapshot);
-  // Where the answer was lost, the state may be there.
+  // If only the response was lost, the restore may have succeeded.
   if (mayAsk(s, 'tip')) ask(s, { kind: 'tip' });
 }
 
-/** Persistence was replaced: it has the chunks, and has to be told their manifest again. */
+/** Persistence restarted. It still has the chunks but needs the manifest again. */
 function openAgain(s: State, snapshot: SnapshotSync) {
   if (snapshot.stage !== 'chunks') return;
   forget(s, 'restoreChunk');
@@ -273,13 +274,13 @@ function openAgain(s: State, snapshot: SnapshotSync) {
   enter(s, snapshot, 'opening');
 }
 
-/** A request of a snapshot came to nothing. */
+/** Requeues the chunk of a failed request. */
 export function snapshotRequestFailed(s: State, { ask: question }: Flight) {
   const { snapshot } = s.sync;
   if (question.kind === 'fetchChunk' && question.height === snapshot?.height) snapshot.missing.push(question.index);
 }
 
-/** The peer has not got what it offered, or not any more. */
+/** The peer does not have the snapshot that it offered. */
 function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
   peer.snapshots = peer.snapshots.filter((height) => height !== snapshot.height);
   const at = snapshot.chosen?.peers.indexOf(peer) ?? -1;
@@ -287,7 +288,7 @@ function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
   failPeer(s, peer, 'empty');
 }
 
-/** Blocks are fetched instead, or another snapshot is begun when it is worth it. */
+/** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
 function abandon(s: State, snapshot: SnapshotSync) {
   enter(s, snapshot, 'abandoned');
   forget(s, 'restoreBegin', 'restoreChunk');

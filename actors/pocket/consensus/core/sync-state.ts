@@ -5,64 +5,64 @@ import type { SnapshotManifest } from '../../chain/state/snapshot.ts';
 import type { SnapshotStage, SyncFetch, SyncPhase } from './effect.ts';
 import type { Certified } from './rules.ts';
 
-/** A peer that blocks may come from: what it claims to have, and how it has kept its word. */
+/** A peer to sync from: what it claims to have, and how reliable it has been. */
 export interface SyncPeer {
   readonly address: Uint8Array;
   readonly hex: string;
-  /** It has said what it has. */
+  /** True once it has sent its metadata. */
   known: boolean;
-  /** Heights of the blocks that it claims to serve. */
+  /** The range of block heights that it claims to serve. */
   min: bigint;
   max: bigint;
-  /** Heights of the snapshots that it claims to have. */
+  /** The heights of the snapshots that it claims to have. */
   snapshots: readonly bigint[];
-  /** When it was asked for its metadata, ms of the clock. */
+  /** When its metadata was last requested. */
   asked_ms: number;
-  /** Requests in flight, metadata not counted. */
+  /** Pending requests, excluding those for metadata. */
   inFlight: number;
-  /** Bytes per ms, smoothed; null while nothing was measured. */
+  /** Smoothed throughput in bytes per millisecond, or null before the first measurement. */
   rate: number | null;
-  /** One after the other, without a success between them. */
+  /** Consecutive failures. */
   failures: number;
   lies: number;
-  /** Snapshots that it offered, and that came to nothing. */
+  /** The number of snapshots that it offered and that were abandoned. */
   letDowns: number;
-  /** Until then it is not asked, ms of the clock. */
+  /** The end of its backoff. It gets no requests before then. */
   restUntil_ms: number;
-  /** It has served a block whose certificate is good. */
+  /** True once it has served a block with a valid certificate. */
   delivered: boolean;
 }
 
-/** A request that a peer has not answered yet. */
+/** A pending request to a peer. */
 export interface Flight {
   readonly peer: SyncPeer;
   readonly ask: SyncFetch;
   readonly sent_ms: number;
 }
 
-/** A block that waits for its turn. */
+/** A fetched block that is waiting for its height to be reached. */
 export interface Arrival {
   readonly block: Uint8Array;
   readonly commitQc: Uint8Array;
   readonly header: Header;
   readonly hash: Uint8Array;
   readonly peer: SyncPeer;
-  /** Its certificate, if it could be verified before its turn; by validators of `header.valSetHash`. */
+  /** Its certificate, if that could be verified early against the set that `header.valSetHash` names. */
   readonly certified: Certified | null;
-  /** Whether it was executed before its turn, on its staged parent. */
+  /** The result of executing it early, on top of its staged parent. */
   ahead: 'waiting' | 'executed' | 'failed';
 }
 
-/** The way from our tip to a header, by certificates. */
+/** The progress of verifying a later header, starting from the local tip. */
 export interface Anchor {
   trusted: TrustedHeader;
-  /** Those that the trusted header names for the next height. */
+  /** The validator set that the trusted header names for the next height. */
   validators: ValidatorSet;
-  /** A height above the trusted one that other validators decided, as this peer says. */
+  /** A height above the trusted one at which, according to this peer, the validator set is different. */
   changed: { readonly height: bigint; readonly peer: SyncPeer } | null;
 }
 
-/** One snapshot, as one manifest or several contradictory ones describe it, and the peers that have each. */
+/** One manifest of a snapshot and the peers that serve it. Peers can offer conflicting manifests for one height. */
 export interface Offer {
   readonly bytes: Uint8Array;
   readonly manifest: SnapshotManifest;
@@ -74,18 +74,18 @@ export interface SnapshotSync {
   readonly begun_ms: number;
   stage: SnapshotStage;
   readonly anchor: Anchor;
-  /** Peers that were asked for their manifest. */
+  /** The peers that were asked for their manifest. */
   readonly asked: Set<SyncPeer>;
-  /** By the hash of the manifest. */
+  /** Keyed by manifest hash. */
   readonly offers: Map<string, Offer>;
   chosen: Offer | null;
-  /** Chunks to be fetched. */
+  /** The indexes of the chunks still to be fetched. */
   readonly missing: number[];
-  /** Chunks that persistence is writing. */
+  /** The number of chunks that persistence is writing. */
   storing: number;
 }
 
-/** How quickly blocks are committed while catching up. */
+/** The rate at which blocks are committed while catching up. */
 interface Progress {
   since_ms: number;
   blocks: number;
@@ -97,40 +97,40 @@ interface Progress {
 export interface Sync {
   phase: SyncPhase;
   readonly peers: Map<string, SyncPeer>;
-  /** The set that `peers` was made of. */
+  /** The validator set from which `peers` was built. */
   set: ValidatorSet | null;
-  /** Connected peers with a proven address. */
+  /** Connected peers with an authenticated address. */
   connected: readonly Uint8Array[];
-  /** By the id of the ask. */
+  /** Pending requests by id. */
   readonly flights: Map<number, Flight>;
-  /** Blocks from the height being decided on. */
+  /** Fetched blocks, from the current height upwards. */
   readonly window: Map<bigint, Arrival>;
   windowBytes: number;
-  /** Size of a block, smoothed; null while none came. */
+  /** The smoothed block size, or null before the first block. */
   blockBytes: number | null;
-  /** Peers are not polled before, ms of the clock. */
+  /** The earliest time of the next metadata poll. */
   pollAt_ms: number;
-  /** Somebody has said where the network stands. */
+  /** True once any peer has reported its height. */
   heard: boolean;
-  /** The height that was entered last, and when. */
+  /** The height that was entered last. `entered_ms` is when. */
   height: bigint;
   entered_ms: number;
-  /** Hash of the validators of this height, once it is needed. */
+  /** The hash of the current validator set, computed on first use. */
   setHash: { readonly set: ValidatorSet; readonly hash: Uint8Array } | null;
-  /** Nothing is fetched before: what came last contradicts our own chain. */
+  /** No blocks are fetched before this time, because the last one contradicted the local chain. */
   holdUntil_ms: number;
-  /** When the last block came, ms of the clock. */
+  /** When the last block arrived. */
   arrived_ms: number;
   snapshot: SnapshotSync | null;
-  /** After one that came to nothing, none is begun before. */
+  /** After an abandoned snapshot, no new one is started before this time. */
   noSnapshotUntil_ms: number;
   readonly progress: Progress;
 }
 
-/** Weight of the newest measurement. */
+/** The weight of the newest sample. */
 const SMOOTHING = 0.3;
 
-/** An average that follows what is measured; the first measurement is taken as it is. */
+/** An exponential moving average that starts at the first sample. */
 export function smoothed(before: number | null, sample: number): number {
   return before === null ? sample : before + SMOOTHING * (sample - before);
 }

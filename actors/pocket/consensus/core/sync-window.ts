@@ -8,18 +8,18 @@ import { known, report, type State } from './state.ts';
 import { choosePeer, failPeer, isSilent, liedPeer, measure, rested, send, timeoutFor } from './sync-peers.ts';
 import { type Arrival, type Flight, type SyncPeer, smoothed } from './sync-state.ts';
 
-/** Blocks fetched ahead of the one that is executed: a second or two of work. */
+/** The most blocks fetched ahead of execution, which is one or two seconds of work. */
 const WINDOW_BLOCKS = 128;
-/** Their bytes, with those asked for: eight full blocks of 4 MB. */
+/** The size limit of the window, including requested blocks: eight full blocks of 4 MB. */
 const WINDOW_BYTES = 32_000_000;
-/** Blocks in one request; peers serve no more. */
+/** The most blocks per request. Peers do not serve more. */
 const MAX_ASKED = 64;
-/** Blocks in the first request, while their size is unknown. */
+/** The number of blocks in the first request, while the block size is unknown. */
 const FIRST_ASKED = 16;
-/** What one answer is meant to have: small enough to be spread over peers and asked again, large enough to pay. */
+/** The target response size: small enough to spread over peers and to retry, large enough to be efficient. */
 const ANSWER_BYTES = 1_000_000;
 
-/** Asks peers for what the window lacks, each for a range of its own. */
+/** Requests the blocks that are missing from the window, as separate ranges from different peers. */
 export function fetchBlocks(s: State) {
   if (s.sync.holdUntil_ms > s.now_ms) return;
   for (;;) {
@@ -44,8 +44,8 @@ export function highestOffer(s: State): bigint {
 }
 
 /**
- * A claim alone stops no rounds, but it is worth a request: a validator in its rounds makes it only where it would
- * not decide the block itself a moment later.
+ * A peer's claim does not suspend the rounds, but it justifies a request. A voting validator skips the request if it is
+ * about to decide that block itself.
  */
 function mayFetch(s: State, top: bigint): boolean {
   return s.catchup !== null || !s.isValidator || top > s.height || isSilent(s);
@@ -56,7 +56,7 @@ function serves(s: State, peer: SyncPeer, height: bigint): boolean {
   return peer.lies === 0 && s.catchup !== null && height <= s.catchup.target;
 }
 
-/** The first height of the window that is neither here nor asked for. */
+/** The first height in the window that is neither fetched nor requested. */
 function firstGap(s: State): bigint | null {
   const { window } = s.sync;
   const first = s.decided && known(s, s.decided.qc.blockHash) ? s.height + 1n : s.height;
@@ -74,14 +74,14 @@ function isAskedFor(s: State, height: bigint): boolean {
   return false;
 }
 
-/** How many blocks to ask for from a gap on: what is missing there, fits the window, and makes one good answer. */
+/** How many blocks to request from `from`, limited by the gap, the window and the target response size. */
 function rangeLength(s: State, from: bigint, last: bigint): number {
   const { window, windowBytes, blockBytes, flights } = s.sync;
   const size = blockBytes ?? ANSWER_BYTES / FIRST_ASKED;
   let asked = 0;
   for (const { ask } of flights.values()) if (ask.kind === 'fetchBlocks') asked += ask.count;
   const room = Math.floor((WINDOW_BYTES - windowBytes) / size) - asked;
-  // Whatever its size, the next block itself is always asked for.
+  // The block of the current height is always requested, whatever its size.
   const least = from === s.height ? 1 : 0;
   const most = Math.min(MAX_ASKED, Math.max(1, Math.floor(ANSWER_BYTES / size)));
   const limit = Math.min(most, Math.max(least, room));
@@ -92,13 +92,13 @@ function rangeLength(s: State, from: bigint, last: bigint): number {
     if (height > last || height >= end || window.has(height) || isAskedFor(s, height)) break;
     count++;
   }
-  // The window moves on block by block: far ahead, a good answer is waited for.
+  // The window advances one block at a time. Near its far end, wait until a request of a useful size fits.
   const isFar = from > s.height + BigInt(WINDOW_BLOCKS / 2);
   const isLast = from + BigInt(count) > last;
   return isFar && !isLast && count < most / 2 ? 0 : count;
 }
 
-/** Blocks of a peer, from a height on. Those of the window are kept, what is provably false ends it. */
+/** Adds the blocks of a response to the window. Stops at the first block that is provably invalid. */
 export function arrived(s: State, flight: Flight, blocks: readonly SyncedBlock[]) {
   const { peer, ask } = flight;
   if (ask.kind !== 'fetchBlocks') return;
@@ -118,7 +118,7 @@ export function arrived(s: State, flight: Flight, blocks: readonly SyncedBlock[]
   report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
 }
 
-/** It claimed to have the block, and has not: its word counts less than its answer. */
+/** The peer did not serve a block that it claimed to have, so its claimed range is reduced. */
 function served(s: State, peer: SyncPeer, height: bigint) {
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
@@ -131,13 +131,13 @@ function keep(s: State, height: bigint, arrival: Arrival) {
   if (arrival.certified) prove(arrival.peer);
 }
 
-/** A good certificate: the peer is what it seems. */
+/** Records that the peer has served a valid certificate. */
 export function prove(peer: SyncPeer) {
   peer.delivered = true;
   peer.failures = 0;
 }
 
-/** A block for its height, or what is wrong with it. */
+/** Validates a fetched block. Returns its window entry, or the reason why it is invalid. */
 function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): Arrival | string {
   if (block.length > s.settings.maxBlockBytes) return 'block_too_large';
   const header = headerOf(block);
@@ -158,8 +158,8 @@ function headerOf(block: Uint8Array): Header | null {
 }
 
 /**
- * As long as the validators stay the same, a certificate can be verified before its turn, while others are executed.
- * Null: by others than ours, so it has to wait; a text: it is false.
+ * Verifies a certificate early, while other blocks are executing. Returns null if the block has a different validator
+ * set and must wait for its height, or a reason if the certificate is invalid.
  */
 function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint8Array): Certified | string | null {
   try {
@@ -173,7 +173,7 @@ function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint
   }
 }
 
-/** Hash of those that decide this height. */
+/** The hash of the current validator set. */
 export function currentSetHash(s: State): Uint8Array {
   if (s.sync.setHash?.set !== s.validators) {
     s.sync.setHash = { set: s.validators, hash: validatorSetHash(s.validators) };
@@ -181,7 +181,7 @@ export function currentSetHash(s: State): Uint8Array {
   return s.sync.setHash.hash;
 }
 
-/** The block of this height, taken out of the window; what lies below it is forgotten. */
+/** Removes and returns the block of the current height, and drops all lower ones. */
 export function takeFromWindow(s: State): Arrival | undefined {
   const { sync } = s;
   for (const [height, { block }] of sync.window) {
@@ -197,7 +197,7 @@ export function takeFromWindow(s: State): Arrival | undefined {
   return next;
 }
 
-/** The peer has lied: what else it brought is fetched again from others. */
+/** Penalizes a peer that served false data. Its other blocks are discarded and fetched from other peers. */
 export function distrust(s: State, peer: SyncPeer, reason: string) {
   const { sync } = s;
   for (const [height, arrival] of sync.window) {

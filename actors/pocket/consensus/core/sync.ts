@@ -19,28 +19,28 @@ import {
 import { type Flight, type SnapshotSync, smoothed } from './sync-state.ts';
 import { arrived, fetchBlocks } from './sync-window.ts';
 
-/** How often progress is told. */
+/** How often progress is logged. */
 const REPORT_ms = 10_000;
-/** Over how long the rate is measured, at least. */
+/** The minimum period over which the sync rate is measured. */
 const SAMPLE_ms = 1_000;
-/** A node that only follows is not behind for the blocks of the last moment. */
+/** A full node may trail by this many blocks and still count as synced. */
 const FOLLOWER_LAG = 3n;
-/** Blocks are on their way if one came so recently. */
+/** Sync counts as progressing if a block arrived within this time. */
 const MOVING_ms = 5_000;
-/** What other errors of a request mean is of no interest: the peer did not help. */
+/** The outcome of a failed request, by error code. Any other code counts as `stalled`. */
 const OUTCOMES: Readonly<Record<string, Exclude<FetchOutcome, 'ok' | 'lie'>>> = {
   PEER_UNREACHABLE: 'unreachable',
   DEADLINE_EXCEEDED: 'stalled',
 };
 
-/** Takes what was fetched, asks for more, and sees where this node stands. */
+/** Processes fetched data, sends further requests and updates the sync phase. */
 export function synchronize(s: State) {
   const { sync } = s;
   if (sync.height !== s.height) heightEntered(s);
   refreshPeers(s);
   takeFetched(s);
   pollPeers(s);
-  // Before the chunks, whose peers would else leave no request for blocks.
+  // Blocks go first. Otherwise chunk requests would use up every peer's request slots.
   if (sync.snapshot && !isInsteadOfBlocks(s)) fetchBlocks(s);
   syncSnapshot(s);
   if (!sync.snapshot) fetchBlocks(s);
@@ -56,7 +56,7 @@ function heightEntered(s: State) {
   sync.entered_ms = s.now_ms;
 }
 
-/** The answer to a request to a peer, or to persistence for a snapshot. */
+/** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */
 export function syncAnswered(s: State, question: SyncFetch | Restore, input: Extract<Input, { id: number }>) {
   const flight = landed(s, input.id);
   if (input.kind === 'failed') {
@@ -91,7 +91,7 @@ function requestFailed(s: State, flight: Flight, code: string) {
   const outcome = OUTCOMES[code] ?? 'stalled';
   if (ask.kind === 'fetchBlocks') report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome });
   failPeer(s, peer, outcome);
-  // What was slow is known to be slower than thought.
+  // A stall lowers the peer's estimated rate.
   if (outcome === 'stalled' && peer.rate !== null) measure(s, flight, 0);
   snapshotRequestFailed(s, flight);
 }
@@ -101,7 +101,7 @@ export function isSyncAsk(question: { kind: string }): question is SyncFetch | R
   return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
 }
 
-/** At every tick: how quickly it goes, and now and then a word about it. */
+/** Runs at every tick: updates the sync rate and periodically reports progress. */
 export function measureProgress(s: State) {
   const { progress } = s.sync;
   const passed_ms = s.now_ms - progress.since_ms;
@@ -116,7 +116,7 @@ export function measureProgress(s: State) {
   report(s, { fact: 'progress', height: s.tip.height, target, rate_blocks_per_s, eta_s });
 }
 
-/** What people may want to know of catching up. */
+/** The sync status shown to operators. */
 export function syncView(s: State): SyncStatus {
   const { phase, peers, progress, snapshot } = s.sync;
   const target = targetOf(s);
@@ -132,13 +132,13 @@ export function syncView(s: State): SyncStatus {
   };
 }
 
-/** Seconds until the target; null: never, as it goes. */
+/** Seconds until the target is reached, or null if there is no progress. */
 function etaOf(missing: number, rate_blocks_per_s: number): number | null {
   if (missing === 0) return 0;
   return rate_blocks_per_s > 0 ? Math.ceil(missing / rate_blocks_per_s) : null;
 }
 
-/** Highest height that is proven to be decided, or that a peer claims which has served good blocks. */
+/** The highest height that is proven to be decided, or is claimed by a peer that has served valid blocks. */
 function targetOf(s: State): bigint {
   let target = s.tip.height;
   if (s.catchup && s.catchup.target > target) target = s.catchup.target;
@@ -146,13 +146,13 @@ function targetOf(s: State): bigint {
   return target;
 }
 
-/** True while this node does not take part in what the network does now. */
+/** True while this node is not keeping up with the current height of the network. */
 export function isSyncing(s: State): boolean {
   if (!s.isValidator) return s.sync.phase !== 'synced';
   return s.catchup !== null || (s.sync.snapshot !== null && !isClaimed(s.sync.snapshot));
 }
 
-/** Nothing of it is proven yet. */
+/** True while the header of the snapshot is not yet verified. */
 function isClaimed({ stage }: SnapshotSync): boolean {
   return stage === 'headers';
 }
@@ -166,7 +166,7 @@ function phaseOf(s: State): SyncPhase {
   return s.isValidator ? 'pacemaker' : 'synced';
 }
 
-/** Somebody has said where the network stands, and nothing is asked for that would show us behind. */
+/** True if a peer has reported its height and no block request is pending. */
 function isSettled(s: State): boolean {
   return s.sync.heard && ![...s.sync.flights.values()].some(({ ask }) => ask.kind === 'fetchBlocks');
 }

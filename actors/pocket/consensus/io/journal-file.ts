@@ -13,13 +13,13 @@ import {
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 
-/** Whose home it is may read what its validator has heard; nobody else has business here. */
+/** Only the owner of the home directory may read the journal. */
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 
 /**
- * A file that grows at its end and is replaced as a whole. What was written survives the end of the process, also by
- * SIGKILL, because the system has it; nothing is synced, so a power failure may cost the last seconds.
+ * An append-only file that can also be replaced as a whole. Written data survives a process crash, including SIGKILL,
+ * because it is in the page cache. Nothing is fsynced, so a power failure can lose the last few seconds.
  */
 export class JournalFile {
   readonly #path: string;
@@ -32,7 +32,7 @@ export class JournalFile {
     this.#length = length;
   }
 
-  /** Opens the file, or makes an empty one and its folder. @throws CONSENSUS_JOURNAL_IO */
+  /** Opens the file, creating it and its directory if necessary. @throws CONSENSUS_JOURNAL_IO */
   static open(path: string): JournalFile {
     return guarded(path, () => {
       mkdirSync(dirname(path), { recursive: true, mode: FOLDER_MODE });
@@ -46,7 +46,7 @@ export class JournalFile {
     return this.#length;
   }
 
-  /** All of it, or its beginning. @throws CONSENSUS_JOURNAL_IO */
+  /** Reads the whole file, or its first bytes. @throws CONSENSUS_JOURNAL_IO */
   read(mostBytes = this.#length): Uint8Array {
     return guarded(this.#path, () => {
       const bytes = new Uint8Array(Math.min(mostBytes, this.#length));
@@ -58,27 +58,27 @@ export class JournalFile {
     });
   }
 
-  /** Writes at the end. After an error the end may be torn. @throws CONSENSUS_JOURNAL_IO */
+  /** After an error, the file can end with a torn write. @throws CONSENSUS_JOURNAL_IO */
   append(bytes: Uint8Array): void {
     guarded(this.#path, () => writeAll(this.#fd, bytes, this.#length));
     this.#length += bytes.length;
   }
 
-  /** Leaves the first `length` bytes. @throws CONSENSUS_JOURNAL_IO */
+  /** Truncates the file to `length` bytes. @throws CONSENSUS_JOURNAL_IO */
   cut(length: number): void {
     guarded(this.#path, () => ftruncateSync(this.#fd, length));
     this.#length = length;
   }
 
-  /** Has other content from here on; who dies meanwhile leaves less, or none. @throws CONSENSUS_JOURNAL_IO */
+  /** Replaces the contents in place. A crash can leave the file partial or empty. @throws CONSENSUS_JOURNAL_IO */
   restart(bytes: Uint8Array): void {
     this.cut(0);
     this.append(bytes);
   }
 
   /**
-   * Has other content from here on; who dies meanwhile leaves the old or the new. It costs milliseconds where others keep
-   * the disk busy, a hundred times as much as `restart`: file systems flush what takes the place of a file.
+   * Replaces the contents atomically. On a busy disk this takes milliseconds, a hundred times as long as `restart`,
+   * because file systems flush a file that is renamed over another.
    * @throws CONSENSUS_JOURNAL_IO
    */
   replace(bytes: Uint8Array): void {
@@ -115,7 +115,7 @@ function guarded<T>(path: string, action: () => T): T {
   } catch (cause) {
     throw new CodedError(
       'CONSENSUS_JOURNAL_IO',
-      `The journal of consensus cannot be used (${toErrorRecord(cause).message}). Check the owner of ${dirname(path)}, the disk and its free space, or write another consensus.journal_file.`,
+      `Cannot use the consensus journal (${toErrorRecord(cause).message}). Check the owner of ${dirname(path)}, the disk and the free space, or change consensus.journal_file.`,
       { path },
       { cause },
     );

@@ -3,12 +3,12 @@ import { Packr } from 'msgpackr/pack';
 import type { Memory, Taken } from '../core/recovery.ts';
 
 /**
- * A journal: magic and version (8 bytes), then records. A record, big-endian: length of the payload u32, CRC-32 u32 of
- * all of the record but itself, sequence u32 from 0, payload. The first payload is the head, the others are inputs.
- * CRC-32 is zlib's, of which Node has a native one: it has to find torn writes, not forgers.
+ * A journal starts with a magic string and a version (8 bytes), followed by records. Each record has three big-endian
+ * u32 fields and a payload: the payload length, the CRC-32 of the rest of the record, and a sequence number from 0. The
+ * first payload is the checkpoint, and the others are inputs. The CRC only has to detect torn writes, not tampering.
  */
 const MAGIC = Uint8Array.from([...'POTCJRN'].map((letter) => letter.charCodeAt(0)).concat(1));
-/** Of the magic, what every version has. */
+/** The length of the part of the magic that is the same in every version. */
 export const NAME_BYTES = 7;
 const PREFIX_BYTES = 12;
 const CRC_AT = 4;
@@ -16,44 +16,43 @@ const SEQUENCE_AT = 8;
 
 /** The first record. */
 export interface Head {
-  /** What the course of the core depends on besides its inputs: a replay under another of these would be of another one. */
+  /** A digest of the software version and the settings. A replay is valid only with the same digest. */
   readonly circumstances: string;
   readonly memory: Memory;
 }
 
-/** Maps stay maps, and what two places of a state share is written once. */
+/** Structured cloning preserves maps and writes a shared object only once. */
 const packr = new Packr({ structuredClone: true, useBigIntExtension: true });
 
-/** The bytes of a journal without inputs. */
+/** Encodes a journal that has no inputs yet. */
 export function encodeHead(head: Head): Uint8Array {
   return Buffer.concat([MAGIC, record(0, packr.pack(head))]);
 }
 
-/** The bytes to append for an input; the first after the head has sequence 1. */
+/** Encodes an input record. The first input has sequence 1. */
 export function encodeTaken(sequence: number, taken: Taken): Uint8Array {
   return record(sequence, packr.pack(taken));
 }
 
-/** @throws if the payload is none of `encodeHead`; the bytes in the result are its own */
+/** The result does not share memory with the file. @throws if the payload was not written by `encodeHead` */
 export function decodeHead(payload: Uint8Array): Head {
   return packr.unpack(payload) as Head;
 }
 
-/** As `decodeHead`. */
+/** Like `decodeHead`, for an input record. */
 export function decodeTaken(payload: Uint8Array): Taken {
   return packr.unpack(payload) as Taken;
 }
 
 /**
- * By the first NAME_BYTES of a file, or all it has: false if it is somebody else's, and must not be cut. A journal may
- * have been cut anywhere, another version may have written it, and a power failure may have left zeros where its beginning
- * was not yet on the disk.
+ * Checks the first NAME_BYTES of a file. Returns false if it is not a journal and must not be truncated. A journal can
+ * be cut off at any byte, be written by another version, or start with zeros after a power failure.
  */
 export function beginsAsJournal(first: Uint8Array): boolean {
   return first.every((byte, at) => byte === MAGIC[at] || byte === 0);
 }
 
-/** The payloads of all records that are whole, and how many bytes these take: what follows them is torn. Never throws. */
+/** Returns the payloads of all intact records and their total length. The rest of the file is torn. Never throws. */
 export function scan(bytes: Uint8Array): { payloads: Uint8Array[]; whole: number } {
   const payloads: Uint8Array[] = [];
   if (!MAGIC.every((byte, at) => bytes[at] === byte)) return { payloads, whole: 0 };
@@ -63,7 +62,7 @@ export function scan(bytes: Uint8Array): { payloads: Uint8Array[]; whole: number
     const end = whole + PREFIX_BYTES + view.getUint32(whole);
     if (end > bytes.length || view.getUint32(whole + SEQUENCE_AT) !== payloads.length) break;
     if (view.getUint32(whole + CRC_AT) !== checksum(bytes.subarray(whole, end))) break;
-    // A copy: what the state keeps of it must not hold the whole file in memory.
+    // Copy the payload, so that a reference from the state does not keep the whole file in memory.
     payloads.push(Buffer.from(bytes.subarray(whole + PREFIX_BYTES, end)));
     whole = end;
   }
