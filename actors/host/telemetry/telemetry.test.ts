@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
@@ -176,6 +177,17 @@ test('/health answers, other paths and methods get a code', async () => {
   assert.deepEqual([unknown.status, ((await unknown.json()) as { code: string }).code], [404, 'ROUTE_NOT_FOUND']);
   const posted = await fetch(`${url}/metrics`, { method: 'POST', body: 'x' });
   assert.deepEqual([posted.status, ((await posted.json()) as { code: string }).code], [405, 'METHOD_NOT_ALLOWED']);
+});
+
+test('rejected clients that never close their connections do not lock out a scraper', async (t) => {
+  const { url } = await start(async () => []);
+  for (let i = 0; i < 40; i++) {
+    const socket = connect({ host: '127.0.0.1', port: Number(new URL(url).port), allowHalfOpen: true });
+    t.after(() => socket.destroy());
+    socket.resume().write('not HTTP\r\n\r\n');
+    await new Promise((resolve) => socket.once('end', resolve).once('error', resolve));
+  }
+  assert.equal((await fetch(`${url}/health`)).status, 200);
 });
 
 test('a busy port names the port and the configuration key', async () => {

@@ -43,10 +43,8 @@ export function createMetricsServer(served: Served): Server {
     },
   );
   server.maxConnections = MAX_CONNECTIONS;
-  server.on('clientError', (_error, socket) => {
-    if (socket.writable) socket.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');
-    else socket.destroy();
-  });
+  // Closes a connection whose client stops reading. Node's default `clientError` handling closes malformed and stalled ones.
+  server.timeout = KEEP_ALIVE_MS;
   return server;
 }
 
