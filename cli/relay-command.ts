@@ -8,6 +8,7 @@ interface SendFlags extends PlaceFlags {
   method: string;
   path: string;
   data?: string;
+  allowPrivate?: string[];
   json: boolean;
 }
 
@@ -28,6 +29,11 @@ function sendCommand(): Command {
     .addOption(new Option('--method <method>', 'HTTP method').default('', 'POST with --data, else GET'))
     .option('--path <path>', 'what to ask the service for', '/')
     .option('--data <body>', 'body of the request, sent as JSON')
+    .option(
+      '--allow-private <address>',
+      'on a public network, allow a servicer at this non-public IP address, address:port or CIDR range (repeatable)',
+      (entry: string, previous: string[] = []) => [...previous, entry],
+    )
     .option('--password-file <file>', 'file whose first line is the password of the key')
     .option('--json', 'answer in JSON: servicer, session, status, time and body', false)
     .addHelpText(

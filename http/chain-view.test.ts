@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import pino from 'pino';
 import { VirtualClock } from '../runtime/virtual-clock.ts';
 import { ChainView } from './chain-view.ts';
@@ -39,4 +41,25 @@ it('misses hardly any quick block after it began, nor after the node was away', 
   isAway = false;
   await seeFive();
   view.stop();
+});
+
+it('keeps nothing of a wait that has timed out', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage: () => void = runInNewContext('gc');
+  const clock = new VirtualClock(0);
+  const view = new ChainView({ api: { ask: async () => assert.fail() }, clock, log: pino({ level: 'silent' }) });
+  const heapAfterWaits = async (count: number): Promise<number> => {
+    for (let i = 0; i < count; i++) {
+      const waiting = view.reached(2n ** 62n, 1);
+      clock.step();
+      await waiting;
+    }
+    await new Promise(setImmediate);
+    collectGarbage();
+    return process.memoryUsage().heapUsed;
+  };
+  const before = await heapAfterWaits(1_000);
+  const bytesPerWait = ((await heapAfterWaits(20_000)) - before) / 20_000;
+  view.stop();
+  assert.ok(bytesPerWait < 100, `${bytesPerWait} bytes per wait`);
 });

@@ -4,7 +4,10 @@ import type { Clock } from '../runtime/clock.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import type { NodeApi } from './node-api.ts';
 
-const healthSchema = z.object({ height: z.int(), block_time: z.string() });
+const healthSchema = z
+  .object({ height: z.int(), block_time: z.string() })
+  // The time is empty, and the height negative, while the node's database is unavailable.
+  .refine(({ height, block_time }) => height < 0 || !Number.isNaN(Date.parse(block_time)), 'block_time is not a time');
 const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
 
 /** A network that is older than relays has this parameter from their first height on. */
@@ -28,7 +31,7 @@ export class ChainView {
   /** When the latest block was seen, by the monotonic clock; null where nothing follows from that. */
   #seen_ms: number | null = null;
   #params: ReadonlyMap<string, string> | undefined;
-  #waiting: { height: bigint; resolve: () => void }[] = [];
+  readonly #waiters = new Set<{ readonly height: bigint; release(): void }>();
   #cancel: () => void = () => undefined;
   #isStopped = false;
   /** So that an outage is one line of the log. */
@@ -63,23 +66,22 @@ export class ChainView {
   stop(): void {
     this.#isStopped = true;
     this.#cancel();
-    for (const { resolve } of this.#waiting.splice(0)) resolve();
+    for (const waiter of this.#waiters) waiter.release();
   }
 
   /** Resolves when the height is there, or the time is over. */
   async reached(height: bigint, timeout_ms: number): Promise<void> {
     if (this.#height >= height) return;
     await new Promise<void>((resolve) => {
-      const cancel = this.#clock.after(timeout_ms, resolve);
-      this.#waiting.push({
-        height,
-        resolve: () => {
-          cancel();
-          resolve();
-        },
-      });
+      const release = (): void => {
+        cancel();
+        this.#waiters.delete(waiter);
+        resolve();
+      };
+      const waiter = { height, release };
+      const cancel = this.#clock.after(timeout_ms, release);
+      this.#waiters.add(waiter);
     });
-    this.#waiting = this.#waiting.filter((one) => one.height > this.#height);
   }
 
   async #look(): Promise<void> {
@@ -106,8 +108,7 @@ export class ChainView {
   #moved(height: bigint, blockTime_ms: number): void {
     this.#height = height;
     this.#blockTime_ms = blockTime_ms;
-    for (const one of this.#waiting) if (one.height <= height) one.resolve();
-    this.#waiting = this.#waiting.filter((one) => one.height > height);
+    for (const waiter of this.#waiters) if (waiter.height <= height) waiter.release();
     this.#onHeight(height);
   }
 

@@ -8,7 +8,13 @@ const MAX_ANSWER_BYTES = 16 * 2 ** 20;
 const CONNECTIONS = 4;
 const TIMEOUT_ms = 10_000;
 
-const errorSchema = z.object({ code: z.string(), message: z.string() });
+const MAX_MESSAGE_LENGTH = 500;
+
+/** The node may be someone else's, and its errors reach logs, terminals and clients. */
+const errorSchema = z.object({
+  code: z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/),
+  message: z.string().transform((text) => text.slice(0, MAX_MESSAGE_LENGTH).replace(/\p{Cc}/gu, ' ')),
+});
 
 /** Where the API of a node is: its URL, or a file that has it once the node listens. */
 export interface NodePlace {

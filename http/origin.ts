@@ -1,6 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { Pool } from 'undici';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
+import { BodyBuffer } from './body-buffer.ts';
+import { type AddressGuard, createGuardedConnector } from './guarded-connector.ts';
 
 export interface HttpCall {
   readonly method: string;
@@ -25,7 +27,14 @@ const NOT_SENT: ReadonlySet<string> = new Set([
   ...['UND_ERR_CONNECT_TIMEOUT', 'ERR_TLS_CERT_ALTNAME_INVALID', 'UND_ERR_DESTROYED'],
 ]);
 const CONNECT_TIMEOUT_ms = 3_000;
-const NOTHING = new Uint8Array();
+
+export interface OriginOptions {
+  readonly connections: number;
+  /** The largest response body. */
+  readonly maxBytes: number;
+  /** Checks the resolved address of every connection. Required if someone other than the operator chose the URL. */
+  readonly guard?: AddressGuard;
+}
 
 /** One server, with kept connections. Answers come whole, within a size and a time. */
 export class HttpOrigin {
@@ -35,20 +44,21 @@ export class HttpOrigin {
   readonly #maxBytes: number;
 
   /** @param url with or without a path, which all calls go below */
-  constructor(url: string, { connections, maxBytes }: { connections: number; maxBytes: number }) {
-    const { origin, pathname } = new URL(url);
-    this.#prefix = pathname.replace(/\/+$/, '');
+  constructor(url: string, { connections, maxBytes, guard }: OriginOptions) {
+    const parsed = new URL(url);
+    this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
     // Times are measured here, for the whole exchange.
     const timeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: CONNECT_TIMEOUT_ms };
-    this.#pool = new Pool(origin, { connections, pipelining: 1, ...timeouts });
+    const connector = guard && { connect: createGuardedConnector(parsed, guard, CONNECT_TIMEOUT_ms) };
+    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, ...connector });
   }
 
-  /** @throws HTTP_UNREACHABLE, HTTP_TIMEOUT, HTTP_TOO_LARGE, HTTP_BROKEN */
+  /** @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED, HTTP_TIMEOUT, HTTP_TOO_LARGE, HTTP_BROKEN */
   call({ method, path, headers, body, timeout_ms }: HttpCall): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       const maxBytes = this.#maxBytes;
-      const chunks: Uint8Array[] = [];
+      const chunks = new BodyBuffer();
       let length = 0;
       let status = 0;
       let received: IncomingHttpHeaders = {};
@@ -59,7 +69,7 @@ export class HttpOrigin {
         isOver = true;
         clearTimeout(timer);
         if (error !== undefined) reject(error);
-        else resolve({ status, headers: received, body: chunks.length === 1 ? chunks[0]! : joined(chunks) });
+        else resolve({ status, headers: received, body: chunks.bytes() });
       };
       const fail = (code: string, message: string): void => {
         const error = new CodedError(code, message);
@@ -75,6 +85,11 @@ export class HttpOrigin {
             // Its time was over while it waited for a connection.
             if (isOver) controller.abort(new Error('too late'));
           },
+          // undici hands over the socket of a tunnel or an upgrade and no longer manages it.
+          onRequestUpgrade(_controller, _status, _headers, socket) {
+            socket.on('error', () => undefined).destroy();
+            end(new CodedError('HTTP_BROKEN', 'The server switched to another protocol.'));
+          },
           onResponseStart(_controller, code, answered) {
             status = code;
             received = answered;
@@ -82,7 +97,7 @@ export class HttpOrigin {
           onResponseData(_controller, chunk) {
             length += chunk.length;
             if (length > maxBytes) fail('HTTP_TOO_LARGE', `the answer has more than ${maxBytes} bytes`);
-            else chunks.push(chunk);
+            else chunks.add(chunk);
           },
           onResponseEnd: () => end(),
           onResponseError: (_controller, error) => end(codedError(error)),
@@ -93,8 +108,10 @@ export class HttpOrigin {
 
   /** A URL with a path is itself what `/` asks for: many servers take no slash after it. */
   #pathOf(path: string): string {
+    // A server that parses `//host/path` as a URL would take the first segment for the host.
+    if (this.#prefix === '') return path.replace(/^[/\\]+/, '/');
     const isRoot = path === '/' || path.startsWith('/?');
-    return this.#prefix !== '' && isRoot ? this.#prefix + path.slice(1) : this.#prefix + path;
+    return isRoot ? this.#prefix + path.slice(1) : this.#prefix + path;
   }
 
   /** Cuts what is under way. */
@@ -103,11 +120,8 @@ export class HttpOrigin {
   }
 }
 
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  return chunks.length === 0 ? NOTHING : Buffer.concat(chunks);
-}
-
 function codedError(error: unknown): CodedError {
   const { code, message } = toErrorRecord(error);
+  if (code === 'HTTP_ADDRESS_BLOCKED') return new CodedError(code, message);
   return new CodedError(NOT_SENT.has(code) ? 'HTTP_UNREACHABLE' : 'HTTP_BROKEN', message || code, { cause: code });
 }

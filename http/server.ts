@@ -1,98 +1,131 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { CodedError } from '../runtime/errors.ts';
+import { BodyBuffer } from './body-buffer.ts';
+import { UnsentResponses } from './unsent-responses.ts';
 
 /**
- * A server for relays: node:http and nothing around it, because every microsecond here is paid for each relay. Bodies are read
- * whole, within bounds for one and for all together.
+ * The HTTP server of servicers and gateways. It uses node:http without a framework, because every relay pays for the overhead.
+ * Request bodies are buffered completely, within a limit for each body and a limit for all of them.
  */
 
 export interface ServerLimits {
   readonly max_connections: number;
   readonly max_body_bytes: number;
-  /** Of all bodies that are being read or worked on. */
+  /** Limits the request bodies in progress and, separately, the responses that clients have not read yet. */
   readonly max_buffered_bytes: number;
 }
 
 export interface ServerAnswer {
   readonly status: number;
-  /** Names and values by turns. */
+  /** Alternating names and values. The server adds `content-length`. */
   readonly headers: string[];
   readonly body: Uint8Array;
 }
 
 export interface Handler {
   answer(request: IncomingMessage, body: Uint8Array): Promise<ServerAnswer>;
-  /** What a client gets for a body that is not taken, or when `answer` fails. */
+  /** Builds the error response when the server rejects a request or `answer` throws. */
   refuse(error: unknown): ServerAnswer;
 }
 
-const HEADER_BYTES = 32 * 1024;
-const HEADERS_TIMEOUT_ms = 10_000;
-const REQUEST_TIMEOUT_ms = 60_000;
-const KEEP_ALIVE_ms = 65_000;
-const NOTHING = new Uint8Array();
+/** A connection that exceeds one of these is closed. */
+export interface ServerTimeouts {
+  readonly headersMs: number;
+  /** For receiving the whole request. */
+  readonly requestMs: number;
+  /** For the client to read a response; large responses get more. */
+  readonly sendMs: number;
+  readonly keepAliveMs: number;
+}
 
-export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger): Server {
-  let buffered = 0;
+const TIMEOUTS: ServerTimeouts = { headersMs: 10_000, requestMs: 60_000, sendMs: 30_000, keepAliveMs: 65_000 };
+const MAX_HEADER_BYTES = 32 * 1024;
+/** Requests in progress on one connection. Node starts every pipelined request at once. */
+const MAX_PIPELINED = 64;
+/** Requests in progress beyond one per connection: pipelined ones, and those whose client has disconnected. */
+const MAX_EXTRA_REQUESTS = 1_024;
+const EMPTY = new Uint8Array();
+
+export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger, timeouts = TIMEOUTS): Server {
+  const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
+  const pipelined = new WeakMap<Socket, number>();
+  let bufferedBytes = 0;
+  let inProgress = 0;
+
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    let held = 0;
-    const hold = (bytes: number): void => {
-      held += bytes;
-      buffered += bytes;
-      if (held > limits.max_body_bytes) {
-        throw new CodedError('BODY_TOO_LARGE', `a body has at most ${limits.max_body_bytes} bytes`);
+    const { socket } = request;
+    const depth = (pipelined.get(socket) ?? 0) + 1;
+    if (depth > MAX_PIPELINED) return void socket.destroy();
+    pipelined.set(socket, depth);
+    inProgress++;
+    let reservedBytes = 0;
+    const reserve = (bytes: number): void => {
+      reservedBytes += bytes;
+      bufferedBytes += bytes;
+      if (reservedBytes > limits.max_body_bytes) {
+        throw new CodedError('BODY_TOO_LARGE', `The request body exceeds ${limits.max_body_bytes} bytes.`);
       }
-      if (buffered > limits.max_buffered_bytes) {
-        throw new CodedError('SERVER_FULL', 'too much is being worked on: repeat in a second');
-      }
+      if (bufferedBytes > limits.max_buffered_bytes) throw serverFull();
     };
     let answer: ServerAnswer;
     try {
-      answer = await handler.answer(request, await readBody(request, hold));
+      if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw serverFull();
+      answer = await handler.answer(request, await readBody(request, reserve));
     } catch (error) {
+      // A client that disconnects during its upload is not a server error.
+      if (socket.destroyed && !request.complete) return;
       answer = handler.refuse(error);
     } finally {
-      buffered -= held;
+      bufferedBytes -= reservedBytes;
+      inProgress--;
+      pipelined.set(socket, pipelined.get(socket)! - 1);
     }
-    if (response.destroyed) return;
-    // What is left of a refused body is not waited for.
-    const closing = request.complete ? [] : ['connection', 'close'];
-    response.writeHead(answer.status, [
-      ...answer.headers,
-      ...['content-length', String(answer.body.length)],
-      ...closing,
-    ]);
-    response.end(answer.body);
+    if (socket.destroyed) return;
+    send(response, answer);
+    unsent.track(response, answer.body.length);
   };
+
+  // There is no `clientError` listener: Node's default answers 400, 408 or 431 and then destroys the socket.
   const server = createServer(
     {
-      maxHeaderSize: HEADER_BYTES,
-      headersTimeout: HEADERS_TIMEOUT_ms,
-      requestTimeout: REQUEST_TIMEOUT_ms,
-      keepAliveTimeout: KEEP_ALIVE_ms,
+      maxHeaderSize: MAX_HEADER_BYTES,
+      headersTimeout: timeouts.headersMs,
+      requestTimeout: timeouts.requestMs,
+      keepAliveTimeout: timeouts.keepAliveMs,
+      connectionsCheckingInterval: timeouts.headersMs / 10,
       noDelay: true,
     },
     (request, response) => {
       serve(request, response).catch((error: unknown) => {
-        log.error({ err: error }, 'a request was not answered');
+        log.error({ err: error }, 'failed to send a response');
         response.destroy();
       });
     },
   );
   server.maxConnections = limits.max_connections;
-  server.on('clientError', (_error, socket) => {
-    if (socket.writable) socket.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');
-    else socket.destroy();
-  });
   return server;
 }
 
-/** @param hold is told of every piece, and throws where it is too much */
-function readBody(request: IncomingMessage, hold: (bytes: number) => void): Promise<Uint8Array> {
-  if (request.method === 'GET' || request.method === 'HEAD') return Promise.resolve(NOTHING);
+function serverFull(): CodedError {
+  return new CodedError('SERVER_FULL', 'Too many requests are in progress. Retry in a second.');
+}
+
+function send(response: ServerResponse, { status, headers, body }: ServerAnswer): void {
+  // Node sends no body with these statuses. A length would make a careless client read into the next response.
+  const length = status === 204 || status === 304 ? [] : ['content-length', String(body.length)];
+  // Do not wait for the rest of a rejected request body.
+  const closing = response.req.complete ? [] : ['connection', 'close'];
+  response.writeHead(status, [...headers, ...length, ...closing]);
+  response.end(body);
+}
+
+/** @param reserve called with the size of every chunk; throws to reject the request */
+function readBody(request: IncomingMessage, reserve: (bytes: number) => void): Promise<Uint8Array> {
+  if (request.method === 'GET' || request.method === 'HEAD') return Promise.resolve(EMPTY);
   return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
+    const body = new BodyBuffer();
     const fail = (error: unknown): void => {
       request.pause();
       request.removeAllListeners('data');
@@ -100,13 +133,13 @@ function readBody(request: IncomingMessage, hold: (bytes: number) => void): Prom
     };
     request.on('data', (chunk: Buffer) => {
       try {
-        hold(chunk.length);
-        chunks.push(chunk);
+        reserve(chunk.length);
+        body.add(chunk);
       } catch (error) {
         fail(error);
       }
     });
-    request.once('end', () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)));
+    request.once('end', () => resolve(body.bytes()));
     request.once('error', fail);
   });
 }

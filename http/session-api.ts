@@ -12,14 +12,17 @@ const actorSchema = z.object({
   public_key: bytesOf(32),
   chains: z.array(z.string()),
   service_url: z.string(),
-  staked_amount: z.string().transform(BigInt),
+  staked_amount: z
+    .string()
+    .regex(/^[0-9]{1,78}$/)
+    .transform(BigInt),
   output_addr: bytesOf(20),
 });
 
 const sessionSchema = z.object({
   session_id: bytesOf(32),
-  session_height: z.int().transform(BigInt),
-  num_session_blocks: z.int().transform(BigInt),
+  session_height: z.int().min(0).transform(BigInt),
+  num_session_blocks: z.int().min(1).transform(BigInt),
   application: actorSchema.extend({ gateways: z.array(bytesOf(20)) }),
   servicers: z.array(actorSchema),
 });

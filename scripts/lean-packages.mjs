@@ -4,7 +4,7 @@
  */
 const NEEDED = [
   [/[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/, { en: './en.js' }],
-  [/[\\/]undici[\\/]index\.js$/, { Pool: './lib/dispatcher/pool.js' }],
+  [/[\\/]undici[\\/]index\.js$/, { Pool: './lib/dispatcher/pool.js', buildConnector: './lib/core/connect.js' }],
   [
     /[\\/]prom-client[\\/]index\.js$/,
     {

@@ -2,13 +2,18 @@ import { NodeApi } from '../../http/node-api.ts';
 import { fetchSession, type Session } from '../../http/session-api.ts';
 import { usageError } from '../terminal.ts';
 
-/** @param height 0: the present one. @throws USAGE, those of the node */
-export async function sessionOf(url: string, application: string, service: string, height = 0n): Promise<Session> {
-  if (!/^[0-9A-Za-z]{4}$/.test(service)) throw usageError(`${service} is no service: give four letters or digits`);
+/** Runs `use` with a client of the node at `url`, and closes the client afterwards. */
+export async function withNodeApi<T>(url: string, use: (api: NodeApi) => Promise<T>): Promise<T> {
   const api = new NodeApi({ url, address_file: '' });
   try {
-    return await fetchSession(api, application, service, height);
+    return await use(api);
   } finally {
     await api.close();
   }
+}
+
+/** @param height 0 selects the current session. @throws USAGE, and the node's errors */
+export async function sessionOf(url: string, application: string, service: string, height = 0n): Promise<Session> {
+  if (!/^[0-9A-Za-z]{4}$/.test(service)) throw usageError(`${service} is no service: give four letters or digits`);
+  return withNodeApi(url, (api) => fetchSession(api, application, service, height));
 }

@@ -1,14 +1,19 @@
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { findRequestProblem } from '../../actors/pocket/chain/relays/http-policy.ts';
 import { unitsOf } from '../../actors/pocket/chain/relays/price.ts';
-import { encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
+import { encodeHttpRequest, type HttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
-import { type Outcome, Sender } from '../../actors/pocket/gateway/io/sender.ts';
+import { type Outcome, type Route, Sender } from '../../actors/pocket/gateway/io/sender.ts';
+import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../config/keystore.ts';
+import { parseAddressRule } from '../../http/ip-address.ts';
 import type { Session, SessionServicer } from '../../http/session-api.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { addressIn } from '../places.ts';
-import { sessionOf } from './fetch-session.ts';
+import { usageError } from '../terminal.ts';
+import { sessionOf, withNodeApi } from './fetch-session.ts';
 
 /** What is asked, of whom, and who pays. */
 export interface RelayWish {
@@ -22,6 +27,8 @@ export interface RelayWish {
   readonly method: string;
   readonly path: string;
   readonly data?: string;
+  /** Non-public servicer addresses that may be used on a public network. */
+  readonly allowPrivate?: readonly string[];
 }
 
 export interface RelayAnswer {
@@ -35,11 +42,18 @@ export interface RelayAnswer {
 
 /** Sends one relay to one servicer and checks the answer. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, those of nodes */
 export async function sendRelay(key: LoadedKey, service: string, wish: RelayWish): Promise<RelayAnswer> {
+  const request = buildRequest(wish);
+  const invalid = wish.allowPrivate?.find((entry) => parseAddressRule(entry) === null);
+  if (invalid !== undefined)
+    throw usageError(`--allow-private ${invalid}: use an IP address, address:port or a CIDR range.`);
   const application = wish.application === undefined ? key.address : toHex(addressIn(wish.application));
   const session = await sessionOf(wish.url, application, service);
   const servicer = servicerOf(session, wish.servicer);
   const begun_ms = performance.now();
-  const { response } = await sent({ key, session, service, servicer }, wish);
+  const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
+  const outcome = await send({ session, service, servicer, signer }, request, wish);
+  if (!('response' in outcome)) throw relayFailure(servicer, outcome.reason);
+  const { response } = outcome;
   return {
     ...{ servicer: toHex(servicer.address), session_height: session.session_height, status: response.status },
     ...{ took_ms: Math.round(performance.now() - begun_ms), body: Buffer.from(response.body).toString() },
@@ -55,27 +69,36 @@ function servicerOf({ servicers }: Session, wanted: string | undefined): Session
   throw new CodedError('RELAY_SERVICER_UNKNOWN', `the session is served by ${known}: give one of them`);
 }
 
-interface Way {
-  readonly key: LoadedKey;
-  readonly session: Session;
-  readonly service: string;
-  readonly servicer: SessionServicer;
+/** @throws USAGE for a request that servicers reject */
+function buildRequest({ method, path, data }: RelayWish): HttpRequest {
+  const headers = data === undefined ? [] : [{ name: 'content-type', value: 'application/json' }];
+  const request = {
+    method: method || (data === undefined ? 'GET' : 'POST'),
+    path,
+    headers,
+    body: Buffer.from(data ?? ''),
+  };
+  const problem = findRequestProblem(request);
+  if (problem !== null) throw usageError(problem);
+  return request;
 }
 
-/** @throws RELAY_REFUSED with the code of the servicer */
-async function sent(way: Way, { method, path, data }: RelayWish): Promise<Extract<Outcome, { response: unknown }>> {
-  const { key, ...route } = way;
-  const body = Buffer.from(data ?? '');
-  const headers = data === undefined ? [] : [{ name: 'content-type', value: 'application/json' }];
-  const request = { method: method || (data === undefined ? 'GET' : 'POST'), path, headers, body };
-  const sender = new Sender(gatewayConfigSchema.parse({}), systemRandom);
-  try {
-    const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
-    const outcome = await sender.send({ ...route, signer }, encodeHttpRequest(request), unitsOf(body));
-    if ('response' in outcome) return outcome;
-    const { address, service_url } = way.servicer;
-    throw new CodedError('RELAY_REFUSED', `${toHex(address)} at ${service_url} does not answer: ${outcome.reason}`);
-  } finally {
-    await sender.close();
-  }
+function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: RelayWish): Promise<Outcome> {
+  return withNodeApi(url, async (api) => {
+    const targets = new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate });
+    const sender = new Sender(gatewayConfigSchema.parse({}), systemRandom, (address, port) =>
+      targets.isAllowed(address, port),
+    );
+    try {
+      return await sender.send(route, encodeHttpRequest(request), unitsOf(request.body));
+    } finally {
+      await sender.close();
+    }
+  });
+}
+
+function relayFailure({ address, service_url }: SessionServicer, reason: string): CodedError {
+  const hint =
+    reason === 'HTTP_ADDRESS_BLOCKED' ? '. Its address is not public. If you trust it, pass --allow-private.' : '';
+  return new CodedError('RELAY_REFUSED', `${toHex(address)} at ${service_url} does not answer: ${reason}${hint}`);
 }

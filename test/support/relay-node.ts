@@ -42,6 +42,12 @@ export class StandInNode {
   readonly submitted: string[] = [];
   /** Those that are in blocks. The claims among them are settled: none is in the state. */
   readonly committed = new Set<string>();
+  /** Service URLs of the validators. They decide whether the network counts as public. */
+  validatorUrls = ['127.0.0.1:42069'];
+  /** Matches the services that the application is not staked for. */
+  readonly unstakedServices = /^x/;
+  /** The number of requests for each path. */
+  readonly queries = new Map<string, number>();
   readonly application = testKey(201);
   readonly delegate = testKey(202);
   readonly #servicers: { readonly key: TestKey; readonly url: string }[] = [];
@@ -80,6 +86,11 @@ export class StandInNode {
   }
 
   #answer(path: string, body: string): object {
+    this.queries.set(path, (this.queries.get(path) ?? 0) + 1);
+    if (path === '/v1/query/validators') {
+      return { validators: this.validatorUrls.map((service_url) => ({ service_url })), total_pages: 1 };
+    }
+    if (path === '/v1/query/apps') return { apps: [{ address: toHex(this.application.address) }], total_pages: 1 };
     if (path === '/v1/health') {
       return { height: this.height, block_time: new Date(Date.now() - this.age_ms).toISOString() };
     }
@@ -108,7 +119,7 @@ export class StandInNode {
   #session({ app_address, chain, session_height }: { app_address: string; chain: string; session_height: number }) {
     const height = session_height === 0 ? this.height + 1 : session_height;
     const start = height - (height % 10);
-    if (app_address !== toHex(this.application.address)) {
+    if (app_address !== toHex(this.application.address) || this.unstakedServices.test(chain)) {
       return { error: true, code: 'SESSION_APPLICATION_UNKNOWN', message: 'no' };
     }
     const actor = ({ publicKey, address }: TestKey, service_url: string) => ({

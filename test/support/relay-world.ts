@@ -2,6 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { type GatewayConfig, gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
+import gateway from '../../actors/pocket/gateway/index.ts';
 import miner from '../../actors/pocket/miner/index.ts';
 import { type ServicerConfig, servicerConfigSchema } from '../../actors/pocket/servicer/config.ts';
 import servicer from '../../actors/pocket/servicer/index.ts';
@@ -77,6 +80,24 @@ export class RelayWorld {
     };
     this.#ends.push(stop);
     return { key, url, logs, stop };
+  }
+
+  /** Starts a gateway for the node's application, and returns its URL. */
+  async gateway(config: Partial<GatewayConfig> = {}): Promise<string> {
+    const home = mkdtempSync(join(this.folder, 'gateway-'));
+    const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
+    await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
+    const applications = [{ address: toHex(this.node.application.address) }];
+    const section = gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...config });
+    const running = await startActor(gateway, {
+      gateway: section,
+      nodeAddressFile: '',
+      keys,
+      addressFile,
+      isBesideNode: false,
+    });
+    this.ending(async () => running.stop());
+    return readFileSync(addressFile, 'utf8').trim();
   }
 
   /** Has something stopped with the rest. */

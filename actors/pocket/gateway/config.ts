@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseAddressRule } from '../../../http/ip-address.ts';
 
 const applicationSchema = z.strictObject({
   address: z
@@ -47,6 +48,15 @@ export const gatewayConfigSchema = z.strictObject({
     .max(10_000)
     .default([])
     .describe('Who pays for the relays. Each has named this gateway, or its key is that of the gateway.'),
+  allowed_private_addresses: z
+    .array(
+      z.string().refine((text) => parseAddressRule(text) !== null, 'use an IP address, address:port or a CIDR range'),
+    )
+    .max(1_000)
+    .default([])
+    .describe(
+      'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". Not needed if no validator has a public address.',
+    ),
   timeout_ms: z.int().min(100).max(600_000).default(30_000).describe('Longest time of a request, all tries together.'),
   try_timeout_ms: z.int().min(100).max(600_000).default(12_000).describe('Longest time of one try.'),
   batch_wait_ms: z

@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import type { ServerAnswer } from '../../../http/server.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { filterRequestHeaders, findRequestProblem } from '../chain/relays/http-policy.ts';
 import { decodeHttpRequest, encodeHttpRequest, type HttpHeader, type HttpRequest } from '../chain/relays/relay.ts';
 import type { Clients } from './core/clients.ts';
 import { GATEWAY_ERRORS, gatewayStatus } from './errors.ts';
@@ -11,11 +12,8 @@ import type { Relayer } from './relayer.ts';
 
 /** /v1/<service>, and what the service is asked for. */
 const ROUTE = /^\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)(.*)$/;
-/** Of one connection, or for this gateway alone. Answers come uncompressed, so that they can be checked. */
-const KEPT_BACK: ReadonlySet<string> = new Set([
-  ...['connection', 'keep-alive', 'proxy-authorization', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'host'],
-  ...['cookie', 'authorization', 'x-api-key', 'content-length', 'accept-encoding', 'expect'],
-]);
+/** The API key is for this gateway only. Responses must be uncompressed so that they can be validated. */
+const GATEWAY_ONLY_HEADERS: ReadonlySet<string> = new Set(['x-api-key', 'accept-encoding']);
 /** How errors below are called here. */
 const CODES: Readonly<Record<string, keyof typeof GATEWAY_ERRORS>> = {
   BODY_TOO_LARGE: 'GATEWAY_BODY_TOO_LARGE',
@@ -70,14 +68,16 @@ export class Front {
   }
 }
 
-/** @throws RELAY_MALFORMED where a servicer would refuse it */
+/** @throws GATEWAY_REQUEST_INVALID or RELAY_MALFORMED for a request that a servicer would reject */
 function requestOf({ method, rawHeaders }: IncomingMessage, path: string, body: Uint8Array): HttpRequest {
   const headers: HttpHeader[] = [];
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i]!.toLowerCase();
-    if (!KEPT_BACK.has(name)) headers.push({ name, value: rawHeaders[i + 1]! });
+    if (!GATEWAY_ONLY_HEADERS.has(name)) headers.push({ name, value: rawHeaders[i + 1]! });
   }
-  const request = { method: method ?? 'GET', path, headers, body };
+  const request = { method: method ?? 'GET', path, headers: filterRequestHeaders(headers), body };
+  const problem = findRequestProblem(request);
+  if (problem !== null) throw new CodedError('GATEWAY_REQUEST_INVALID', problem);
   decodeHttpRequest(encodeHttpRequest({ ...request, body: new Uint8Array() }));
   return request;
 }

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { createKey } from '../../../config/keystore.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
-import { startActor } from '../../../test/support/start-actor.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { gatewayConfigSchema } from './config.ts';
-import gateway from './index.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
 
@@ -40,19 +34,14 @@ before(async () => {
   world = await RelayWorld.start();
   servicers = [];
   for (const number of [1, 2]) servicers.push(await world.servicer(number, await world.backend(backend(number))));
-  const keys = join(world.folder, 'gateway');
-  await createKey(keys, { seed: world.node.delegate.seed, unencrypted: true });
-  const application = toHex(world.node.application.address);
-  const section = gatewayConfigSchema.parse({
-    ...{ port: 0, node_url: world.node.url, timeout_ms: 30_000, try_timeout_ms: 10_000, max_body_bytes: 10_000 },
-    applications: [{ address: application }, { address: application, api_keys: [API_KEY], requests_per_s: 1 }],
+  const address = toHex(world.node.application.address);
+  url = await world.gateway({
+    ...{ timeout_ms: 30_000, try_timeout_ms: 10_000, max_body_bytes: 10_000 },
+    applications: [
+      { address, api_keys: [], requests_per_s: 0 },
+      { address, api_keys: [API_KEY], requests_per_s: 1 },
+    ],
   });
-  const addressFile = join(world.folder, 'gateway.url');
-  const running = await startActor(gateway, {
-    ...{ gateway: section, nodeAddressFile: '', keys, addressFile, isBesideNode: false },
-  });
-  world.ending(async () => running.stop());
-  url = readFileSync(addressFile, 'utf8').trim();
 });
 after(() => world.stop());
 

@@ -1,6 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from 'pino';
 import type { LoadedKey } from '../../../config/keystore.ts';
 import type { Session } from '../../../http/session-api.ts';
+import { RateLimiter } from '../../../net/rate.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -19,6 +21,8 @@ const MAX_TRIES = 3;
 /** After these the session is another one, and nobody is to blame. */
 const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 const PAUSE_ms = 100;
+/** Warnings about blocked servicer addresses. The metric counts every attempt. */
+const WARNING_RATE = { perSecond: 1 / 60, burst: 5 };
 
 export interface RelayerParts {
   readonly sessions: Sessions;
@@ -27,6 +31,7 @@ export interface RelayerParts {
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly random: Random;
+  readonly log: Logger;
   readonly timeout_ms: number;
 }
 
@@ -34,6 +39,7 @@ export interface RelayerParts {
 export class Relayer {
   readonly #parts: RelayerParts;
   readonly #standing = new Standing();
+  readonly #warnings = new RateLimiter(WARNING_RATE, 1);
 
   constructor(parts: RelayerParts) {
     this.#parts = parts;
@@ -47,27 +53,35 @@ export class Relayer {
     const units = unitsOf(request.body);
     const until_ms = clock.monotonic_ms() + timeout_ms;
     const tried = new Set<string>();
+    /** For each servicer that has rejected a session: the height of that session. */
+    const rejections = new Map<string, bigint>();
     /** An answer of a service that is not well is better than none. */
     let poor: HttpResponse | undefined;
     let reason = 'nobody is left to ask';
     while (tried.size < MAX_TRIES && clock.monotonic_ms() < until_ms) {
       const session = await this.#session(application, service, until_ms);
-      const route = this.#route(session, service, tried);
+      const route = this.#route(session, service, tried, rejections);
       if (route === undefined) break;
       const name = `${service} ${toHex(route.servicer.address)}`;
       const outcome = await sender.send(route, payload, units);
       const fault = 'response' in outcome ? faultOf(kind, outcome.response) : outcome.reason;
       if ('response' in outcome && fault === null) {
         this.#standing.served(name);
+        // The session was open after all, so the servicers that rejected it are at fault.
+        for (const [other, height] of rejections) {
+          if (other !== name && height === session.session_height) this.#standing.failed(other, clock.monotonic_ms());
+        }
         return outcome.response;
       }
       metrics.failures.inc({ reason: 'response' in outcome ? 'ANSWER_FAULTY' : outcome.reason });
       reason = fault ?? reason;
       if (SESSION_CODES.has(reason)) {
+        rejections.set(name, session.session_height);
         sessions.over(application, session, service);
         await pause(PAUSE_ms);
         continue;
       }
+      if (reason === 'HTTP_ADDRESS_BLOCKED') this.#warnBlocked(route);
       this.#standing.failed(name, clock.monotonic_ms());
       tried.add(toHex(route.servicer.output_addr));
       if ('response' in outcome) poor = outcome.response;
@@ -75,6 +89,15 @@ export class Relayer {
     }
     if (poor !== undefined) return poor;
     throw new CodedError('GATEWAY_NO_ANSWER', `${GATEWAY_ERRORS.GATEWAY_NO_ANSWER} ${reason}`);
+  }
+
+  #warnBlocked({ servicer }: Route): void {
+    const { log, clock } = this.#parts;
+    if (!this.#warnings.take('', 1, clock.monotonic_ms())) return;
+    log.warn(
+      { servicer: toHex(servicer.address), url: servicer.service_url },
+      'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses',
+    );
   }
 
   /** The node may be starting anew: it is asked again while there is time. */
@@ -95,7 +118,12 @@ export class Relayer {
   }
 
   /** @param tried owners who have failed. @throws GATEWAY_NO_SESSION */
-  #route(session: Session, service: string, tried: ReadonlySet<string>): Route | undefined {
+  #route(
+    session: Session,
+    service: string,
+    tried: ReadonlySet<string>,
+    rejections: ReadonlyMap<string, bigint>,
+  ): Route | undefined {
     const { keys, clock, random } = this.#parts;
     const allowed = [session.application.address, ...session.application.gateways].map(toHex);
     const key = keys.find(({ address }) => allowed.includes(address));
@@ -109,7 +137,9 @@ export class Relayer {
     }
     const others = session.servicers.filter(({ output_addr }) => !tried.has(toHex(output_addr)));
     const nameOf = ({ address }: Session['servicers'][number]): string => `${service} ${toHex(address)}`;
-    const servicer = this.#standing.choose(others, nameOf, clock.monotonic_ms(), random.fraction());
+    const willing = others.filter((one) => rejections.get(nameOf(one)) !== session.session_height);
+    const candidates = willing.length > 0 ? willing : others;
+    const servicer = this.#standing.choose(candidates, nameOf, clock.monotonic_ms(), random.fraction());
     return servicer && { session, service, servicer, signer: { publicKey: fromHex(key.publicKey), seed: key.seed } };
   }
 }

@@ -26,7 +26,7 @@ async function open(
   const miner = context.peer(minerProtocol);
   const backends = new Map(Object.entries(servicer.services).map(([id, one]) => [id, new Backend(one)]));
   metrics.watch(backends);
-  const sessions = new Sessions({ api, chain, miner, maxAge_ms: servicer.max_chain_age_ms });
+  const sessions = new Sessions({ api, chain, miner, clock, maxAge_ms: servicer.max_chain_age_ms });
   const intake = new Intake({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     ...{ sessions, backends, miner, metrics, log },
@@ -49,7 +49,7 @@ function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<Ser
   const { opened, ready, stop } = opening(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
-    ask: { underWay: async (place) => ({ batches: await (await opened()).sessions.underWay(place) }) },
+    ask: { underWay: async (place) => ({ batches: (await opened()).sessions.underWay(place) }) },
     ...{ ready, stop },
   };
 }

@@ -95,11 +95,11 @@ export class Intake {
   ): Promise<Uint8Array> {
     const { check, backend: calling, record, relays: counted } = this.#parts.metrics;
     const begun_ms = performance.now();
-    // All of them before any is served.
-    const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const metas = metasOf(batch, session.id);
     const { batch: request, signed } = unverifiedBatch('request', batch.signer, metas, batch.signature);
     if (!(await this.#signatures.isValid(signed))) throw refusal('RELAY_SIGNATURE_INVALID');
+    // Decode all requests before serving any: one malformed request rejects the batch.
+    const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const hashes = hashMany('sha256', metas);
     const checked_ms = performance.now();
     const outcomes = await Promise.all(

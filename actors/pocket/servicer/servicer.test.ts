@@ -12,6 +12,7 @@ import {
   ANSWER,
   decodeHttpResponse,
   decodeRelayAnswers,
+  decodeRelayBatch,
   encodeHttpRequest,
   encodeRelayBatch,
   encodeRelayMeta,
@@ -23,9 +24,12 @@ import { RelayLog } from '../miner/io/relay-log.ts';
 
 let world: RelayWorld;
 let servicer: TestServicer;
+/** The requests that reached the backend. */
+const reached: string[] = [];
 
 /** A backend that does what the path says, and tells the headers that it got. */
 const backend: RequestListener = (request, response) => {
+  reached.push(`${request.method} ${request.url}`);
   if (request.url === '/slow') return;
   if (request.url === '/huge') response.end(Buffer.alloc(4_000));
   else if (request.url === '/cut') response.destroy();
@@ -44,8 +48,9 @@ before(async () => {
         max_answer_bytes: 2_000,
         connections: 8,
         max_queue: 4,
-        headers: { authorization: 'secret' },
+        headers: { authorization: 'secret', 'x-backend-key': 'secret' },
       },
+      '0098': { url, timeout_ms: 3_000, max_answer_bytes: 2_000, connections: 1, max_queue: 4, headers: {} },
       '0099': {
         url: 'http://127.0.0.1:1',
         timeout_ms: 300,
@@ -62,6 +67,7 @@ after(() => world.stop());
 
 interface Wish {
   readonly paths: readonly string[];
+  readonly method: string;
   readonly start: number;
   readonly service: string;
   readonly signer: TestKey;
@@ -77,8 +83,10 @@ function batchOf(wish: Partial<Wish> = {}): Uint8Array {
   const { paths = ['/'], start = 20, service = '0021', signer = world.node.delegate, units = 1n, body = '' } = wish;
   const sessionId = world.node.sessionId(start, service);
   const relays = paths.map((path) => {
-    const headers = ['cookie', 'authorization', 'host', 'x-kept'].map((name) => ({ name, value: 'client' }));
-    const request: HttpRequest = { method: 'POST', path, headers, body: Buffer.from(body) };
+    const headers = ['cookie', 'authorization', 'host', 'x-kept', 'X-HTTP-Method-Override', 'X_Backend_Key'].map(
+      (name) => ({ name, value: 'client' }),
+    );
+    const request: HttpRequest = { method: wish.method ?? 'POST', path, headers, body: Buffer.from(body) };
     return { computeUnits: units, nonce: wish.nonce ?? randomBytes(16), payload: encodeHttpRequest(request) };
   });
   const own = { servicer: servicer.key.address, signer: signer.publicKey };
@@ -115,6 +123,10 @@ test('relays are served in one batch, signed by the application or its gateway, 
   const seen = JSON.parse(Buffer.from(first!.body).toString());
   assert.deepEqual([seen.cookie, seen.authorization, seen['x-kept']], [undefined, 'secret', 'client']);
   assert.notEqual(seen.host, 'client');
+  assert.deepEqual(
+    [seen['x-http-method-override'], seen.x_backend_key, seen['x-backend-key']],
+    [undefined, undefined, 'secret'],
+  );
   assert.deepEqual(await codesOf({ signer: world.node.application }), [ANSWER.SERVED]);
   const [name] = readdirSync(servicer.logs).filter((one) => one.startsWith('20-0021-'));
   const log = await RelayLog.reopen(join(servicer.logs, name!));
@@ -164,6 +176,42 @@ test('every refusal of a relay has its code, and harms no other relay of its bat
   assert.deepEqual(await codesOf({ body, units: 2n }), [ANSWER.SERVED]);
   const codes = await codesOf({ paths: Array.from({ length: 6 }, () => '/') });
   assert.deepEqual(codes.sort(), [0, 0, 0, 0, ANSWER.BUSY, ANSWER.BUSY]);
+});
+
+test('a forbidden path or method never reaches the backend, and the rest of its batch is served', async () => {
+  reached.length = 0;
+  const { REQUEST_FORBIDDEN: forbidden } = ANSWER;
+  const paths = ['/../admin', '/%2e%2e/admin', '/..\\admin', '//other.example/a'];
+  assert.deepEqual(await codesOf({ paths }), [forbidden, forbidden, forbidden, ANSWER.SERVED]);
+  for (const method of ['CONNECT', 'TRACE']) assert.deepEqual(await codesOf({ method }), [forbidden]);
+  assert.deepEqual(reached, ['POST /other.example/a']);
+});
+
+test('heights without an open session cost no node query', async () => {
+  const lookups = () => world.node.queries.get('/v1/client/get_session');
+  const before = lookups();
+  for (const [status, height] of [
+    [409, 10n ** 18n],
+    [409, 21n],
+    [409, 7n],
+    [410, 0n],
+  ] as const) {
+    assert.equal((await send(batchOf({ change: { sessionHeight: height } }))).status, status);
+  }
+  assert.equal(lookups(), before);
+});
+
+test('invented applications cost a limited number of node queries, and do not lock out a real one', async () => {
+  const lookups = () => world.node.queries.get('/v1/client/get_session') ?? 0;
+  const [before, startMs] = [lookups(), performance.now()];
+  const invented = Array.from({ length: 300 }, (_, i) => sha256(Buffer.from(`${i}`)).subarray(0, 20));
+  const batch = decodeRelayBatch(batchOf());
+  const answers = await Promise.all(invented.map((application) => send(encodeRelayBatch({ ...batch, application }))));
+  assert.deepEqual(new Set(answers.map(({ status }) => status)), new Set([403]));
+  // This session has not been looked up before.
+  assert.equal((await send(batchOf({ service: '0098' }))).status, 200);
+  const seconds = (performance.now() - startMs) / 1_000;
+  assert.ok(lookups() - before <= 51 + 20 * seconds, `${lookups() - before} lookups in ${seconds} s`);
 });
 
 test('nobody serves beyond what the stake pays for', async () => {

@@ -67,6 +67,18 @@ test('a batch with a field of the wrong form is refused', () => {
   assert.throws(() => decodeRelayBatch(Buffer.from('{"jsonrpc":"2.0"}')), { code: 'RELAY_MALFORMED' });
 });
 
+test('a message of very many tiny fields is rejected before it is decoded', () => {
+  const headers = Array.from({ length: 5_000 }, () => ({ name: 'a', value: '' }));
+  const tooMany = { code: 'RELAY_MALFORMED', message: /at most 2048 fields/ };
+  assert.throws(() => decodeHttpRequest(encodeHttpRequest({ ...REQUEST, headers })), tooMany);
+  assert.throws(() => decodeHttpResponse(encodeHttpResponse({ status: 200, headers, body: bytes(0) })), tooMany);
+  const emptyFields = new Uint8Array(1_000_000).map((_, i) => (i % 2 === 0 ? 0x1a : 0));
+  assert.throws(() => decodeRelayAnswers(emptyFields), tooMany);
+  assert.throws(() => decodeRelayBatch(emptyFields), tooMany);
+  const body = new Uint8Array(100_000);
+  assert.equal(decodeHttpRequest(encodeHttpRequest({ ...REQUEST, body })).body.length, body.length);
+});
+
 test('a request that would be more than one, or none, is refused', () => {
   const wrong: Partial<HttpRequest>[] = [
     { method: 'GET / HTTP/1.1\r\n' },

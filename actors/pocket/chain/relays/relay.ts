@@ -1,4 +1,5 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
+import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
@@ -19,6 +20,8 @@ export const NONCE_BYTES = 16;
 export const MAX_COMPUTE_UNITS = 2n ** 20n;
 /** Upper limit of what a servicer may be configured to take at once. */
 const MAX_RELAY_BYTES = 256 * 2 ** 20;
+/** Top-level fields of one message. A two-byte field decodes to a whole object, so they are counted before decoding. */
+const MAX_FIELDS = 2_048;
 
 /** What the code of an answer says. Everything but SERVED is a refusal, and unpaid. */
 export const ANSWER = {
@@ -30,6 +33,8 @@ export const ANSWER = {
   BACKEND_DOWN: 5,
   BACKEND_TIMEOUT: 6,
   ANSWER_TOO_LARGE: 7,
+  /** The method or the path is not allowed: see http-policy.ts. */
+  REQUEST_FORBIDDEN: 8,
 } as const;
 
 export interface RelayBatch {
@@ -139,7 +144,7 @@ export function encodeRelayBatch(batch: RelayBatch): Uint8Array {
 
 /** Reads a batch, with views into the bytes. @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL, RELAY_TOO_LARGE */
 export function decodeRelayBatch(bytes: Uint8Array): RelayBatch {
-  const batch = decodeCanonical(BATCH, bytes, true);
+  const batch = decodeInPlace(BATCH, bytes);
   const { application, servicer, signer, signature, relays } = batch;
   ensureLength('application', application, ADDRESS_BYTES);
   ensure(SERVICE.test(batch.service), 'RELAY', 'service', 'must be four letters or digits');
@@ -163,7 +168,7 @@ export function encodeRelayAnswers(answers: RelayAnswers): Uint8Array {
  * @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL, RELAY_TOO_LARGE
  */
 export function decodeRelayAnswers(bytes: Uint8Array): RelayAnswers {
-  const answers = decodeCanonical(ANSWERS, bytes, true);
+  const answers = decodeInPlace(ANSWERS, bytes);
   if (answers.error !== '') return answers;
   ensureLength('signature', answers.signature, SIGNATURE_BYTES);
   const count = answers.answers.length;
@@ -177,7 +182,7 @@ export function encodeHttpRequest(request: HttpRequest): Uint8Array {
 
 /** @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL: nothing comes out that would be more than one request */
 export function decodeHttpRequest(bytes: Uint8Array): HttpRequest {
-  const request = decodeCanonical(REQUEST, bytes, true);
+  const request = decodeInPlace(REQUEST, bytes);
   ensure(METHOD.test(request.method), 'RELAY', 'method', 'must be 1 to 16 capital letters');
   ensure(PATH.test(request.path), 'RELAY', 'path', 'must begin with / and be printable ASCII without spaces');
   ensureHeaders(request.headers);
@@ -190,7 +195,7 @@ export function encodeHttpResponse(response: HttpResponse): Uint8Array {
 
 /** @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL */
 export function decodeHttpResponse(bytes: Uint8Array): HttpResponse {
-  const response = decodeCanonical(RESPONSE, bytes, true);
+  const response = decodeInPlace(RESPONSE, bytes);
   ensure(response.status >= 200 && response.status <= 999, 'RELAY', 'status', 'must be 200 to 999');
   ensureHeaders(response.headers);
   return response;
@@ -222,6 +227,26 @@ export function decodeRelayResult(bytes: Uint8Array): RelayResult {
   ensureLength('request_hash', result.requestHash, HASH_BYTES);
   ensureLength('payload_hash', result.payloadHash, HASH_BYTES);
   return result;
+}
+
+/** Decodes a message that has a repeated field. The result has views into `bytes`. */
+function decodeInPlace<D extends DescMessage>(messageFormat: Format<D>, bytes: Uint8Array): MessageShape<D> {
+  ensure(hasFewFields(bytes), 'RELAY', messageFormat.name, `must be protobuf with at most ${MAX_FIELDS} fields`);
+  return decodeCanonical(messageFormat, bytes, true);
+}
+
+function hasFewFields(bytes: Uint8Array): boolean {
+  if (bytes.length <= 2 * MAX_FIELDS) return true;
+  const reader = new BinaryReader(bytes);
+  try {
+    for (let fields = 0; fields < MAX_FIELDS && reader.pos < reader.len; fields++) {
+      const [number, wireType] = reader.tag();
+      reader.skip(wireType, number);
+    }
+  } catch {
+    return false;
+  }
+  return reader.pos === reader.len;
 }
 
 function ensureLength(field: string, bytes: Uint8Array, length: number): void {

@@ -42,9 +42,27 @@ test('an answer must be one to the calls that were made', () => {
   assert.equal(faultOf(one, response(200, { id: null, error: {} })), null);
   assert.equal(faultOf(many, response(200, [{ id: 'x' }, { id: 1 }])), null, 'in any order');
   assert.match(faultOf(one, response(200, { id: 2, result: 0 }))!, /other calls/);
-  assert.match(faultOf(one, response(200, 'text'))!, /no JSON-RPC/);
+  assert.match(faultOf(one, response(200, 'text'))!, /not JSON-RPC/);
   assert.match(faultOf(many, response(200, [{ id: 1 }]))!, /other calls/);
   assert.match(faultOf(kindOf(request('GET')), response(503, ''))!, /503/);
+});
+
+test('no JSON from a client or a servicer makes the validation throw', () => {
+  const kind = kindOf(request('POST', { id: 1, method: 'a' }));
+  const raw = (text: string) => ({ status: 200, headers: [], body: Buffer.from(text) });
+  const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
+  const wrong = ['[null]', 'null', '[]', '[[{"id":1}]]', '[{"id":1},null]', '[1]', '', `{"id":${deep}}`];
+  for (const text of [...wrong, '{"id":2,"error":null}'])
+    assert.notEqual(faultOf(kind, raw(text)), null, text.slice(0, 30));
+  assert.notEqual(faultOf(kind, { ...raw(''), status: 204 }), null);
+  assert.match(
+    faultOf(kind, { ...raw('{"id":1}'), headers: [{ name: 'Content-Encoding', value: 'br' }] })!,
+    /compressed/,
+  );
+  assert.equal(kindOf(request('POST', '{"id":1,"method":{"toString":1}}')).isRepeatable, false);
+  assert.equal(kindOf(request('POST', `{"id":${deep},"method":"a"}`)).ids?.length, 1);
+  assert.equal(kindOf(request('POST', '[null]')).ids, null);
+  assert.equal(faultOf(kind, raw(`[${'{},'.repeat(1_100_000)}{}]`)), null, 'too many values: forwarded unparsed');
 });
 
 test('who fails rests, longer each time, and is asked when nobody else is left', () => {

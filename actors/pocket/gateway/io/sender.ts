@@ -1,3 +1,4 @@
+import type { AddressGuard } from '../../../../http/guarded-connector.ts';
 import { HttpOrigin } from '../../../../http/origin.ts';
 import type { Session, SessionServicer } from '../../../../http/session-api.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
@@ -17,6 +18,8 @@ import {
 } from '../../chain/relays/relay.ts';
 import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
 import type { GatewayConfig } from '../config.ts';
+import { toClientResponse } from '../core/client-response.ts';
+import { parseServiceUrl } from '../core/service-url.ts';
 
 const HASH_BYTES = 32;
 /** Servicers with open connections; beyond that the one that was used longest ago is cut off. */
@@ -57,20 +60,26 @@ interface Batch {
 /** Refusals of single relays; after the others the service may have got the call. */
 const NOT_DONE: ReadonlySet<number> = new Set([
   ...[ANSWER.REPEATED, ANSWER.UNITS_TOO_LOW, ANSWER.ALLOWANCE_SPENT, ANSWER.BUSY, ANSWER.BACKEND_DOWN],
+  ANSWER.REQUEST_FORBIDDEN,
 ]);
+/** Failures that happen before the batch is sent. */
+const NOT_SENT: ReadonlySet<string> = new Set(['HTTP_UNREACHABLE', 'HTTP_ADDRESS_BLOCKED']);
+const INVALID_RESPONSE: Outcome = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
 const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
 
 /** Sends relays, those that go to one servicer at about the same time under one signature, and checks what comes back. */
 export class Sender {
   readonly #config: GatewayConfig;
   readonly #random: Random;
+  readonly #guard: AddressGuard;
   readonly #origins = new Map<string, HttpOrigin>();
   readonly #batches = new Map<string, Batch>();
   #id = 0n;
 
-  constructor(config: GatewayConfig, random: Random) {
+  constructor(config: GatewayConfig, random: Random, guard: AddressGuard) {
     this.#config = config;
     this.#random = random;
+    this.#guard = guard;
   }
 
   /** Never fails: what goes wrong is an outcome. @param payload an encoded HttpRequest */
@@ -106,7 +115,7 @@ export class Sender {
       },
       (error: unknown) => {
         const { code, data } = toErrorRecord(error);
-        const mayBeDone = data.mayBeDone !== false && code !== 'HTTP_UNREACHABLE';
+        const mayBeDone = data.mayBeDone !== false && !NOT_SENT.has(code);
         for (const { done } of batch.relays) done({ reason: code, mayBeDone });
       },
     );
@@ -140,17 +149,25 @@ export class Sender {
   }
 
   #origin(serviceUrl: string): HttpOrigin {
-    const url = serviceUrl.includes('://') ? serviceUrl : `http://${serviceUrl}`;
-    const known = this.#origins.get(url);
-    const origin = known ?? new HttpOrigin(url, { connections: CONNECTIONS, maxBytes: this.#config.max_answer_bytes });
-    this.#origins.delete(url);
-    this.#origins.set(url, origin);
+    const origin = this.#origins.get(serviceUrl) ?? this.#createOrigin(serviceUrl);
+    this.#origins.delete(serviceUrl);
+    this.#origins.set(serviceUrl, origin);
     const [oldest] = this.#origins;
     if (this.#origins.size > MAX_ORIGINS && oldest !== undefined) {
       this.#origins.delete(oldest[0]);
       void oldest[1].close();
     }
     return origin;
+  }
+
+  #createOrigin(serviceUrl: string): HttpOrigin {
+    const url = parseServiceUrl(serviceUrl);
+    if (url === null) throw new CodedError('HTTP_UNREACHABLE', 'The staked service URL is not a valid URL.');
+    return new HttpOrigin(url.href, {
+      connections: CONNECTIONS,
+      maxBytes: this.#config.max_answer_bytes,
+      guard: this.#guard,
+    });
   }
 }
 
@@ -187,9 +204,10 @@ function outcomesOf(
 /** What no client could be given harms none of the others in its batch. */
 function responseIn(payload: Uint8Array): Outcome {
   try {
-    return { response: decodeHttpResponse(payload) };
+    const response = toClientResponse(decodeHttpResponse(payload));
+    return response === null ? INVALID_RESPONSE : { response };
   } catch {
-    return { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
+    return INVALID_RESPONSE;
   }
 }
 

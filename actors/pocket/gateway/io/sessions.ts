@@ -1,59 +1,89 @@
 import type { ChainView } from '../../../../http/chain-view.ts';
+import { FailureCache } from '../../../../http/failure-cache.ts';
 import type { NodeApi } from '../../../../http/node-api.ts';
 import { fetchSession, type Session } from '../../../../http/session-api.ts';
+import { RateLimiter } from '../../../../net/rate.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 
-/** Applications times services. Beyond that the oldest is asked for again. */
+/** Cached sessions, one per application and service. When the cache is full, the oldest is dropped. */
 const MAX_SESSIONS = 20_000;
+/** A session that the node refused is not requested again for this long. */
+const FAILURE_CACHE_MS = 1_000;
+/** Lookups per application of services that it is not known to be staked for. Clients can name any service. */
+const UNKNOWN_SERVICE_RATE = { perSecond: 10, burst: 50 };
 
-interface Known {
+interface CachedSession {
   readonly session: Session;
-  /** Last block of it. */
-  readonly end: bigint;
+  readonly lastHeight: bigint;
 }
 
-/** The present session of each application and service. A new one is fetched while the old one still serves. */
+/** Caches the current session of each application and service. The next session is fetched while the old one still serves. */
 export class Sessions {
   readonly #api: NodeApi;
   readonly #chain: ChainView;
-  readonly #known = new Map<string, Known>();
-  readonly #fetching = new Map<string, Promise<Session>>();
+  readonly #clock: Clock;
+  readonly #cached = new Map<string, CachedSession>();
+  readonly #pending = new Map<string, Promise<Session>>();
+  readonly #failures = new FailureCache();
+  /** The services of each configured application, as of its latest session. */
+  readonly #stakedServices = new Map<string, readonly string[]>();
+  readonly #unknownServices = new RateLimiter(UNKNOWN_SERVICE_RATE, MAX_SESSIONS);
+  /** The error of the latest lookup, if it did not reach the node. */
+  #outage: unknown;
 
-  constructor(api: NodeApi, chain: ChainView) {
+  constructor(api: NodeApi, chain: ChainView, clock: Clock) {
     this.#api = api;
     this.#chain = chain;
+    this.#clock = clock;
   }
 
-  /** @param application 40 hex digits. @throws as fetchSession */
+  /** @param application 40 hex digits. @throws GATEWAY_RATE_EXCEEDED, and the errors of fetchSession */
   async current(application: string, service: string): Promise<Session> {
-    const name = `${service} ${application}`;
-    const known = this.#known.get(name);
+    const key = `${service} ${application}`;
+    const cached = this.#cached.get(key);
     const { height } = this.#chain;
-    if (known !== undefined && height < known.end) return known.session;
-    const next = this.#fetch(name, application, service);
-    // In the block after its end a session is served still: nobody has to wait for the next.
-    if (known === undefined || height > known.end) return next;
+    if (cached !== undefined && height < cached.lastHeight) return cached.session;
+    const next = this.#pending.get(key) ?? this.#fetch(key, application, service);
+    if (cached === undefined || height > cached.lastHeight) return next;
+    // Servicers still serve a session in the block after its end, so no request has to wait for the next one.
     next.catch(() => undefined);
-    return known.session;
+    return cached.session;
   }
 
-  /** A servicer has said that the session is over: the next one is asked for. */
+  /** Drops a session that a servicer has rejected, so that the next request fetches the current one. */
   over(application: string, { session_id }: Session, service: string): void {
-    const name = `${service} ${application}`;
-    if (this.#known.get(name)?.session.session_id === session_id) this.#known.delete(name);
+    const key = `${service} ${application}`;
+    if (this.#cached.get(key)?.session.session_id === session_id) this.#cached.delete(key);
   }
 
-  #fetch(name: string, application: string, service: string): Promise<Session> {
-    const under = this.#fetching.get(name);
-    if (under !== undefined) return under;
-    const next = fetchSession(this.#api, application, service, 0n).then((session) => {
-      const [oldest] = this.#known.keys();
-      if (this.#known.size >= MAX_SESSIONS && oldest !== undefined) this.#known.delete(oldest);
-      this.#known.set(name, { session, end: session.session_height + session.num_session_blocks - 1n });
+  async #fetch(key: string, application: string, service: string): Promise<Session> {
+    const nowMs = this.#clock.monotonic_ms();
+    this.#failures.throwIfFailed(key, nowMs);
+    const isStaked = this.#stakedServices.get(application)?.includes(service) ?? false;
+    if (!isStaked && !this.#unknownServices.take(application, 1, nowMs)) {
+      // During an outage, retries use up the rate. They must keep seeing the error that makes them retry.
+      throw (
+        this.#outage ??
+        new CodedError('GATEWAY_RATE_EXCEEDED', 'Too many requests for unknown services. Retry in a second.')
+      );
+    }
+    const fetching = fetchSession(this.#api, application, service, 0n);
+    this.#pending.set(key, fetching);
+    try {
+      const session = await fetching;
+      this.#outage = undefined;
+      this.#stakedServices.set(application, session.application.chains);
+      this.#cached.set(key, { session, lastHeight: session.session_height + session.num_session_blocks - 1n });
+      if (this.#cached.size > MAX_SESSIONS) this.#cached.delete(this.#cached.keys().next().value!);
       return session;
-    });
-    this.#fetching.set(name, next);
-    const done = (): unknown => this.#fetching.delete(name);
-    next.then(done, done);
-    return next;
+    } catch (error) {
+      const failure = toErrorRecord(error);
+      this.#outage = failure.code.startsWith('HTTP_') ? error : undefined;
+      if (this.#outage === undefined) this.#failures.add(key, failure, nowMs + FAILURE_CACHE_MS);
+      throw error;
+    } finally {
+      this.#pending.delete(key);
+    }
   }
 }

@@ -1,14 +1,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HttpOrigin } from '../../../../http/origin.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import {
+  filterRequestHeaders,
+  filterResponseHeaders,
+  findRequestProblem,
+  normalizeHeaderName,
+} from '../../chain/relays/http-policy.ts';
 import { ANSWER, encodeHttpResponse, type HttpHeader, type HttpRequest } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
-
-/** What belongs to one connection, or to somebody who is not the backend's client. */
-const KEPT_BACK: ReadonlySet<string> = new Set([
-  ...['connection', 'keep-alive', 'proxy-authenticate', 'proxy-authorization', 'te', 'trailer', 'transfer-encoding'],
-  ...['upgrade', 'host', 'cookie', 'set-cookie', 'authorization', 'content-length', 'expect'],
-]);
 
 const CODES: Readonly<Record<string, number>> = {
   HTTP_TIMEOUT: ANSWER.BACKEND_TIMEOUT,
@@ -29,12 +29,15 @@ export class Backend {
   readonly #config: BackendConfig;
   readonly #origin: HttpOrigin;
   readonly #credentials: readonly string[];
+  /** Names of the configured headers. A client cannot add a second value to them. */
+  readonly #configuredNames: ReadonlySet<string>;
   #calls = 0;
 
   constructor(config: BackendConfig) {
     this.#config = config;
     this.#origin = new HttpOrigin(config.url, { connections: config.connections, maxBytes: config.max_answer_bytes });
     this.#credentials = Object.entries(config.headers).flat();
+    this.#configuredNames = new Set(Object.keys(config.headers).map(normalizeHeaderName));
   }
 
   /** In work or waiting. */
@@ -43,6 +46,7 @@ export class Backend {
   }
 
   async call({ method, path, headers, body }: HttpRequest): Promise<Outcome> {
+    if (findRequestProblem({ method, path }) !== null) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
     if (this.#calls >= this.#config.max_queue) return { code: ANSWER.BUSY, payload: NOTHING };
     this.#calls++;
     try {
@@ -53,7 +57,7 @@ export class Backend {
       });
       const payload = encodeHttpResponse({
         status: answer.status,
-        headers: returned(answer.headers),
+        headers: filterResponseHeaders(toHeaderList(answer.headers)),
         body: answer.body,
       });
       return { code: ANSWER.SERVED, payload };
@@ -71,17 +75,19 @@ export class Backend {
   /** Names and values by turns. */
   #forwarded(headers: readonly HttpHeader[]): string[] {
     const list: string[] = [];
-    for (const { name, value } of headers) if (!KEPT_BACK.has(name.toLowerCase())) list.push(name, value);
+    for (const { name, value } of filterRequestHeaders(headers)) {
+      if (!this.#configuredNames.has(normalizeHeaderName(name))) list.push(name, value);
+    }
     list.push(...this.#credentials);
     return list;
   }
 }
 
-function returned(headers: IncomingHttpHeaders): HttpHeader[] {
+function toHeaderList(headers: IncomingHttpHeaders): HttpHeader[] {
   const list: HttpHeader[] = [];
   for (const name in headers) {
     const value = headers[name];
-    if (value === undefined || KEPT_BACK.has(name)) continue;
+    if (value === undefined) continue;
     if (typeof value === 'string') list.push({ name, value });
     else for (const one of value) list.push({ name, value: one });
   }

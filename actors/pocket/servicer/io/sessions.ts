@@ -1,93 +1,132 @@
 import type { ChainView } from '../../../../http/chain-view.ts';
+import { FailureCache } from '../../../../http/failure-cache.ts';
 import type { NodeApi } from '../../../../http/node-api.ts';
 import { fetchSession, type Session } from '../../../../http/session-api.ts';
 import type { Peer } from '../../../../runtime/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayBatch } from '../../chain/relays/relay.ts';
 import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';
+import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { MinerProtocol } from '../../miner/protocol.ts';
-import { refusal, ServedSession } from '../core/served-session.ts';
+import { refusal, ServedSession, type SessionTerms } from '../core/served-session.ts';
+import type { ServicerErrorCode } from '../errors.ts';
+import { ApplicationFilter } from './application-filter.ts';
 
-/** Sessions that are kept, and questions about others: beyond that the oldest is forgotten, and asked for again. */
+/** Cached sessions. When the cache is full, the oldest is dropped. Failed lookups are cached separately and cannot evict these. */
 const MAX_SESSIONS = 20_000;
-/** A gateway may have heard of a block before this node has. */
-const PATIENCE_ms = 1_000;
-/** What the node refused is not asked for again for so long. */
-const REFUSAL_ms = 5_000;
+/** Session lookups in progress. Batches that need another one are rejected. */
+const MAX_LOOKUPS = 1_024;
+/** A gateway may see a block before this servicer's node does. A batch waits this long for a node that is this close. */
+const CATCH_UP_MS = 1_000;
+const CATCH_UP_BLOCKS = 8n;
+/** How long a failed lookup is cached. The members of a session never change, so those failures are cached longer. */
+const TRANSIENT_FAILURE_MS = 5_000;
+const PERMANENT_FAILURE_MS = 60_000;
+const PERMANENT_CODES: ReadonlySet<string> = new Set(['RELAY_APPLICATION_UNKNOWN', 'RELAY_NOT_IN_SESSION']);
 
-const CODES: Readonly<Record<string, Parameters<typeof refusal>[0]>> = {
-  SESSION_UNKNOWN: 'RELAY_SESSION_UNKNOWN',
-  RELAYS_NOT_BEGUN: 'RELAY_SESSION_UNKNOWN',
-  SESSION_APPLICATION_UNKNOWN: 'RELAY_APPLICATION_UNKNOWN',
-  SESSION_EMPTY: 'RELAY_NOT_IN_SESSION',
-};
+/** Maps the node's error codes to the servicer's. */
+const NODE_CODES: ReadonlyMap<string, ServicerErrorCode> = new Map([
+  ['SESSION_UNKNOWN', 'RELAY_SESSION_UNKNOWN'],
+  ['RELAYS_NOT_BEGUN', 'RELAY_SESSION_UNKNOWN'],
+  ['SESSION_APPLICATION_UNKNOWN', 'RELAY_APPLICATION_UNKNOWN'],
+  ['SESSION_EMPTY', 'RELAY_NOT_IN_SESSION'],
+]);
 
-type Place = Pick<RelayBatch, 'application' | 'service' | 'servicer' | 'sessionHeight'>;
+type SessionKey = Pick<RelayBatch, 'application' | 'service' | 'servicer' | 'sessionHeight'>;
 
 export interface SessionParts {
   readonly api: NodeApi;
   readonly chain: ChainView;
   readonly miner: Peer<MinerProtocol>;
+  readonly clock: Clock;
   readonly maxAge_ms: number;
 }
 
-/** The sessions that are served, asked of the node once each. */
+/** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
 export class Sessions {
   readonly #parts: SessionParts;
-  readonly #known = new Map<string, Promise<ServedSession>>();
+  readonly #cached = new Map<string, ServedSession>();
+  readonly #pending = new Map<string, Promise<ServedSession>>();
+  readonly #failures = new FailureCache();
+  readonly #applications: ApplicationFilter;
   #rules: RelayRules | undefined;
 
   constructor(parts: SessionParts) {
     this.#parts = parts;
+    this.#applications = new ApplicationFilter(parts.api, parts.clock);
   }
 
   /**
-   * @throws RELAY_NODE_BEHIND, RELAY_SESSION_UNKNOWN, RELAY_SESSION_OVER, RELAY_APPLICATION_UNKNOWN, RELAY_NOT_IN_SESSION
+   * @throws RELAY_NODE_BEHIND, RELAY_SESSION_UNKNOWN, RELAY_SESSION_OVER, RELAY_APPLICATION_UNKNOWN, RELAY_NOT_IN_SESSION,
+   * RELAY_SERVER_FULL
    */
-  async served(place: Place): Promise<ServedSession> {
+  async served(key: SessionKey): Promise<ServedSession> {
     const { chain, maxAge_ms } = this.#parts;
-    // Just started.
-    if (chain.height < 0n) await chain.reached(0n, PATIENCE_ms);
+    // Right after the start, the node has not reported its height yet.
+    if (chain.height < 0n) await chain.reached(0n, CATCH_UP_MS);
     if (chain.height < 0n || chain.age_ms > maxAge_ms) throw refusal('RELAY_NODE_BEHIND');
-    if (place.sessionHeight > chain.height + 1n) {
-      await chain.reached(place.sessionHeight - 1n, PATIENCE_ms);
-      if (place.sessionHeight > chain.height + 1n) throw refusal('RELAY_SESSION_UNKNOWN');
-    }
-    const session = await this.#session(place);
+    const session = this.#cached.get(cacheKeyOf(key)) ?? (await this.#lookUp(key));
     if (chain.height >= session.lastHeight) throw refusal('RELAY_SESSION_OVER');
     return session;
   }
 
-  /** Batches of a session that are not answered yet. */
-  async underWay(place: Place): Promise<number> {
-    const session = await this.#known.get(nameOf(place))?.catch(() => undefined);
-    return session?.underWay ?? 0;
+  /** The number of batches of a session that are still in progress. */
+  underWay(key: SessionKey): number {
+    return this.#cached.get(cacheKeyOf(key))?.underWay ?? 0;
   }
 
-  #session(place: Place): Promise<ServedSession> {
-    const name = nameOf(place);
-    const known = this.#known.get(name);
+  async #lookUp(key: SessionKey): Promise<ServedSession> {
+    const cacheKey = cacheKeyOf(key);
+    await this.#requireOpenSession(key.sessionHeight);
+    this.#failures.throwIfFailed(cacheKey, this.#parts.clock.monotonic_ms());
+    if (!this.#pending.has(cacheKey) && !(await this.#applications.canLookUp(toHex(key.application)))) {
+      throw refusal('RELAY_APPLICATION_UNKNOWN');
+    }
+    // Another batch may have started or finished the lookup while this one waited.
+    const known = this.#cached.get(cacheKey) ?? this.#pending.get(cacheKey);
     if (known !== undefined) return known;
-    const [oldest] = this.#known.keys();
-    if (this.#known.size >= MAX_SESSIONS && oldest !== undefined) this.#known.delete(oldest);
-    const session = this.#fetch(place);
-    this.#known.set(name, session);
-    session.catch(() => setTimeout(() => this.#known.delete(name), REFUSAL_ms).unref());
-    return session;
+    if (this.#pending.size >= MAX_LOOKUPS) throw refusal('RELAY_SERVER_FULL');
+    const lookup = this.#fetchAndCache(key, cacheKey);
+    this.#pending.set(cacheKey, lookup);
+    return lookup;
   }
 
-  async #fetch(place: Place): Promise<ServedSession> {
+  /** Rejects, without a node query, every height at which no session is being served. */
+  async #requireOpenSession(height: bigint): Promise<void> {
+    const { chain } = this.#parts;
+    const { blocksPerSession: blocks, offsets } = this.#relayRules();
+    if (height % blocks !== 0n || height > chain.height + CATCH_UP_BLOCKS) throw refusal('RELAY_SESSION_UNKNOWN');
+    if (chain.height >= sessionWindows({ height, blocks }, offsets).graceEnd) throw refusal('RELAY_SESSION_OVER');
+    await chain.reached(height - 1n, CATCH_UP_MS);
+    if (height > chain.height + 1n) throw refusal('RELAY_SESSION_UNKNOWN');
+  }
+
+  async #fetchAndCache(key: SessionKey, cacheKey: string): Promise<ServedSession> {
+    try {
+      const session = await this.#fetch(key);
+      this.#cached.set(cacheKey, session);
+      if (this.#cached.size > MAX_SESSIONS) this.#cached.delete(this.#cached.keys().next().value!);
+      return session;
+    } catch (error) {
+      const failure = toErrorRecord(error);
+      const lifetimeMs = PERMANENT_CODES.has(failure.code) ? PERMANENT_FAILURE_MS : TRANSIENT_FAILURE_MS;
+      this.#failures.add(cacheKey, failure, this.#parts.clock.monotonic_ms() + lifetimeMs);
+      throw error;
+    } finally {
+      this.#pending.delete(cacheKey);
+    }
+  }
+
+  async #fetch({ servicer, application, service, sessionHeight }: SessionKey): Promise<ServedSession> {
     const { api, miner } = this.#parts;
-    const { servicer, application, service, sessionHeight } = place;
-    const rules = this.#relayRules();
-    const [session, { units }] = await Promise.all([
-      // 0 would ask for the next session: any height of this one will do.
-      fetchSession(api, toHex(application), service, sessionHeight === 0n ? 1n : sessionHeight).catch(refuse),
-      miner.ask('served', { servicer, application, service, sessionHeight }),
-    ]);
+    // Height 0 would select the next session. Any height inside the wanted session works.
+    const height = sessionHeight === 0n ? 1n : sessionHeight;
+    const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
     if (session.session_height !== sessionHeight) throw refusal('RELAY_SESSION_UNKNOWN');
-    return new ServedSession(termsOf(session), servicer, rules, units);
+    const { units } = await miner.ask('served', { servicer, application, service, sessionHeight });
+    return new ServedSession(termsOf(session), servicer, this.#relayRules(), units);
   }
 
   #relayRules(): RelayRules {
@@ -98,11 +137,11 @@ export class Sessions {
   }
 }
 
-function nameOf({ sessionHeight, service, application, servicer }: Place): string {
+function cacheKeyOf({ sessionHeight, service, application, servicer }: SessionKey): string {
   return `${sessionHeight} ${service} ${toHex(application)} ${toHex(servicer)}`;
 }
 
-function termsOf({ session_id, session_height, num_session_blocks, application, servicers }: Session) {
+function termsOf({ session_id, session_height, num_session_blocks, application, servicers }: Session): SessionTerms {
   return {
     ...{ id: session_id, height: session_height, blocks: num_session_blocks },
     signers: [application.address, ...application.gateways],
@@ -112,8 +151,9 @@ function termsOf({ session_id, session_height, num_session_blocks, application, 
   };
 }
 
-/** In the words of a servicer. */
-function refuse(error: unknown): never {
-  const { code, message } = toErrorRecord(error);
-  throw refusal(CODES[code] ?? 'RELAY_NODE_BEHIND', CODES[code] === undefined ? message : '');
+/** The node's message may contain its address or a local path, so only its code reaches the client. */
+function throwAsRefusal(error: unknown): never {
+  const { code } = toErrorRecord(error);
+  const known = NODE_CODES.get(code);
+  throw known === undefined ? refusal('RELAY_NODE_BEHIND', `(${code})`) : refusal(known);
 }

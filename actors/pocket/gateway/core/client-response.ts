@@ -1,0 +1,29 @@
+import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
+import type { HttpResponse } from '../../chain/relays/relay.ts';
+
+/** Node's HTTP clients fail on a response head of 16 KiB, and Python's on more than 100 headers. */
+const MAX_HEADER_BYTES = 15 * 1024;
+const MAX_HEADERS = 90;
+/** Only a proxy or the connection itself can cause these: Proxy Authentication Required and Misdirected Request. */
+const CONNECTION_STATUSES: ReadonlySet<number> = new Set([407, 421]);
+const BODILESS_STATUSES: ReadonlySet<number> = new Set([204, 205, 304]);
+/** A browser that opens a relayed page must not run the servicer's scripts on the gateway's origin. */
+const SANDBOX_HEADERS = [
+  { name: 'content-security-policy', value: "default-src 'none'; sandbox" },
+  { name: 'x-content-type-options', value: 'nosniff' },
+];
+
+/** Turns a servicer's response into one that is safe to send under the gateway's name. Returns null if there is none. */
+export function toClientResponse({ status, headers, body }: HttpResponse): HttpResponse | null {
+  if (status < 200 || status > 599 || CONNECTION_STATUSES.has(status)) return null;
+  // A client that followed a redirect would send its `x-api-key` to a host of the servicer's choice.
+  const isRedirect = status >= 300 && status < 400;
+  const kept = filterResponseHeaders(headers).filter(({ name }) => !isRedirect || name.toLowerCase() !== 'location');
+  const bytes = kept.reduce((sum, { name, value }) => sum + name.length + value.length + ': \r\n'.length, 0);
+  if (kept.length > MAX_HEADERS || bytes > MAX_HEADER_BYTES) return null;
+  return {
+    status,
+    headers: [...kept, ...SANDBOX_HEADERS],
+    body: BODILESS_STATUSES.has(status) ? new Uint8Array() : body,
+  };
+}

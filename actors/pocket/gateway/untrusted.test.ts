@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict';
+import { get, type IncomingMessage } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { type TestContext, test } from 'node:test';
+import { testKey } from '../../../test/support/relay-node.ts';
+import { RelayWorld } from '../../../test/support/relay-world.ts';
+import { sha256 } from '../../../wasm/hash.ts';
+import { signBatch } from '../chain/relays/batch-signature.ts';
+import {
+  decodeRelayBatch,
+  encodeHttpResponse,
+  encodeRelayAnswers,
+  encodeRelayMeta,
+  encodeRelayResult,
+  type HttpResponse,
+} from '../chain/relays/relay.ts';
+
+const CALL = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}' };
+const RESULT = '{"jsonrpc":"2.0","id":1,"result":"0x1"}';
+
+async function startWorld(t: TestContext): Promise<RelayWorld> {
+  const world = await RelayWorld.start();
+  t.after(() => world.stop());
+  return world;
+}
+
+function responseOf(body: string, headers: Record<string, string> = {}, status = 200): HttpResponse {
+  return {
+    status,
+    headers: Object.entries(headers).map(([name, value]) => ({ name, value })),
+    body: Buffer.from(body),
+  };
+}
+
+/** Stakes a servicer that signs whatever the test sets as its `reply`. A string rejects the batch with that error. */
+async function stakeRogueServicer(world: RelayWorld, reply: HttpResponse | string) {
+  const key = testKey(9);
+  const rogue = { reply, batches: 0, url: '' };
+  rogue.url = await world.backend(async (request, response) => {
+    rogue.batches++;
+    const { id, relays, signer, sessionHeight } = decodeRelayBatch(await buffer(request));
+    if (typeof rogue.reply === 'string') {
+      return void response.end(
+        encodeRelayAnswers({ id, signature: new Uint8Array(), answers: [], error: rogue.reply }),
+      );
+    }
+    const payload = encodeHttpResponse(rogue.reply);
+    const sessionId = world.node.sessionId(Number(sessionHeight));
+    const results = relays.map(({ computeUnits, nonce, payload: asked }) => {
+      const meta = encodeRelayMeta({
+        sessionId,
+        servicer: key.address,
+        signer,
+        computeUnits,
+        nonce,
+        payloadHash: sha256(asked),
+      });
+      return encodeRelayResult({ requestHash: sha256(meta), code: 0, payloadHash: sha256(payload) });
+    });
+    const { signature } = signBatch('response', key.seed, results);
+    const answers = results.map((_, index) => ({ index, code: 0, payload }));
+    response.end(encodeRelayAnswers({ id, signature, answers, error: '' }));
+  });
+  world.node.stake_servicer(key, rogue.url);
+  return rogue;
+}
+
+test('the gateway filters the headers and the status of a servicer', async (t) => {
+  const world = await startWorld(t);
+  const hostile = { 'Content-Length': '2', 'transfer-encoding': 'chunked', trailer: 'a', 'set-cookie': 'a=b' };
+  const rogue = await stakeRogueServicer(world, responseOf('ok, and more', { ...hostile, etag: '"1"' }));
+  const url = `${await world.gateway()}/v1/0021/`;
+  const framed = await fetch(url);
+  assert.equal(await framed.text(), 'ok, and more');
+  assert.deepEqual([framed.headers.get('set-cookie'), framed.headers.get('etag')], [null, '"1"']);
+  assert.match(framed.headers.get('content-security-policy')!, /sandbox/);
+  rogue.reply = responseOf('', { location: rogue.url }, 307);
+  const redirect = await fetch(url, { redirect: 'manual' });
+  assert.deepEqual([redirect.status, redirect.headers.get('location')], [307, null]);
+  rogue.reply = responseOf('hidden', {}, 204);
+  assert.equal((await fetch(url)).headers.get('content-length'), null);
+  const invalid = [101, 103, 407, 999].map((status) => responseOf('', {}, status));
+  for (rogue.reply of [...invalid, responseOf('', { large: 'x'.repeat(20_000) })]) {
+    assert.match(await (await fetch(url)).text(), /GATEWAY_NO_ANSWER.*RELAY_ANSWER_INVALID/);
+  }
+});
+
+for (const [name, reply] of [
+  ['answers [null]', responseOf('[null]')],
+  ['claims that an open session is over', 'RELAY_SESSION_OVER: no'],
+] as const) {
+  test(`a servicer that ${name} is skipped and backed off`, async (t) => {
+    const world = await startWorld(t);
+    await world.servicer(1, await world.backend((_request, response) => response.end(RESULT)));
+    const rogue = await stakeRogueServicer(world, reply);
+    const url = `${await world.gateway()}/v1/0021`;
+    const call = async () => assert.equal(await (await fetch(url, CALL)).text(), RESULT);
+    while (rogue.batches === 0) await call();
+    const startMs = performance.now();
+    for (let i = 0; i < 20; i++) await call();
+    // Each further attempt waits for a backoff of at least a second.
+    assert.ok(rogue.batches <= 2 + (performance.now() - startMs) / 1_000, `${rogue.batches} batches`);
+  });
+}
+
+test('a forbidden request is rejected before any servicer sees it', async (t) => {
+  const world = await startWorld(t);
+  const rogue = await stakeRogueServicer(world, responseOf(''));
+  const { port } = new URL(await world.gateway());
+  for (const [method, path] of [
+    ['GET', '/../admin'],
+    ['GET', '/%252e%252e/admin'],
+    ['TRACE', '/'],
+  ]) {
+    // `fetch` would resolve the dot segments itself.
+    const options = { host: '127.0.0.1', port, method, path: `/v1/0021${path}` };
+    const response = await new Promise<IncomingMessage>((resolve) => get(options, resolve));
+    assert.equal(JSON.parse((await buffer(response)).toString()).code, 'GATEWAY_REQUEST_INVALID');
+  }
+  assert.equal(rogue.batches, 0);
+});
+
+test('on a public network a loopback servicer needs the allow-list', async (t) => {
+  const world = await startWorld(t);
+  // The gateway only classifies a validator's address. It never connects to it.
+  world.node.validatorUrls = ['1.2.3.4:42069'];
+  const rogue = await stakeRogueServicer(world, responseOf(RESULT));
+  const call = async (allowed_private_addresses: string[]) =>
+    (await fetch(`${await world.gateway({ allowed_private_addresses })}/v1/0021`, CALL)).text();
+  assert.match(await call([]), /HTTP_ADDRESS_BLOCKED/);
+  assert.match(await call(['127.0.0.1:1']), /HTTP_ADDRESS_BLOCKED/);
+  assert.equal(rogue.batches, 0);
+  assert.equal(await call([new URL(rogue.url).host]), RESULT);
+});
+
+test('invented services cost a limited number of node queries', async (t) => {
+  const world = await startWorld(t);
+  await stakeRogueServicer(world, responseOf(RESULT));
+  const url = await world.gateway();
+  const startMs = performance.now();
+  const services = Array.from({ length: 200 }, (_, i) => `x${100 + i}`);
+  const statuses = await Promise.all(services.map(async (id) => (await fetch(`${url}/v1/${id}`)).status));
+  assert.deepEqual(new Set(statuses), new Set([502]));
+  const lookups = world.node.queries.get('/v1/client/get_session')!;
+  assert.ok(lookups <= 50 + (performance.now() - startMs) / 100, `${lookups} lookups`);
+});

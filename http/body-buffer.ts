@@ -1,0 +1,19 @@
+/** Small chunks are merged in groups of this many. A chunk costs about 100 bytes of heap, however short it is. */
+const CHUNKS_PER_BLOCK = 1_024;
+
+/** Collects an HTTP body. Memory use follows the body's length even if the sender delivers it one byte at a time. */
+export class BodyBuffer {
+  readonly #blocks: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
+
+  add(chunk: Uint8Array): void {
+    if (this.#chunks.push(chunk) < CHUNKS_PER_BLOCK) return;
+    this.#blocks.push(Buffer.concat(this.#chunks));
+    this.#chunks = [];
+  }
+
+  bytes(): Uint8Array {
+    const parts = [...this.#blocks, ...this.#chunks];
+    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+  }
+}
