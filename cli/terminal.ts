@@ -77,9 +77,9 @@ export function usageText(text: string): string {
 export function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
   const { code, message } = toErrorRecord(fileError(error));
-  note(`error ${code}: ${message}`);
-  // A defect of ours is of no use without the place where it happened.
+  // A bug report needs the stack. It comes first, so that the last line is always the coded error.
   if (code === INTERNAL_ERROR && error instanceof Error && error.stack) note(stackFrames(error));
+  note(`error ${code}: ${message}`);
   return USAGE_CODES.has(code) ? EXIT_USAGE : EXIT_FAILED;
 }
 

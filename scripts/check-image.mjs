@@ -104,7 +104,12 @@ async function startImage({ entrypoint: [program], command, healthcheck, cwd, en
   );
   const members = ['--account', `${key.address}=1000000000000`, '--validator', `${key.public_key}@127.0.0.1:${port}`];
   run('genesis', join(home, 'genesis.json'), '--chain-id', 'image', ...members);
-  const config = { p2p: { listen: [`/ip4/127.0.0.1/tcp/${port}`] }, rpc: { port: 0 }, telemetry: { port: 0 } };
+  const config = {
+    log: { level: 'warn' },
+    p2p: { listen: [`/ip4/127.0.0.1/tcp/${port}`] },
+    rpc: { port: 0 },
+    telemetry: { port: 0 },
+  };
   execFileSync('tee', [join(home, 'config.json')], { ...options, input: JSON.stringify(config) });
 
   const node = spawn(program, command, { ...options, stdio: ['ignore', 'ignore', 'inherit'] });

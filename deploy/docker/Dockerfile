@@ -4,7 +4,7 @@ FROM node:24-bookworm-slim AS package
 ARG POTOROO_COMMIT
 WORKDIR /source
 COPY . .
-RUN npm ci --no-audit --no-fund && mkdir /package && npm pack --pack-destination /package
+RUN npm ci --no-audit --no-fund && mkdir /package && npm pack --loglevel warn --pack-destination /package
 
 FROM node:24-bookworm-slim
 COPY --from=package /package /package

@@ -1,11 +1,11 @@
-# One node of a network. docs/operate/deploy.md tells how to join with it.
+# Runs one node. See docs/operate/deploy.md for how to join a network.
 services:
   node:
     image: potoroo
     build:
       context: ../..
       dockerfile: deploy/docker/Dockerfile
-    # Peers see the addresses of the machine, and the HTTP API stays on its loopback interface.
+    # Peers see the host's addresses, and the HTTP API stays on the host's loopback interface.
     network_mode: host
     init: true
     restart: unless-stopped

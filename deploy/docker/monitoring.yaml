@@ -1,4 +1,4 @@
-# Prometheus and Grafana beside the nodes of this machine. docs/operate/monitoring.md tells how to use them.
+# Prometheus and Grafana for the nodes on this host. See docs/operate/monitoring.md.
 services:
   prometheus:
     image: prom/prometheus:v3.5.0

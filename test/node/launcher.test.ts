@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, it } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { ROOT } from '../support/pages.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-launcher-'));
+after(() => rmSync(directory, { recursive: true }));
+
+const POTOROO = join(ROOT, 'bin', 'potoroo');
+const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+const node = (...words: string[]) => spawnSync(process.execPath, words, { encoding: 'utf8' });
+const script = (name: string) => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
+
+function write(root: string, files: Record<string, string>): string {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(join(directory, root, path, '..'), { recursive: true });
+    writeFileSync(join(directory, root, path), text);
+  }
+  return join(directory, root);
+}
+
+describe('bin/potoroo', () => {
+  it('prints the version, then the commit', async () => {
+    const commit = (await script('commit.mjs')).findCommit(ROOT);
+    assert.equal(node(POTOROO, '--version').stdout, commit ? `${version} (commit ${commit})\n` : `${version}\n`);
+  });
+
+  it('rejects Node.js versions that lack what it uses', () => {
+    const supported = { '18.20.4': false, '20.18.3': false, '21.7.3': false, '22.1.0': false, '22.2.0': true };
+    for (const [reported, isSupported] of Object.entries(supported)) {
+      const preload = `Object.defineProperty(process.versions, 'node', { value: '${reported}' });`;
+      const { status, stderr } = node('-r', join(write('preload', { 'a.cjs': preload }), 'a.cjs'), POTOROO, '-V');
+      assert.equal(status, isSupported ? 0 : 1, reported);
+      assert.equal(stderr.startsWith('error NODE_VERSION_UNSUPPORTED'), !isSupported, reported);
+    }
+  });
+
+  it('names an address-space limit', { skip: process.platform !== 'linux' }, () => {
+    const network = ['localnet', '--validators', '1', '--no-relays', '--blocks', '1', '--dir', join(directory, 'net')];
+    const limited = ['-c', 'ulimit -v 10000000; exec "$@"', 'sh', process.execPath, POTOROO, ...network];
+    const { status, stderr } = spawnSync('sh', limited, { encoding: 'utf8' });
+    assert.equal(status, 1);
+    assert.match(stderr.trimEnd().split('\n').at(-1)!, /^error .*address space.*ulimit -v/);
+  });
+});
+
+describe('the build', () => {
+  it('fails without development packages, and the launcher says what is missing', () => {
+    const clone = join(directory, 'clone');
+    for (const path of ['bin', 'scripts', 'package.json', 'tsconfig.json']) {
+      cpSync(join(ROOT, path), join(clone, path), { recursive: true });
+    }
+    const { status, stderr } = node(join(clone, 'scripts', 'build.mjs'), 'product');
+    assert.equal(status, 1);
+    assert.match(stderr, /npm pack/);
+    assert.match(node(join(clone, 'bin', 'potoroo')).stderr, /^error INSTALLATION_BROKEN/);
+  });
+
+  it('finds the commit in a Docker context, in an archive and in the environment', async () => {
+    const { findCommit } = await script('commit.mjs');
+    const commit = 'c0ffee'.padEnd(40, '0');
+    const head = { '.git/HEAD': 'ref: refs/heads/main\n' };
+    assert.equal(findCommit(write('loose', { ...head, '.git/refs/heads/main': `${commit}\n` })), commit);
+    assert.equal(findCommit(write('packed', { ...head, '.git/packed-refs': `${commit} refs/heads/main\n` })), commit);
+    assert.equal(findCommit(write('archive', { 'scripts/commit.txt': `${commit}\n` })), commit);
+    const bare = write('bare', { 'scripts/commit.txt': '$Format:%H$\n' });
+    assert.equal(findCommit(bare), undefined);
+    assert.equal(findCommit(bare, commit), commit);
+    assert.throws(() => findCommit(bare, 'main'), /POTOROO_COMMIT/);
+  });
+
+  it('fails for a bundled package without a licence text', async () => {
+    const { licences } = await script('licences.mjs');
+    const root = write('unlicensed', {
+      'node_modules/a/package.json': '{"name":"a","version":"1.0.0","license":"MIT"}',
+    });
+    assert.throws(() => licences(root, new Map([['node_modules/a', []]])), /a 1\.0\.0 \(MIT\) has no licence file/);
+  });
+
+  it('lists every package that has a notice in the SBOM', () => {
+    const notices = ['threads', 'page'].map((part) => readFileSync(join(ROOT, 'dist', part, 'LICENSES.txt'), 'utf8'));
+    for (const text of notices) assert.match(text, /Copyright 2008 Google/);
+    const { components } = JSON.parse(readFileSync(join(ROOT, 'dist', 'sbom.cdx.json'), 'utf8'));
+    const listed = new Set(components.map((one: { name: string; version: string }) => `${one.name} ${one.version}`));
+    const noticed = [...notices.join('').matchAll(/^([@a-z]\S* \d+\.\d+\.\S+) \(/gm)].map(([, name]) => name);
+    assert.ok(noticed.length > 100);
+    assert.deepEqual(
+      noticed.filter((name) => !listed.has(name)),
+      [],
+    );
+  });
+});
