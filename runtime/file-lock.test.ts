@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { lockHolder, takeFileLock } from './file-lock.ts';
-import { identityOf, isAlive } from './process-identity.ts';
+import { identityOf, isAlive, readPsStatus } from './process-identity.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-lock-'));
 after(() => rmSync(directory, { recursive: true, force: true }));
@@ -48,6 +48,18 @@ test('an id that is used again by another process, or another boot, does not hol
   assert.equal(isAlive({ ...own, boot: 'another' }), false);
   const ended = spawnSync(process.execPath, ['-e', '']).pid;
   assert.equal(isAlive({ ...own, pid: ended }), false);
+});
+
+test('where ps tells the start date, a reused id does not hold a lock', {
+  skip: !existsSync('/bin/ps') && 'needs ps',
+}, () => {
+  const path = lock('dated');
+  const holder = { ...identityOf(process.ppid), startDate: readPsStatus(process.ppid)?.startDate };
+  assert.match(holder.startDate ?? '', /^\w{3} \w{3} \d+ [\d:]{8} \d{4}$/);
+  writeFileSync(path, JSON.stringify(holder));
+  assert.deepEqual(takeFileLock(path), { taken: false, holder: process.ppid });
+  writeFileSync(path, JSON.stringify({ ...holder, startDate: 'Mon Jan 1 00:00:00 2001' }));
+  assert.ok(takeFileLock(path).taken);
 });
 
 test('a lock file with garbage is no lock', () => {

@@ -1,12 +1,17 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { hasCode } from './errors.ts';
+
+const PS_TIMEOUT_MS = 2_000;
 
 /** Which process, for good: an id alone is used again, after a reboot and in every container. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** Start time in clock ticks since boot, or empty where the system does not tell it. */
   readonly started: string;
+  /** Start date as `ps` prints it; only on macOS, which has no /proc. Version 0.1.0 expects `started` to be empty there. */
+  readonly startDate?: string;
   /** Identity of the boot, or empty. */
   readonly boot: string;
   /** Within which its id counts: each container has process ids of its own. */
@@ -17,7 +22,9 @@ export interface ProcessIdentity {
 
 /** Identity of a process of this boot. */
 export function identityOf(pid: number): ProcessIdentity {
-  return { pid, started: statOf(pid)?.started ?? '', boot: bootId(), space: ownSpace(), host: hostname() };
+  const identity = { pid, started: statOf(pid)?.started ?? '', boot: bootId(), space: ownSpace(), host: hostname() };
+  const startDate = process.platform === 'darwin' ? readPsStatus(pid)?.startDate : undefined;
+  return startDate === undefined ? identity : { ...identity, startDate };
 }
 
 /** True if a process with this id runs. A zombie (killed, not yet reaped by its parent) does not. */
@@ -38,7 +45,23 @@ export function isInSight({ boot, space }: ProcessIdentity): boolean {
 
 /** True if this very process still runs, not only one that has its id; false for one that is out of sight. */
 export function isAlive(process: ProcessIdentity): boolean {
-  return isInSight(process) && process.started === identityOf(process.pid).started && isRunning(process.pid);
+  const { pid, started, startDate } = process;
+  if (!isInSight(process) || started !== (statOf(pid)?.started ?? '') || !isRunning(pid)) return false;
+  // If ps fails, the process counts as alive: a lock must not be taken from a holder that may be running.
+  const status = startDate === undefined ? undefined : readPsStatus(pid);
+  return status === undefined || (status.startDate === startDate && !status.isZombie);
+}
+
+/** What `ps` reports about a process; undefined if it does not exist or `ps` fails. */
+export function readPsStatus(pid: number): { isZombie: boolean; startDate: string } | undefined {
+  const { stdout } = spawnSync('/bin/ps', ['-p', String(pid), '-o', 'state=', '-o', 'lstart='], {
+    encoding: 'utf8',
+    // The date must not depend on the locale or time zone of the caller.
+    env: { LC_ALL: 'C', TZ: 'UTC' },
+    timeout: PS_TIMEOUT_MS,
+  });
+  const [state = '', ...date] = (stdout ?? '').trim().split(/\s+/);
+  return date.length === 0 ? undefined : { isZombie: state.startsWith('Z'), startDate: date.join(' ') };
 }
 
 /** Reads an identity from JSON text; undefined if it is none. */
@@ -46,10 +69,11 @@ export function parseIdentity(text: string): ProcessIdentity | undefined {
   try {
     const value = JSON.parse(text) as Partial<Record<keyof ProcessIdentity, unknown>> | null;
     // Earlier versions wrote neither space nor host: they took every process for one of their own space.
-    const { pid, started, boot, space = ownSpace(), host = '' } = value ?? {};
+    const { pid, started, startDate, boot, space = ownSpace(), host = '' } = value ?? {};
     if (typeof pid !== 'number' || !Number.isInteger(pid) || pid < 1) return undefined;
     if (typeof started !== 'string' || typeof boot !== 'string') return undefined;
-    return typeof space === 'string' && typeof host === 'string' ? { pid, started, boot, space, host } : undefined;
+    if (typeof space !== 'string' || typeof host !== 'string') return undefined;
+    return { pid, started, boot, space, host, ...(typeof startDate === 'string' && { startDate }) };
   } catch {
     return undefined;
   }
