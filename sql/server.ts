@@ -1,125 +1,172 @@
-import { readFileSync } from 'node:fs';
-import type { ConnectionOptions } from 'node:tls';
-import { CodedError } from '../runtime/errors.ts';
+import { userInfo } from 'node:os';
+import { invalidUrl, isKeyword, type Parameters, resolveParameters } from './parameters.ts';
+import { findPassword } from './password-file.ts';
+import { parseTlsPolicy, type TlsPolicy } from './tls.ts';
 
-/** Where a server is and how it is spoken to, as postgres.js takes it; what is undefined has the default of libpq. */
+/** One host of a URL. */
+export interface Endpoint {
+  /** The name that the certificate must match, or the directory of a Unix socket. */
+  readonly host: string;
+  /** What to connect to: `hostaddr` if given, else `host`. */
+  readonly address: string;
+  readonly port: number;
+  readonly password: string;
+}
+
+/** A parsed database URL. */
 export interface Server {
-  /** A directory of a unix socket, or hosts that are tried in turn. */
-  readonly host: string | string[] | undefined;
-  readonly port: number | number[] | undefined;
-  readonly user: string | undefined;
-  readonly pass: string | undefined;
-  readonly database: string | undefined;
-  readonly ssl: false | 'prefer' | ConnectionOptions;
-  /** What the URL asks of the driver and of the session. */
-  readonly driver: Readonly<Record<string, unknown>>;
+  readonly endpoints: readonly Endpoint[];
+  readonly isRandomOrder: boolean;
+  /** Skip standbys. */
+  readonly needsPrimary: boolean;
+  readonly user: string;
+  readonly database: string;
+  /** Not used on Unix sockets, as in libpq. */
+  readonly tls: TlsPolicy | null;
+  /** The authentication methods that the server may use; null for any. */
+  readonly authMethods: readonly string[] | null;
+  /** Per host; undefined for the default. */
+  readonly connectTimeoutMs: number | undefined;
+  /** Idle time before the first TCP keepalive probe; null for no probes. */
+  readonly keepaliveMs: number | null;
+  readonly usesPreparedStatements: boolean;
+  /** Sent with the login. */
   readonly settings: Readonly<Record<string, string>>;
+  /** TCP tuning parameters that Node cannot apply. The node's statement deadlines detect dead connections instead. */
+  readonly ineffective: readonly string[];
 }
 
 const URL_PARTS = /^postgres(?:ql)?:\/\/(?:([^/?#]*)@)?([^/?#]*)(?:\/([^?#]*))?(?:\?([^#]*))?$/i;
 const HOST_PARTS = /^(?:\[([^\]]*)\]|([^:]*))(?::(\d*))?$/;
 const DEFAULT_PORT = 5432;
+const DEFAULT_KEEPALIVE_MS = 60_000;
+/** Longer durations would overflow a timer. */
+const MAX_SECONDS = 86_400;
+const AUTH_METHODS = ['none', 'password', 'md5', 'scram-sha-256', 'gss', 'sspi', 'oauth'];
+const INEFFECTIVE = ['keepalives_interval', 'keepalives_count', 'tcp_user_timeout'];
 
-/** Parameters that are read below. */
-const PLACE = ['host', 'hostaddr', 'port', 'user', 'password', 'dbname'];
-const TLS = ['ssl', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];
-const DRIVER = ['target_session_attrs', 'sslnegotiation', 'prepare'];
-/** Parameters of libpq that tell a client, not the server; this client has limits of its own. All others are settings of the session. */
-const IGNORED =
-  /^(connect_timeout|client_encoding|fallback_application_name|keepalives.*|tcp_user_timeout|gss.*|krbsrvname|channel_binding|require.*|passfile|ssl.*|service.*|load_balance_hosts|m(in|ax)_protocol_version|scram_.*|oauth_.*)$/;
-
-/** Reads a URL as libpq does. @throws DATABASE_URL_INVALID */
-export function serverOf(url: string): Server {
-  const [, login, place = '', path = '', query = ''] = URL_PARTS.exec(url) ?? refuse();
-  // The rest of a password with a / in it.
-  if (login === undefined && path.includes('@')) refuse();
-  const parameters = parametersOf(query);
-  const { host, port } = addressOf(place, parameters);
-  const colon = login?.indexOf(':') ?? -1;
-  const user = colon < 0 ? login : login?.slice(0, colon);
-  const password = colon < 0 ? undefined : login?.slice(colon + 1);
-  const rest = [...parameters].filter(([name]) => ![...PLACE, ...TLS].includes(name) && !IGNORED.test(name));
+/** Parses a URL as libpq does, and reads the files that it names. @throws DATABASE_URL_INVALID */
+export function serverOf(url: string, environment: NodeJS.ProcessEnv = process.env): Server {
+  const parameters = resolveParameters(splitUrl(url), environment);
+  const user = parameters.get('user') ?? systemUser();
+  const database = parameters.get('dbname') ?? user;
+  const endpoints = parseEndpoints(parameters, database, user);
+  const hasTcp = endpoints.some(({ address }) => !address.startsWith('/'));
+  const applicationName = parameters.get('application_name') ?? parameters.get('fallback_application_name');
+  const options = parameters.get('options');
   return {
-    host,
-    port,
-    user: parameters.get('user') ?? (decoded(user) || undefined),
-    pass: parameters.get('password') ?? decoded(password),
-    database: parameters.get('dbname') ?? (decoded(path) || undefined),
-    // As with libpq, a unix socket has no TLS.
-    ssl: typeof host === 'string' ? false : tlsOf(parameters, host),
-    driver: Object.fromEntries(
-      [...parameters]
-        .filter(([name]) => DRIVER.includes(name))
-        .map(([name, value]) => [name, value === 'false' ? false : value]),
-    ),
-    settings: Object.fromEntries(rest.filter(([name]) => !DRIVER.includes(name))),
+    endpoints,
+    isRandomOrder: parameters.get('load_balance_hosts') === 'random',
+    needsPrimary: endpoints.length > 1 || (parameters.get('target_session_attrs') ?? 'any') !== 'any',
+    user,
+    database,
+    tls: hasTcp ? parseTlsPolicy(parameters) : null,
+    authMethods: parseAuthMethods(parameters.get('require_auth')),
+    connectTimeoutMs: parseDurationMs(parameters, 'connect_timeout'),
+    keepaliveMs:
+      parameters.get('keepalives') === '0'
+        ? null
+        : (parseDurationMs(parameters, 'keepalives_idle') ?? DEFAULT_KEEPALIVE_MS),
+    usesPreparedStatements: parameters.get('prepare') !== 'false',
+    settings: {
+      ...Object.fromEntries([...parameters].filter(([name]) => !isKeyword(name))),
+      ...(applicationName !== undefined && { application_name: applicationName }),
+      ...(options !== undefined && { options }),
+    },
+    ineffective: INEFFECTIVE.filter((name) => parameters.has(name)),
   };
 }
 
-function parametersOf(query: string): Map<string, string> {
+/** Query parameters override the other parts of the URL. */
+function splitUrl(url: string): Parameters {
+  const [, login, authority = '', path = '', query = ''] = URL_PARTS.exec(url) ?? malformed();
+  // The rest of a password that contains a slash.
+  if (login === undefined && path.includes('@')) malformed();
+  const [user = '', ...password] = (login ?? '').split(':');
+  const hosts = authority.split(',').map((entry) => HOST_PARTS.exec(entry) ?? malformed());
   const pairs = query.split('&').filter((pair) => pair !== '');
-  return new Map(
-    pairs.map((pair) => {
+  return new Map([
+    ['user', decode(user)],
+    ['password', decode(password.join(':'))],
+    ['host', hosts.map(([, v6, name]) => decode(v6 ?? name ?? '')).join()],
+    ['port', hosts.some(([, , , port]) => port) ? hosts.map(([, , , port]) => port ?? '').join() : ''],
+    ['dbname', decode(path)],
+    ...pairs.map((pair): [string, string] => {
       const [name = '', ...value] = pair.split('=');
-      return [decoded(name), decoded(value.join('='))];
+      return [decode(name), decode(value.join('='))];
     }),
-  );
+  ]);
 }
 
-function addressOf(place: string, parameters: ReadonlyMap<string, string>): Pick<Server, 'host' | 'port'> {
-  const entries = place.split(',').map((entry) => HOST_PARTS.exec(entry) ?? refuse());
-  const named = parameters.get('hostaddr') ?? parameters.get('host');
-  const hosts = named?.split(',') ?? entries.map(([, v6, name]) => decoded(v6 ?? name ?? ''));
-  const ports = (parameters.get('port')?.split(',') ?? entries.map(([, , , port]) => port)).map(portOf);
-  const [host = '', port] = [hosts[0], ports[0]];
-  if (host === '' || host.startsWith('/')) return { host: host || undefined, port };
-  const usual = portOf(process.env.PGPORT) ?? DEFAULT_PORT;
-  // One port counts for all hosts.
-  return { host: hosts, port: hosts.map((_, index) => (ports.length === 1 ? port : ports[index]) ?? usual) };
+function parseEndpoints(parameters: Parameters, database: string, user: string): Endpoint[] {
+  const list = (name: string): string[] => parameters.get(name)?.split(',') ?? [];
+  const [hosts, addresses, ports] = [list('host'), list('hostaddr'), list('port')];
+  const length = Math.max(hosts.length, addresses.length, 1);
+  if ([hosts, addresses].some((one) => one.length > 0 && one.length !== length)) {
+    throw invalidUrl('host and hostaddr must list the same number of entries');
+  }
+  const passfile = parameters.get('passfile');
+  return Array.from({ length }, (_, index) => {
+    const host = hosts[index] || addresses[index] || 'localhost';
+    // A single port applies to all hosts.
+    const port = parsePort(ports[ports.length === 1 ? 0 : index]);
+    const name = host.startsWith('/') ? 'localhost' : host;
+    const password =
+      parameters.get('password') ?? (passfile && findPassword(passfile, [name, String(port), database, user]));
+    return { host, address: addresses[index] || host, port, password: password ?? '' };
+  });
 }
 
-function portOf(text: string | undefined): number | undefined {
-  if (text === undefined || text === '') return undefined;
+function parsePort(text: string | undefined): number {
+  if (!text) return DEFAULT_PORT;
   const port = Number(text);
-  return Number.isInteger(port) && port > 0 && port < 65_536 ? port : refuse(`port ${text} is none`);
+  if (Number.isInteger(port) && port > 0 && port < 65_536) return port;
+  throw invalidUrl(`port ${text} is not between 1 and 65535`);
 }
 
-function tlsOf(parameters: ReadonlyMap<string, string>, hosts: readonly string[] | undefined): Server['ssl'] {
-  const root = parameters.get('sslrootcert');
-  const mode = parameters.get('sslmode') ?? parameters.get('ssl') ?? (root === 'system' ? 'verify-full' : 'disable');
-  const ca = root === 'system' ? undefined : fileOf('sslrootcert', root);
-  const own = { cert: fileOf('sslcert', parameters.get('sslcert')), key: fileOf('sslkey', parameters.get('sslkey')) };
-  if (mode === 'disable' || mode === 'false') return false;
-  if (mode === 'allow' || mode === 'prefer') return 'prefer';
-  if (mode === 'require' && ca === undefined) return { ...own, rejectUnauthorized: false };
-  if (mode === 'require' || mode === 'verify-ca') return { ...own, ca, checkServerIdentity: () => undefined };
-  // The host is for a certificate of an IP address, which has no server name.
-  if (mode === 'verify-full' || mode === 'true') return { ...own, ca, host: hosts?.[0] };
-  return refuse(`sslmode=${mode} is none of disable, allow, prefer, require, verify-ca, verify-full`);
+/** Reads a number of seconds; undefined if it is absent, zero or negative. */
+function parseDurationMs(parameters: Parameters, name: string): number | undefined {
+  const text = parameters.get(name) ?? '0';
+  if (!/^-?\d+$/.test(text)) throw invalidUrl(`${name}=${text} is not a whole number of seconds`);
+  return Number(text) > 0 ? Math.min(Number(text), MAX_SECONDS) * 1_000 : undefined;
 }
 
-function fileOf(name: string, file: string | undefined): Buffer | undefined {
-  if (file === undefined) return undefined;
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    return refuse(`${name}=${file} cannot be read (${(error as NodeJS.ErrnoException).code})`);
+/** `require_auth` lists either the allowed methods or, each with a leading `!`, the forbidden ones. */
+function parseAuthMethods(text: string | undefined): string[] | null {
+  if (text === undefined) return null;
+  const isNegated = text.startsWith('!');
+  const listed = text.split(',').map((entry) => (isNegated ? /^!(.*)/.exec(entry)?.[1] : entry));
+  if (!listed.every((method) => method !== undefined && AUTH_METHODS.includes(method))) {
+    throw invalidUrl(
+      `require_auth=${text} must list methods of ${AUTH_METHODS.join(', ')}, either all or none with "!"`,
+    );
   }
+  return AUTH_METHODS.filter((method) => listed.includes(method) !== isNegated);
 }
 
-function decoded(text: string): string;
-function decoded(text: string | undefined): string | undefined;
-function decoded(text: string | undefined): string | undefined {
+function systemUser(): string {
   try {
-    return text === undefined ? undefined : decodeURIComponent(text);
+    return userInfo().username;
   } catch {
-    return refuse('a % that stands for itself is written %25');
+    // A container may run with a user ID that has no name.
+    const name = process.env.USER || process.env.LOGNAME;
+    if (name) return name;
+    throw invalidUrl('it must name a user, because the user ID of this process has no name');
   }
 }
 
-function refuse(reason = 'in a password, / is written %2F, ? %3F, # %23 and % %25'): never {
-  throw new CodedError(
-    'DATABASE_URL_INVALID',
-    `database.url must look like postgresql://user:password@host:5432/database: ${reason}.`,
+function decode(text: string): string {
+  try {
+    const decoded = decodeURIComponent(text);
+    // A NUL would end the field in the login message.
+    return decoded.includes('\0') ? malformed() : decoded;
+  } catch {
+    return malformed();
+  }
+}
+
+function malformed(): never {
+  throw invalidUrl(
+    'it must look like postgresql://user:password@host:5432/database. In a password, write / as %2F, ? as %3F, # as %23 and % as %25',
   );
 }

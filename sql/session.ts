@@ -1,10 +1,7 @@
-import type postgres from 'postgres';
-import { serverOf } from './server.ts';
+/** The first version with what the views use (SQL function bodies, rtrim of bytea). */
+export const MIN_POSTGRES_VERSION = 14;
 
-/**
- * What the statements of a node count on, whatever server, database and role have as their defaults. It travels with the
- * login, so it costs no round trip. Text, because postgres.js leaves out what is false or 0.
- */
+/** Settings that the node's statements rely on, whatever the defaults of the server, database and role are. */
 const SETTINGS = {
   bytea_output: 'hex',
   DateStyle: 'ISO, MDY',
@@ -12,49 +9,47 @@ const SETTINGS = {
   idle_session_timeout: '0',
   lock_timeout: '0',
   standard_conforming_strings: 'on',
-  // An answer says that it is on disk.
-  synchronous_commit: 'on',
   TimeZone: 'UTC',
 } as const;
 
 /**
- * The writer finds all rows by their keys, with statements that are planned once: left to itself, the server plans each write of the
- * journal anew, which takes twice as long as to do it. A plan that was made while a table was small, as in a young chain or after a
- * snapshot, would read all of it for every payment. Servers before 18 take what is switched off for very dear, and would compile a
- * statement that cannot do without it.
+ * The writer finds all rows by key, with statements that are planned once. Otherwise the server replans every journal write, which
+ * takes twice as long as running it. A plan made while a table was small (a new chain, or after a snapshot) would scan the whole table
+ * for every transfer. Servers before 18 add a huge cost to a disabled plan type, and would JIT-compile a statement that needs one.
  */
-const BY_INDEX = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off', jit: 'off' } as const;
+const INDEX_PLANS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off', jit: 'off' } as const;
 
 export interface SessionOptions {
-  readonly url: string;
   readonly schema: string;
-  /** As the server lists its sessions, unless the URL names them. */
+  /** The `application_name`, unless the URL sets one. */
   readonly application: string;
   readonly isReadOnly: boolean;
-  /** The server ends a statement, or a transaction that does nothing, after this. */
-  readonly statementTimeout_ms: number;
+  /** The server cancels a statement, or ends an idle transaction, after this time. */
+  readonly statementTimeoutMs: number;
 }
 
-/** postgres.js takes lists of hosts and settings as text, which its types do not say. */
-type Session = Pick<postgres.Options<never>, 'host' | 'port' | 'user' | 'pass' | 'database' | 'ssl' | 'connection'>;
+/** The `search_path` of a session. It has one entry, so a missing table is an error and never a table in `public`. */
+export function searchPath(schema: string): string {
+  return `"${schema}"`;
+}
 
-/** The options of postgres.js that say where the server is and what holds in each session. @throws DATABASE_URL_INVALID */
-export function sessionOf(options: SessionOptions): Session {
-  const { driver, settings, ...server } = serverOf(options.url);
-  const timeout = String(options.statementTimeout_ms);
-  const session: object = {
-    ...driver,
-    ...server,
-    connection: {
-      application_name: options.application,
-      ...settings,
-      ...SETTINGS,
-      ...(!options.isReadOnly && BY_INDEX),
-      search_path: `"${options.schema}"`,
-      default_transaction_read_only: options.isReadOnly ? 'on' : 'off',
-      statement_timeout: timeout,
-      idle_in_transaction_session_timeout: timeout,
-    },
+/** The statement that configures a session. It runs after the login, because poolers reject or drop settings sent with it. */
+export function sessionSetupSql({ schema, isReadOnly, statementTimeoutMs }: SessionOptions): string {
+  const settings = {
+    ...SETTINGS,
+    ...(!isReadOnly && INDEX_PLANS),
+    search_path: searchPath(schema),
+    default_transaction_read_only: isReadOnly ? 'on' : 'off',
+    statement_timeout: String(statementTimeoutMs),
+    idle_in_transaction_session_timeout: String(statementTimeoutMs),
   };
-  return session as Session;
+  const calls = Object.entries(settings).map(([name, value]) => `set_config('${name}', ${quote(value)}, false)`);
+  // A reply must mean that the commit is on disk. The stronger remote_apply is kept. transaction_timeout exists from version 17.
+  return `select ${calls.join(', ')},
+    case when current_setting('synchronous_commit') <> 'remote_apply' then set_config('synchronous_commit', 'on', false) end,
+    case when current_setting('transaction_timeout', true) is not null then set_config('transaction_timeout', '0', false) end`;
+}
+
+function quote(text: string): string {
+  return `E'${text.replace(/['\\]/g, '\\$&')}'`;
 }

@@ -7,6 +7,7 @@ import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/chi
 import { CodedError } from '../../runtime/errors.ts';
 import { withoutPassword } from '../../runtime/secrets.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
+import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { childSpec, intensityOf, restingGroup } from '../host/child-specs.ts';
 import type { SignerStart } from '../host/signer/config.ts';
@@ -58,6 +59,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const genesisFile = readGenesis(config.genesis_file);
   if (config.signer.remote === '') await checkKey(config.signer);
   const { url, programs } = config.database;
+  if (url === '') clearLibpqEnvironment();
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
   const supervisor = supervisorOf(groups(options, { genesisFile, databaseUrl }), config, options);

@@ -13,6 +13,7 @@ import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { parseJson } from '../../runtime/input/text.ts';
+import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { takeHome } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { homeOf, type PlaceFlags } from '../places.ts';
@@ -55,6 +56,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
   try {
     const record = join(layout.home, 'database', 'place.json');
     if (config.url === '' && !mayBeNew && !existsSync(record)) throw chainMissing(layout);
+    if (config.url === '') clearLibpqEnvironment();
     const url = config.url || (release === null ? recordedUrl(record) : null);
     return await withServer(url, { ...config, home: layout.home, log }, async (server) => {
       const database = new Database({

@@ -35,6 +35,10 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_CERTIFICATE: 'The TLS certificate of the database is not accepted.',
   DATABASE_SETTING: 'With a setting of the PostgreSQL server, what the node promised to keep could be lost.',
   DATABASE_TOO_OLD: 'PostgreSQL 14 or newer is needed.',
+  DATABASE_POOL_MODE: 'The database is behind a connection pooler in transaction or statement mode. Use session mode.',
+  DATABASE_DIVERGED:
+    'The last block in the database is not the one the node committed, for example after a failover. The node reloads and syncs.',
+  DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of this program.',
   DATABASE_SCHEMA_CHANGED: 'A released migration differs from the one that built this schema.',
   DATABASE_URL_INVALID: 'database.url is not a PostgreSQL URL.',
@@ -42,6 +46,7 @@ export const PERSISTENCE_ERRORS = {
   EMBEDDED_INCOMPLETE:
     'The embedded PostgreSQL was installed with scripts ignored, and its library links cannot be made.',
   EMBEDDED_PROGRAMS: 'The folder of database.programs has no PostgreSQL that runs here.',
+  EMBEDDED_VERSION: 'The data directory was created by a different major version of PostgreSQL.',
   EMBEDDED_PLACE: 'There is no directory that the embedded PostgreSQL can use.',
   EMBEDDED_BUSY: 'Another process runs a node on this home, or its PostgreSQL server still runs in another container.',
   EMBEDDED_INIT: 'initdb failed.',

@@ -3,6 +3,7 @@ import { type Context, defineActor, type Envelope } from '../../../runtime/actor
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
 import { traceOf } from '../../../runtime/tracing/span.ts';
+import { serverOf } from '../../../sql/server.ts';
 import { blockHash, decodeHeader, encodeBlock, encodeHeader } from '../chain/blocks/block.ts';
 import { addressHex } from '../chain/encoding/address.ts';
 import { type HashList, joinHashes } from '../chain/encoding/hash-list.ts';
@@ -20,6 +21,7 @@ import type { StagedBlock } from './core/staging.ts';
 import { TREE_NAMES } from './core/tries.ts';
 import { type ValidatorRules, validatorRules } from './core/validators.ts';
 import { Database } from './io/database.ts';
+import { DatabaseMonitor, tipOf } from './io/database-monitor.ts';
 import { Journal } from './io/journal.ts';
 import { migrate } from './io/migrate.ts';
 import { chainOf, openChain } from './io/open-chain.ts';
@@ -97,6 +99,7 @@ class Persistence {
   /** Another one after a snapshot was restored. */
   #chain: ChainState;
   readonly #metrics: PersistenceMetrics;
+  readonly monitor: DatabaseMonitor;
   #cache = emptyCaches();
   #restoring = false;
   /** Settles with the latest commit. */
@@ -123,11 +126,18 @@ class Persistence {
     this.#relays = parts.relays;
     this.#chain = parts.chain;
     this.#metrics = parts.metrics;
+    this.monitor = new DatabaseMonitor({
+      ...parts,
+      clock: context.clock,
+      log: context.log,
+      chain: () => (this.#restoring ? null : this.#chain),
+      reload: (reason) => context.fail(reason),
+    });
     this.#measure();
   }
 
   health() {
-    return { fault: this.#database.fault };
+    return { fault: this.monitor.fault || this.#database.fault };
   }
 
   tip(): Tip {
@@ -173,10 +183,19 @@ class Persistence {
     const replayed = view.tries.replayed(request.replayKeys);
     if (accounts.missing.length + pools.missing.length > 0) {
       const keys = { accounts: accounts.missing, pools: pools.missing };
-      const { height } = chain.tip.header;
-      const rows = await this.#database.run(envelope.deadline_ms, (sql) => readBalances(sql, height, keys));
+      const tip = tipOf(chain);
+      const { height } = tip;
+      const rows = await this.#database
+        .run(envelope.deadline_ms, async (sql) => {
+          return (await Promise.all([readBalances(sql, height, keys), this.monitor.verify(sql, chain, tip)]))[0];
+        })
+        .catch((error: unknown) => {
+          this.monitor.onError(error, chain);
+          if (chain === this.#chain) throw error;
+          return null;
+        });
       // The rows of this height are gone with the chain that it was in.
-      if (chain !== this.#chain) return this.read(request, envelope);
+      if (rows === null || chain !== this.#chain) return this.read(request, envelope);
       // A block that was committed meanwhile may have changed them.
       const isLatest = chain.tip.header.height === height;
       accounts.fill(rows.accounts, (key, amount) => isLatest && cache.accounts.put(key, amount));
@@ -335,6 +354,7 @@ class Persistence {
   }
 
   async stop(): Promise<void> {
+    this.monitor.stop();
     await this.#snapshots.stop();
     await this.#database.close();
   }
@@ -352,7 +372,12 @@ class Persistence {
     this.#requireChain();
     const since_ns = this.#context.clock.monotonic_ns();
     const done = this.#metrics.commitSeconds.startTimer();
-    const written = await this.#database.transaction(deadline_ms, (tx) => writeBlocks(tx, decided));
+    const written = await this.#database
+      .transaction(deadline_ms, (tx) => writeBlocks(tx, decided))
+      .catch((error: unknown) => {
+        this.monitor.onError(error, this.#chain);
+        throw error;
+      });
     done();
     for (const one of decided) this.#committed(one, since_ns, trace);
     this.#metrics.rows.inc(written.rows);
@@ -484,6 +509,8 @@ async function open(context: Ctx): Promise<Persistence> {
     return new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
   };
   const database = connect(config.database.pool_size);
+  const { ineffective } = serverOf(config.database.url);
+  if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
   try {
     const connected_ms = clock.monotonic_ms() + CONNECT_TIMEOUT_MS;
     await migrate(database, { schema: config.database.schema, deadline_ms: connected_ms, log });
@@ -512,7 +539,9 @@ async function open(context: Ctx): Promise<Persistence> {
     });
     await snapshots.open(chain.tip.header.height, connected_ms);
     const rules = validatorRules(genesis);
-    return new Persistence(context, { database, journal, snapshots, rules, relays, chain, metrics });
+    const persistence = new Persistence(context, { database, journal, snapshots, rules, relays, chain, metrics });
+    await persistence.monitor.start();
+    return persistence;
   } catch (error) {
     await database.close();
     throw error;

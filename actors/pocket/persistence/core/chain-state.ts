@@ -86,6 +86,10 @@ export class ChainState {
     return this.#recent.find(height, this.#tip);
   }
 
+  get stagedList(): StagedBlock[] {
+    return this.#staging.blocks;
+  }
+
   get stagedBlocks(): number {
     return this.#staging.size;
   }

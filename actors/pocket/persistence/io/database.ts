@@ -1,8 +1,10 @@
 import type { Logger } from 'pino';
 import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { withoutPassword } from '../../../../runtime/secrets.ts';
-import { Client, type Sql } from './client.ts';
-import { coded, faultOf, isConnectionError, isLostConnection, LostConnection } from './database-errors.ts';
+import { LostConnection } from '../../../../sql/errors.ts';
+import { searchPath } from '../../../../sql/session.ts';
+import { type ChainPool, createPool, type Sql } from './client.ts';
+import { coded, faultOf, isConnectionError, isLostConnection } from './database-errors.ts';
 
 /** Gives the connection of a transaction, for one statement; throws if it is no longer the one that began it. */
 export type Transaction = () => Sql;
@@ -18,6 +20,7 @@ const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 200;
 /** A stopped server keeps its connections and says nothing. Far more than any statement takes, less than any ask waits. */
 const SILENCE_MS = 3_000;
+const CLOSE_TIMEOUT_S = 2;
 
 export interface DatabaseOptions {
   readonly url: string;
@@ -38,12 +41,12 @@ export class Database {
   readonly #options: DatabaseOptions;
   /** The URL without its password, for people. */
   readonly address: string;
-  readonly #readers: Client;
+  readonly #readers: ChainPool;
   /**
    * One connection for transactions. postgres.js's own `begin` sends its rollback to a connection that was just
    * lost, which throws outside any promise; with a client of one connection we see the loss and send nothing.
    */
-  readonly #writer: Client;
+  readonly #writer: ChainPool;
   #writing: Promise<unknown> = Promise.resolve();
   #downSince_ms: number | null = null;
   /** When the server last answered. */
@@ -54,17 +57,9 @@ export class Database {
   /** @throws DATABASE_URL_INVALID */
   constructor(options: DatabaseOptions) {
     this.#options = options;
-    const { url, schema, clock, poolSize } = options;
-    this.address = withoutPassword(url);
-    const session = {
-      url,
-      schema,
-      application: 'potoroo persistence',
-      isReadOnly: false,
-      statementTimeout_ms: ATTEMPT_TIMEOUT_MS,
-    };
-    this.#readers = new Client({ session, clock, connections: poolSize - 1 });
-    this.#writer = new Client({ session, clock, connections: 1 });
+    this.address = withoutPassword(options.url);
+    this.#readers = createPool(options, options.poolSize - 1, ATTEMPT_TIMEOUT_MS);
+    this.#writer = createPool(options, 1, ATTEMPT_TIMEOUT_MS);
   }
 
   /**
@@ -87,7 +82,8 @@ export class Database {
     work: (tx: Transaction) => Promise<T>,
     attempt_ms = ATTEMPT_TIMEOUT_MS,
   ): Promise<T> {
-    const once = () => this.#writer.use(attempt_ms, (sql, losses) => inTransaction(sql, losses, work));
+    const { schema } = this.#options;
+    const once = () => this.#writer.use(attempt_ms, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
     // What may take long is silent for long.
     const attempt = attempt_ms > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once);
     const turn = this.#writing.then(async () => {
@@ -106,7 +102,7 @@ export class Database {
 
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.all([this.#readers.close(), this.#writer.close()]);
+    await Promise.all([this.#readers.close(CLOSE_TIMEOUT_S), this.#writer.close(CLOSE_TIMEOUT_S)]);
   }
 
   async #repeat<T>(deadline_ms: number, attempt: () => Promise<T>): Promise<T> {
@@ -119,8 +115,9 @@ export class Database {
         return result;
       } catch (error) {
         if (this.#closed || !isConnectionError(error)) throw this.#failed(error);
-        this.#down((error as { code?: string }).code, clock.monotonic_ms());
-        if (clock.monotonic_ms() + delay_ms > until_ms) throw coded(error, this.address);
+        if (error instanceof SessionChanged) for (const pool of [this.#readers, this.#writer]) pool.reset();
+        this.#down(error as Error, clock.monotonic_ms());
+        if (clock.monotonic_ms() + delay_ms > until_ms) throw this.#failed(error);
         this.#options.onRetry();
         await new Promise<void>((resolve) => clock.after(delay_ms, resolve));
       }
@@ -141,7 +138,7 @@ export class Database {
     const { clock } = this.#options;
     const began_ms = clock.monotonic_ms();
     const cancel = afterAwake(clock, SILENCE_MS, () => {
-      if (this.#heard_ms <= began_ms) this.#down('NO_ANSWER', began_ms);
+      if (this.#heard_ms <= began_ms) this.#down({ code: 'NO_ANSWER' }, began_ms);
     });
     try {
       return await work();
@@ -150,10 +147,10 @@ export class Database {
     }
   }
 
-  #down(code: string | undefined, since_ms: number): void {
+  #down({ code, message: reason }: { code?: string; message?: string }, since_ms: number): void {
     if (this.#downSince_ms !== null) return;
     this.#downSince_ms = since_ms;
-    this.#options.log.warn({ database: this.address, code }, 'the database does not answer: waiting for it');
+    this.#options.log.warn({ database: this.address, code, reason }, 'the database does not answer: waiting for it');
   }
 
   #up(): void {
@@ -165,14 +162,18 @@ export class Database {
   }
 }
 
-async function inTransaction<T>(sql: Sql, losses: () => number, work: (tx: Transaction) => Promise<T>): Promise<T> {
-  // A login that names this setting is refused by servers before 17. Both travel together.
-  const unlimited = sql`
-    select set_config('transaction_timeout', '0', false) where current_setting('transaction_timeout', true) is not null`;
-  await Promise.all([unlimited, sql`begin`]);
-  const begun = losses();
+/** The connection lacks the session's settings: a pooler was switched out of session mode. Reconnecting reports that. */
+class SessionChanged extends LostConnection {}
+
+async function inTransaction<T>(
+  { sql, isUsable, schema }: { sql: Sql; isUsable: () => boolean; schema: string },
+  work: (tx: Transaction) => Promise<T>,
+): Promise<T> {
+  // One round trip. SHOW takes no snapshot, so `work` can still set the isolation level.
+  const [, [session]] = await Promise.all([sql`begin`, sql`show search_path`]);
+  if (session?.search_path !== searchPath(schema)) throw new SessionChanged('the session lost its settings');
   const tx = (): Sql => {
-    if (losses() !== begun) throw new LostConnection();
+    if (!isUsable()) throw new LostConnection();
     return sql;
   };
   try {
@@ -183,7 +184,7 @@ async function inTransaction<T>(sql: Sql, losses: () => number, work: (tx: Trans
     return result;
   } catch (error) {
     // A lost connection is thrown away with its transaction.
-    if (!isLostConnection(error) && losses() === begun) await sql`rollback`;
+    if (!isLostConnection(error) && isUsable()) await sql`rollback`;
     throw error;
   }
 }

@@ -6,8 +6,6 @@ import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts'
 import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
 
-/** The oldest server with what the views use (SQL bodies, rtrim of bytea). */
-const MIN_SERVER_VERSION = 140_000;
 /** What a session cannot set for itself. */
 const SERVER_SETTINGS = [
   {
@@ -39,7 +37,7 @@ export async function lockSchema(tx: Transaction): Promise<void> {
 
 /**
  * Brings the schema to the version of this program, in one transaction, one node at a time.
- * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_TOO_OLD, DATABASE_SETTING
+ * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
  */
 export async function migrate(
   database: Database,
@@ -49,9 +47,10 @@ export async function migrate(
   await database.transaction(
     options.deadline_ms,
     async (tx) => {
-      await requireServer(tx());
+      await requireServerSettings(tx());
       await tx()`set local statement_timeout = 0`;
       await lockSchema(tx);
+      await requireNoStrayChain(tx(), schema);
       await tx()`create schema if not exists ${tx()(schema)}`;
       await tx()`
       create table if not exists migration (
@@ -67,17 +66,31 @@ export async function migrate(
   );
 }
 
-/** @throws DATABASE_TOO_OLD, DATABASE_SETTING */
-async function requireServer(sql: Sql): Promise<void> {
-  const [row] = await sql<{ version: string; fsync: string; full_page_writes: string; server_encoding: string }[]>`
-    select current_setting('server_version_num') as version, current_setting('fsync') as fsync,
-      current_setting('full_page_writes') as full_page_writes, current_setting('server_encoding') as server_encoding`;
-  const version = Number(row?.version);
-  if (version < MIN_SERVER_VERSION) {
-    throw new CodedError('DATABASE_TOO_OLD', `PostgreSQL 14 or newer is needed, the server is ${version}.`, {
-      version,
-    });
-  }
+/**
+ * Behind a pooler that dropped `search_path`, version 0.1.0 created the configured schema but wrote its tables into `public`.
+ * Starting from genesis next to that chain would look like a loss.
+ * @throws DATABASE_SCHEMA_MISPLACED
+ */
+async function requireNoStrayChain(sql: Sql, schema: string): Promise<void> {
+  const rows = await sql`
+    select from pg_namespace n
+    where n.nspname = ${schema} and not exists (select from pg_class c where c.relnamespace = n.oid)
+      and (select count(*) from pg_tables
+           where schemaname = 'public' and tableowner = current_user and tablename in ('migration', 'genesis', 'proposal')) = 3`;
+  if (rows.length === 0) return;
+  throw new CodedError(
+    'DATABASE_SCHEMA_MISPLACED',
+    `Schema ${schema} is empty, but schema public holds a chain, probably written through a connection pooler. ` +
+      `Set database.schema to "public" to keep using it, or run \`drop schema ${schema}\` to sync from genesis.`,
+    { schema },
+  );
+}
+
+/** @throws DATABASE_SETTING */
+export async function requireServerSettings(sql: Sql): Promise<void> {
+  const [row] = await sql<{ fsync: string; full_page_writes: string; server_encoding: string }[]>`
+    select current_setting('fsync') as fsync, current_setting('full_page_writes') as full_page_writes,
+      current_setting('server_encoding') as server_encoding`;
   for (const { setting, needed, otherwise, fix } of SERVER_SETTINGS) {
     const value = row?.[setting];
     if (value === needed) continue;

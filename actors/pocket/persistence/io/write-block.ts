@@ -15,6 +15,7 @@ import type { ColumnValue, CopyTarget } from './copy.ts';
 import type { Transaction } from './database.ts';
 import { insertAbsent, insertRows, type TableRows } from './insert.ts';
 import { readHashAt } from './read-chain.ts';
+import { requireStoredChain } from './stored-tip.ts';
 import { termsText } from './terms.ts';
 
 const BLOCKS: CopyTarget = {
@@ -104,13 +105,20 @@ export interface Written {
 
 /**
  * Writes decided blocks, in order, with everything they bring, and takes back what they settle.
- * @throws COMMIT_CONFLICT
+ * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
 export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<Written> {
-  const fresh = await insertBlocks(
-    tx,
-    decided.map(({ block, commitQc }) => ({ ...block, commitQc })),
-  );
+  const blocks = decided.map(({ block, commitQc }) => ({ ...block, commitQc }));
+  const { height, parentHash } = blocks[0]!.header;
+  const parent = { height: height - 1n, hash: parentHash };
+  // The check shares the round trip of the insert, and holds before and after it. A conflict is reported by the insert.
+  const [check, insert] = await Promise.allSettled([
+    requireStoredChain(tx(), parent, (tip) => tip.height <= blocks.at(-1)!.header.height),
+    insertBlocks(tx, blocks),
+  ]);
+  if (check.status === 'rejected') throw check.reason;
+  if (insert.status === 'rejected') throw insert.reason;
+  const fresh = insert.value;
   if (fresh.length === 0) return { isNew: false, rows: 0, unjournaled: 0 };
   const tables = tablesOf(fresh);
   await insertRows(tx, tables);

@@ -1,7 +1,8 @@
 import postgres from 'postgres';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { sessionOf } from '../../../../sql/session.ts';
+import { Refusal } from '../../../../sql/errors.ts';
+import { Pool } from '../../../../sql/pool.ts';
 import { Gate } from '../core/gate.ts';
 import type { RpcMetrics } from '../metrics.ts';
 
@@ -19,26 +20,26 @@ interface DatabaseOptions {
 
 /** Time beyond the server's own statement timeout after which the server counts as hung. */
 const GRACE_MS = 1_000;
-/** How long a connection attempt may take, in seconds. */
-const CONNECT_TIMEOUT_S = 3;
+const IDLE_TIMEOUT_S = 60;
+const TYPES = { bigint: postgres.BigInt };
 /** For the server to take leave of the connections, in seconds. */
 const CLOSE_TIMEOUT_S = 0.3;
-/** Pause between connection attempts, in seconds: short, because each request pays it while the database is down. */
-const RECONNECT_S = 0.1;
 
 /**
  * The read-only pool. Every query has a place in the gate, a deadline at the server and one here; a server that
  * keeps neither loses its connections. A database that went away is found again by the next query.
  */
 export class Database {
-  #sql: Sql;
+  readonly #pool: Pool<typeof TYPES>;
   readonly #options: DatabaseOptions;
   readonly #gate: Gate;
 
   constructor(options: DatabaseOptions) {
     this.#options = options;
     this.#gate = new Gate(options.maxQueries, 'rpc.max_concurrent_queries');
-    this.#sql = this.#connect();
+    const { url, schema, connections: size, statementTimeout_ms: statementTimeoutMs, clock } = options;
+    const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
+    this.#pool = new Pool({ url, session, size, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock });
   }
 
   /**
@@ -47,10 +48,10 @@ export class Database {
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
   async query<T>(name: string, run: (sql: Sql) => Promise<T>, patience_ms?: number): Promise<T> {
-    const { metrics } = this.#options;
+    const { metrics, statementTimeout_ms } = this.#options;
     const done = metrics.query.startTimer({ query: name });
     try {
-      const answer = this.#gate.run(() => this.#withDeadline(run));
+      const answer = this.#gate.run(() => this.#pool.use(statementTimeout_ms + GRACE_MS, run));
       return await (patience_ms === undefined ? answer : this.#atMost(patience_ms, answer));
     } catch (error) {
       const coded = databaseError(error);
@@ -63,43 +64,13 @@ export class Database {
 
   /** Called when no request is left: whatever query still runs has nobody to answer. */
   async stop(): Promise<void> {
-    await this.#sql.end({ timeout: CLOSE_TIMEOUT_S });
+    await this.#pool.close(CLOSE_TIMEOUT_S);
   }
 
-  #atMost<T>(limit_ms: number, answer: Promise<T>, onLate = (): void => undefined): Promise<T> {
+  #atMost<T>(limit_ms: number, answer: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      const cancel = this.#options.clock.after(limit_ms, () => {
-        onLate();
-        reject(silent(limit_ms));
-      });
+      const cancel = this.#options.clock.after(limit_ms, () => reject(silent(limit_ms)));
       answer.then(resolve, reject).finally(cancel);
-    });
-  }
-
-  #withDeadline<T>(run: (sql: Sql) => Promise<T>): Promise<T> {
-    const sql = this.#sql;
-    const limit_ms = this.#options.statementTimeout_ms + GRACE_MS;
-    return this.#atMost(limit_ms, run(sql), () => this.#replace(sql));
-  }
-
-  /** Drops connections that hang: their queries would keep the pool occupied for ever. */
-  #replace(hung: Sql): void {
-    if (this.#sql !== hung) return;
-    this.#sql = this.#connect();
-    hung.end({ timeout: 0 }).catch(() => {});
-  }
-
-  #connect(): Sql {
-    const { url, schema, connections, statementTimeout_ms } = this.#options;
-    return postgres({
-      ...sessionOf({ url, schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeout_ms }),
-      max: connections,
-      connect_timeout: CONNECT_TIMEOUT_S,
-      idle_timeout: 60,
-      backoff: () => RECONNECT_S,
-      fetch_types: false,
-      onnotice: () => {},
-      types: { bigint: postgres.BigInt },
     });
   }
 }
@@ -114,8 +85,7 @@ const TIMEOUTS = ['57014', '25P04'];
  * SQLSTATE classes and driver codes that mean "not now": connection trouble (08), no room (53), shutdown and
  * start-up (57), tables that persistence has not installed yet (42P01, 42883, 3F000, 3D000).
  */
-const AWAY =
-  /^(08...|53...|57...|42P01|42883|3F000|3D000|ECONN.*|ENOENT|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT|CONNECTION_.*)$/;
+const AWAY = /^(08...|53...|57...|42P01|42883|3F000|3D000|E[A-Z]+|EAI_AGAIN|CONNECTION_.*)$/;
 
 function databaseError(error: unknown): unknown {
   if (error instanceof CodedError) return error;
@@ -123,7 +93,7 @@ function databaseError(error: unknown): unknown {
   if (TIMEOUTS.includes(code)) {
     return new CodedError('QUERY_TIMEOUT', 'the query ran longer than rpc.statement_timeout_ms: ask for less');
   }
-  if (AWAY.test(code)) {
+  if (error instanceof Refusal || AWAY.test(code)) {
     return new CodedError('DATABASE_UNAVAILABLE', `the database is not available (${code}): repeat later`, {
       code,
       message,

@@ -5,7 +5,6 @@ import {
   cpSync,
   existsSync,
   lstatSync,
-  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -16,17 +15,16 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
-
-/** The uid and gid of a server process; absent: those of this process. */
-export interface Identity {
-  readonly uid: number;
-  readonly gid: number;
-}
+import { MIN_POSTGRES_VERSION } from '../../../../../sql/session.ts';
+import { openStateFolder } from './place.ts';
+import type { Identity } from './program.ts';
 
 /** PostgreSQL binaries that the server's user can run. */
 export interface Binaries {
   readonly initdb: string;
   readonly postgres: string;
+  /** The major version. */
+  readonly version: number;
   /** Folder with bin/, lib/ and share/. */
   readonly folder: string;
   /** Folder for a cluster that new homes are given a copy of; absent beside programs that are not ours. */
@@ -87,20 +85,27 @@ function isThere(link: string): boolean {
   return lstatSync(link, { throwIfNoEntry: false }) !== undefined;
 }
 
-function binariesIn(folder: string): Binaries {
-  return { folder, initdb: join(folder, 'bin', 'initdb'), postgres: join(folder, 'bin', 'postgres') };
+/** The programs in `bin`, or undefined unless the user can run the server: execute bits, libraries and every parent directory. */
+function probe(folder: string, bin: string, identity: Identity | undefined): Binaries | undefined {
+  const [initdb, postgres] = [join(bin, 'initdb'), join(bin, 'postgres')];
+  const { status, stdout } = spawnSync(postgres, ['--version'], { ...identity, cwd: '/', encoding: 'utf8' });
+  const version = status === 0 ? /\(PostgreSQL\) (\d+)/.exec(stdout)?.[1] : undefined;
+  return version === undefined || !existsSync(initdb)
+    ? undefined
+    : { folder, initdb, postgres, version: Number(version) };
 }
 
-/** True if the user can really run the server: execute bits, libraries and every directory above. */
-function runs(binaries: Binaries, identity: Identity | undefined): boolean {
-  const probe = spawnSync(binaries.postgres, ['--version'], { ...identity, cwd: '/', stdio: 'ignore' });
-  return probe.status === 0;
-}
-
-/** The operator's own. @param programs folder of initdb and postgres @throws EMBEDDED_PROGRAMS */
+/** The programs of `database.programs`. @throws EMBEDDED_PROGRAMS */
 export function ownBinaries(programs: string, identity: Identity | undefined): Binaries {
-  const own = { folder: programs, initdb: join(programs, 'initdb'), postgres: join(programs, 'postgres') };
-  if (existsSync(own.initdb) && runs(own, identity)) return own;
+  const own = probe(programs, programs, identity);
+  if (own !== undefined && own.version >= MIN_POSTGRES_VERSION) return own;
+  if (own !== undefined) {
+    throw new CodedError(
+      'EMBEDDED_PROGRAMS',
+      `database.programs: ${programs} has PostgreSQL ${own.version}. Use version ${MIN_POSTGRES_VERSION} or newer, or remove the key.`,
+      { programs, version: own.version },
+    );
+  }
   const user = identity === undefined ? '' : ` as uid ${identity.uid}`;
   throw new CodedError(
     'EMBEDDED_PROGRAMS',
@@ -118,17 +123,18 @@ export function findBinaries(identity: Identity | undefined, stateFolder: string
   const { folder, version } = packagedFolder();
   // Not among the packages as root: their owner could not delete it.
   const kept = identity === undefined ? join(folder, 'cluster') : join(stateFolder, `cluster-${version}`);
-  const packaged = { ...binariesIn(folder), kept };
-  if (runs(packaged, identity)) return packaged;
+  const packaged = probe(folder, join(folder, 'bin'), identity);
+  if (packaged !== undefined) return { ...packaged, kept };
   if (identity === undefined) throw unusable(folder);
   const source = createHash('sha256').update(folder).digest('hex').slice(0, 8);
   const target = join(stateFolder, `postgres-${version}-${source}`);
-  const copy = { ...binariesIn(target), kept };
-  if (runs(copy, identity)) return copy;
+  const earlier = probe(target, join(target, 'bin'), identity);
+  if (earlier !== undefined) return { ...earlier, kept };
   log.info({ from: folder, to: target }, 'copying the PostgreSQL binaries to where their user can run them');
   copyFolder(folder, target);
-  if (!runs(copy, identity)) throw unusable(target);
-  return copy;
+  const copy = probe(target, join(target, 'bin'), identity);
+  if (copy === undefined) throw unusable(target);
+  return { ...copy, kept };
 }
 
 function unusable(folder: string): CodedError {
@@ -141,9 +147,7 @@ function unusable(folder: string): CodedError {
 
 /** Copies beside the target and renames: another node may do the same at the same time. */
 function copyFolder(from: string, to: string): void {
-  mkdirSync(dirname(to), { recursive: true });
-  // Whatever the umask of this process: the server's user must pass.
-  chmodSync(dirname(to), 0o755);
+  openStateFolder(dirname(to));
   const partial = `${to}.${process.pid}`;
   rmSync(partial, { recursive: true, force: true });
   cpSync(from, partial, { recursive: true, verbatimSymlinks: true });

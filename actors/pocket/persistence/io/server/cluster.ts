@@ -7,6 +7,7 @@ import { removeFolders } from './foreign-files.ts';
 import { openStateFolder, ownDirectory } from './place.ts';
 import { runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';
+import { withUserName } from './unnamed-user.ts';
 
 export const DATABASE_USER = 'potoroo';
 export const DATABASE_NAME = 'potoroo';
@@ -86,7 +87,9 @@ async function copy(context: ServerContext, from: string, to: string): Promise<v
 
 async function initialise(context: ServerContext, data: string): Promise<void> {
   const options = ['-D', data, '-U', DATABASE_USER, '-E', 'UTF8', '--locale=C', '--auth=trust', '--no-instructions'];
-  await runProgram(context, context.binaries.initdb, options);
   const create = `create database ${DATABASE_NAME};\n`;
-  await runProgram(context, context.binaries.postgres, ['--single', '-D', data, 'postgres'], create);
+  await withUserName(context, data, async (named) => {
+    await runProgram(named, context.binaries.initdb, options);
+    await runProgram(named, context.binaries.postgres, ['--single', '-D', data, 'postgres'], create);
+  });
 }

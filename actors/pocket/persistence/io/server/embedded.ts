@@ -5,9 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../../runtime/file-lock.ts';
-import { findBinaries, type Identity, ownBinaries } from './binaries.ts';
+import { findBinaries, ownBinaries } from './binaries.ts';
 import { DATABASE_NAME, DATABASE_USER, makeCluster } from './cluster.ts';
+import { prepareDataDirectory } from './data-directory.ts';
 import { orphanedPlaces, type Place, preparePlace, recordPlace, removePlace } from './place.ts';
+import type { Identity } from './program.ts';
 import { launch, type ServerContext, shutDown, stopLeftover } from './server.ts';
 
 /** `nobody`: PostgreSQL refuses to run as root. The number works without an entry in any table we could change. */
@@ -62,6 +64,7 @@ export async function startEmbedded(options: {
     const context: ServerContext = { binaries, identity, place, settings, logFile, log };
     await stopLeftover(place, log);
     await makeCluster(context);
+    prepareDataDirectory(place.data, binaries, identity);
     const server = new Keeper(context, await launch(context));
     log.info({ server_pid: server.pid, socket: place.socket }, 'embedded PostgreSQL is up');
     return {

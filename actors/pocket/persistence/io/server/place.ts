@@ -17,8 +17,8 @@ import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { writeWhole } from '../../../../../runtime/whole-file.ts';
 import { ADRIFT, anchor, anchorLinks, isAnchored } from './anchor.ts';
-import type { Identity } from './binaries.ts';
 import { readSmall, removeFolders, withHandle } from './foreign-files.ts';
+import type { Identity } from './program.ts';
 
 /** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
 export interface Place {
@@ -159,9 +159,19 @@ function isClaimed(place: Place): boolean {
 
 /** The server's user must pass through it, whatever the umask of this process. */
 export function openStateFolder(stateFolder: string): void {
-  for (const directory of [stateFolder, homesIn(stateFolder)]) {
-    mkdirSync(directory, { recursive: true });
-    chmodSync(directory, 0o755);
+  try {
+    for (const directory of [stateFolder, homesIn(stateFolder)]) {
+      mkdirSync(directory, { recursive: true });
+      chmodSync(directory, 0o755);
+    }
+  } catch (cause) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `A node that runs as root needs ${stateFolder} for its embedded PostgreSQL (${(cause as Error).message}). ` +
+        'Run the node as another user, or make that directory writable.',
+      { directory: stateFolder },
+      { cause },
+    );
   }
 }
 

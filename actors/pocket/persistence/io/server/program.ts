@@ -3,7 +3,12 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Identity } from './binaries.ts';
+
+/** The user and group that the server runs as, if they differ from those of this process. */
+export interface Identity {
+  readonly uid: number;
+  readonly gid: number;
+}
 
 /** What the programs of PostgreSQL are run with. */
 export interface ProgramContext {
@@ -11,11 +16,13 @@ export interface ProgramContext {
   /** The file that takes what they print. */
   readonly logFile: string;
   readonly log: Logger;
+  /** Additional environment variables. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** Starts a program as the server's user. */
 export function spawnProgram(
-  { identity, logFile, log }: ProgramContext,
+  { identity, logFile, log, variables }: ProgramContext,
   program: string,
   options: readonly string[],
   stdin: 'pipe' | 'ignore' = 'ignore',
@@ -25,7 +32,7 @@ export function spawnProgram(
   const child = spawn(program, options, {
     ...identity,
     cwd: '/',
-    env: environment(),
+    env: { ...environment(), ...variables },
     detached: true,
     stdio: [stdin, descriptor, descriptor],
   });

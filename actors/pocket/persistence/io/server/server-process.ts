@@ -9,9 +9,10 @@ import { isRunning } from '../../../../../runtime/process-identity.ts';
 /** True if `pid` is a PostgreSQL server on this data directory: process ids are reused, also after a reboot. */
 export function isServerOn(pid: number, data: string): boolean {
   if (!isRunning(pid)) return false;
-  if (process.platform === 'linux') return isLinuxServerOn(pid, data);
-  const { stdout } = spawnSync('ps', ['-p', String(pid), '-o', 'command='], { encoding: 'utf8' });
-  return (stdout ?? '').includes(data);
+  if (process.platform === 'linux')
+    return /postgres|postmaster/.test(argumentsOf(pid)[0] ?? '') && isLinuxServerOn(pid, data);
+  const { stdout } = spawnSync('ps', ['-ww', '-p', String(pid), '-o', 'command='], { encoding: 'utf8' });
+  return (stdout ?? '').includes(`/postgres -D ${data} `);
 }
 
 function isLinuxServerOn(pid: number, data: string): boolean {

@@ -1,15 +1,15 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
-import { constants, existsSync, fstatSync, lstatSync, renameSync, statSync, writeSync } from 'node:fs';
+import { constants, existsSync, fstatSync, lstatSync, renameSync, rmSync, statSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { isRunning } from '../../../../../runtime/process-identity.ts';
 import type { Binaries } from './binaries.ts';
 import { readSmall, withHandle } from './foreign-files.ts';
 import type { Place } from './place.ts';
 import { exitOf, lastLine, type ProgramContext, spawnProgram } from './program.ts';
 import { isServed, isServerOn } from './server-process.ts';
+import { measureSharedMemory, serverSettings } from './settings.ts';
 
 /** A start replays at most max_wal_size of log after a crash; a slow disk needs seconds for it. */
 const START_TIMEOUT_MS = 60_000;
@@ -19,35 +19,11 @@ const IMMEDIATE_STOP_MS = 2_000;
 const POLL_MS = 10;
 const UNSEEN_POLL_MS = 100;
 const PID_FILE = 'postmaster.pid';
+const SOCKET_LOCK_FILE = '.s.PGSQL.5432.lock';
 /** Larger than any process id. */
 const NO_PROCESS = 2 ** 31 - 1;
 /** The server logs warnings and errors only: a file of this size holds weeks. */
 const MAX_LOG_BYTES = 10_000_000;
-
-/** FACTS of a trial run: small memory, short commits, no network. Given on the command line, so they follow the code. */
-const SETTINGS: Readonly<Record<string, string>> = {
-  listen_addresses: '',
-  unix_socket_permissions: '0700',
-  max_connections: '40',
-  shared_buffers: '32MB',
-  // Zeroing a new log segment stalls commits (p99 57 ms instead of 3-4).
-  wal_init_zero: 'off',
-  max_wal_size: '128MB',
-  min_wal_size: '32MB',
-  // No replicas: the least log that survives a crash.
-  wal_level: 'minimal',
-  max_wal_senders: '0',
-  // Every commit is on disk when it is answered: votes depend on it.
-  fsync: 'on',
-  synchronous_commit: 'on',
-  full_page_writes: 'on',
-  // Three workers fewer per node; our reads hit the cache.
-  io_method: 'sync',
-  jit: 'off',
-  log_min_messages: 'warning',
-  log_checkpoints: 'off',
-  log_line_prefix: '%m [%p] %a ',
-};
 
 export interface ServerContext extends ProgramContext {
   readonly binaries: Binaries;
@@ -81,7 +57,12 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
 
 function spawnServer(context: ServerContext): ChildProcess {
   const { binaries, place } = context;
-  const settings = Object.entries({ ...SETTINGS, ...context.settings, unix_socket_directories: place.socket });
+  const platform = { version: binaries.version, system: process.platform, sharedMemoryBytes: measureSharedMemory() };
+  const settings = Object.entries({
+    ...serverSettings(platform),
+    ...context.settings,
+    unix_socket_directories: place.socket,
+  });
   const server = [
     binaries.postgres,
     '-D',
@@ -154,15 +135,28 @@ export async function stopLeftover({ data, socket }: Place, log: Logger): Promis
     }
   }
   await unserved(socket);
-  if (state === undefined || !isRunning(state.pid)) return;
-  // The id belongs to another process by now, which PostgreSQL would take for a server. The rest of the file stays:
-  // PostgreSQL finds by it what is left of a killed server.
+  // PostgreSQL takes any process with the ID in one of its lock files for a running server, and containers reuse the same few IDs.
+  if (lstatSync(socket, { throwIfNoEntry: false })?.isDirectory())
+    rmSync(join(socket, SOCKET_LOCK_FILE), { force: true });
+  // Read again: a server that has just stopped removed the file.
+  if (state === undefined || readPidFile(data) === undefined) return removeEmptyPidFile(data);
+  // The rest of the file stays: PostgreSQL uses it to find the backends of a killed server.
   log.info({ pid: state.pid }, 'correcting the record of a PostgreSQL server that is gone');
   withHandle(join(data, PID_FILE), constants.O_RDWR | constants.O_NOFOLLOW, (handle) => {
     // The folder above is the server's for sure; the data in it may be a link to those of another.
     if (fstatSync(handle).uid !== lstatSync(dirname(data)).uid) return;
     writeSync(handle, readSmall(handle).replace(/^\d+/, String(NO_PROCESS)), 0);
   });
+}
+
+/** A power failure can leave the file empty, and PostgreSQL then refuses to start. */
+function removeEmptyPidFile(data: string): void {
+  const path = join(data, PID_FILE);
+  try {
+    if (lstatSync(path).size === 0) rmSync(path);
+  } catch {
+    // There is no such file, or the start reports what is wrong with the directory.
+  }
 }
 
 /** Waits for the end of a server in another container, which was told to stop when its node died. @throws EMBEDDED_BUSY */

@@ -1,0 +1,61 @@
+import { accessSync, constants, statfsSync } from 'node:fs';
+
+/** Small memory, short commits, no network. They are passed on the command line, so they follow the version of the node. */
+const SETTINGS: Readonly<Record<string, string>> = {
+  listen_addresses: '',
+  unix_socket_permissions: '0700',
+  max_connections: '40',
+  shared_buffers: '32MB',
+  // Zeroing a new WAL segment stalls commits (p99 57 ms instead of 3-4).
+  wal_init_zero: 'off',
+  max_wal_size: '128MB',
+  min_wal_size: '32MB',
+  // No replicas: only the WAL that crash recovery needs.
+  wal_level: 'minimal',
+  max_wal_senders: '0',
+  // Every commit is on disk before its reply: votes depend on it.
+  fsync: 'on',
+  synchronous_commit: 'on',
+  full_page_writes: 'on',
+  jit: 'off',
+  log_min_messages: 'warning',
+  log_checkpoints: 'off',
+  log_line_prefix: '%m [%p] %a ',
+};
+
+/** Parallel queries can exhaust the 64 MB that containers get by default. */
+const MIN_SHARED_MEMORY_BYTES = 256 * 2 ** 20;
+
+export interface ServerPlatform {
+  /** The major version of PostgreSQL. */
+  readonly version: number;
+  readonly system: NodeJS.Platform;
+  /** Free space in /dev/shm. */
+  readonly sharedMemoryBytes: number;
+}
+
+/** The settings of the embedded server. */
+export function serverSettings({ version, system, sharedMemoryBytes }: ServerPlatform): Record<string, string> {
+  return {
+    ...SETTINGS,
+    // Saves three worker processes per node; its reads hit the cache.
+    ...(version >= 18 && { io_method: 'sync' }),
+    // On macOS, fsync leaves the data in the cache of the drive.
+    ...(system === 'darwin' && { wal_sync_method: 'fsync_writethrough' }),
+    // mmap uses files in the data directory instead of /dev/shm.
+    ...(system === 'linux' && {
+      dynamic_shared_memory_type: sharedMemoryBytes < MIN_SHARED_MEMORY_BYTES ? 'mmap' : 'posix',
+    }),
+  };
+}
+
+/** Free bytes in /dev/shm; 0 if it is missing or read-only. */
+export function measureSharedMemory(): number {
+  try {
+    accessSync('/dev/shm', constants.W_OK);
+    const { bavail, bsize } = statfsSync('/dev/shm');
+    return bavail * bsize;
+  } catch {
+    return 0;
+  }
+}
