@@ -115,6 +115,8 @@ export interface TestActor {
   readonly ask: { [K in keyof Asks]: Ask<K> };
   /** Heights of the events `committed`. */
   readonly committed: bigint[];
+  /** The errors with which it asked to be replaced. */
+  readonly failures: unknown[];
   readonly metrics: Registry;
   stop(): Promise<void>;
 }
@@ -132,6 +134,7 @@ export async function startActor(
   } = {},
 ): Promise<TestActor> {
   const committed: bigint[] = [];
+  const failures: unknown[] = [];
   const ownSnapshots = join(tmpdir(), `potoroo-snapshots-${randomUUID()}`);
   const snapshots = options.snapshots ?? ownSnapshots;
   const metrics = new Registry();
@@ -164,7 +167,7 @@ export async function startActor(
     },
     observe: async () => [],
     fail: (error) => {
-      throw error;
+      failures.push(error);
     },
   };
   const behaviour = await persistence.start(context);
@@ -184,7 +187,7 @@ export async function startActor(
     await behaviour.stop();
     rmSync(ownSnapshots, { recursive: true, force: true });
   };
-  return { ask, committed, metrics, stop };
+  return { ask, committed, failures, metrics, stop };
 }
 
 /** What a block on `tip` does, for `stage`: one transaction for each entry of `payments`. */

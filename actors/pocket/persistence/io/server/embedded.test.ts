@@ -260,12 +260,60 @@ it('is not kept from starting by a process id that is used again', async () => {
   owners.push(other);
   const record = join(data, 'postmaster.pid');
   writeFileSync(record, `${other.pid}\n${data}\n1\n5432\n\n\n\nready   \n`);
-  if (isRoot) chownSync(record, NOBODY.uid, NOBODY.gid);
+  const socketLock = join(dirname(data), 'socket', '.s.PGSQL.5432.lock');
+  cpSync(record, socketLock);
+  if (isRoot) for (const path of [record, socketLock]) chownSync(path, NOBODY.uid, NOBODY.gid);
   const server = await startEmbedded({ ...at, log: silent });
   assert.equal(await run(server.url, 'select 1'), 1);
   await server.stop();
   assert.equal(isRunning(other.pid as number), true);
   other.kill();
+});
+
+it('starts after fsGroup changed the modes, and names what is wrong with a data directory', async () => {
+  const at = place();
+  await (await startEmbedded({ ...at, log: silent })).stop();
+  const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
+  execFileSync('chmod', ['-R', 'g+rwXs', dirname(data)]);
+  writeFileSync(join(data, 'postmaster.pid'), '');
+  await (await startEmbedded({ ...at, log: silent, settings: { dynamic_shared_memory_type: 'mmap' } })).stop();
+  writeFileSync(join(data, 'PG_VERSION'), '15\n');
+  await assert.rejects(startEmbedded({ ...at, log: silent }), {
+    code: 'EMBEDDED_VERSION',
+    message: /PostgreSQL 15.*version 18/,
+  });
+  rmSync(data, { recursive: true });
+  mkdirSync(join(data, 'lost+found'), { recursive: true });
+  await assert.rejects(startEmbedded({ ...at, log: silent }), { code: 'EMBEDDED_PLACE', message: /mount point/ });
+});
+
+const distribution = [14, 15, 16, 17].map((version) => `/usr/lib/postgresql/${version}/bin`).find(existsSync);
+it('runs the programs of an older version', {
+  skip: !distribution && 'needs the package postgresql, 14 to 17',
+}, async () => {
+  const server = await startEmbedded({ ...place(), programs: distribution!, log: silent });
+  assert.equal(await run(server.url, 'select 1').finally(() => server.stop()), 1);
+});
+
+it('runs as a user without a name if nss_wrapper is installed, and otherwise asks for it', {
+  skip: !isRoot,
+}, async () => {
+  const [at, user] = [place(), { uid: 1_000_650_000, gid: 0 }];
+  chownSync(dirname(at.home), user.uid, user.gid);
+  const copy = copyProduct();
+  execFileSync('chmod', ['-R', 'a+rX', copy]);
+  const { owner, report } = await own(
+    at,
+    { ...user, cwd: '/', env: { PATH: process.env.PATH } },
+    join(copy, 'dist', 'owner.mjs'),
+  );
+  if (spawnSync('/bin/true', { env: { LD_PRELOAD: 'libnss_wrapper.so' } }).stderr.length > 0) {
+    return assert.match(report.message, /Install nss_wrapper/);
+  }
+  assert.equal(report.code, undefined, report.message);
+  assert.equal(await run(report.url, 'select 1'), 1);
+  owner.stdin!.end();
+  await once(owner, 'exit');
 });
 
 it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async () => {
@@ -422,7 +470,8 @@ function copyCode(): string {
   const io = 'actors/pocket/persistence/io/server';
   const modules = readdirSync(join(DIST, io))
     .filter((name) => name.endsWith('.js') && !name.endsWith('.test.js'))
-    .map((name) => `${io}/${name}`);
+    .map((name) => `${io}/${name}`)
+    .concat('sql/session.js');
   const shared = ['errors', 'file-lock', 'process-identity', 'whole-file'].map((name) => `runtime/${name}.js`);
   for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(folder, 'dist', path));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');

@@ -88,7 +88,7 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
   let waited_ms = 0;
   while (child.exitCode === null && child.signalCode === null && child.pid !== undefined) {
     const state = readPidFile(context.place.data);
-    if (state?.pid === child.pid && state.status === 'ready') return 'ready';
+    if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return 'ready';
     if (performance.now() > until) {
       child.kill('SIGKILL');
       await exitOf(child);

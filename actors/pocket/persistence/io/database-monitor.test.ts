@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { after, before, type TestContext, test } from 'node:test';
+import { hasCode } from '../../../../runtime/errors.ts';
+import { until } from '../../../../test/support/command.ts';
+import {
+  address,
+  advance,
+  draft,
+  qcOf,
+  startActor,
+  type TestActor,
+  type TestServer,
+  testServer,
+} from '../testing/harness.ts';
+import { queryValue, startReplicaPair } from '../testing/replica.ts';
+
+let server: TestServer;
+before(async () => {
+  server = await testServer();
+});
+after(() => server.stop());
+
+const isDiverged = (error: unknown): boolean => hasCode(error, 'DATABASE_DIVERGED');
+
+async function start(t: TestContext, schema: string, url = server.url): Promise<TestActor> {
+  const actor = await startActor(url, { schema });
+  t.after(() => actor.stop());
+  await advance(actor);
+  return actor;
+}
+
+test('no block is committed on a parent that the database lacks', async (t) => {
+  const actor = await start(t, 'behind');
+  const { blockHash } = await actor.ask.stage(draft(await advance(actor)));
+  await queryValue(server.url, 'delete from behind.block where height = 2');
+  await assert.rejects(actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, 3n) }), isDiverged);
+  assert.equal(await queryValue(server.url, 'select max(height)::int from behind.block'), 1);
+  await until('the actor reloads', () => actor.failures.some(isDiverged));
+});
+
+test('no balance is read from a database that is behind', async (t) => {
+  const actor = await start(t, 'stale');
+  await queryValue(server.url, 'delete from stale.block where height = 1');
+  const request = { at: null, accounts: [address(2)], pools: [], replayKeys: new Uint8Array() };
+  await assert.rejects(actor.ask.read(request), isDiverged);
+});
+
+test('an idle node reloads from a database that is ahead, and reports one that is empty', async (t) => {
+  const [idle, emptied] = [await start(t, 'ahead'), await start(t, 'emptied')];
+  await start(t, 'ahead');
+  await queryValue(server.url, 'drop schema emptied cascade');
+  await until('the actor reloads', () => idle.failures.some(isDiverged));
+  await until('the fault is reported', async () => (await emptied.ask.health({})).fault.startsWith('CHAIN_MISSING'));
+  assert.deepEqual(emptied.failures, []);
+});
+
+test('a standby that has every block takes over without a reload, and gets the proposals it lacks', async (t) => {
+  const pair = await startReplicaPair();
+  const actor = await start(t, 'potoroo', pair.url);
+  t.after(() => pair.stop());
+  await pair.detachStandby();
+  const { blockHash } = await actor.ask.stage(draft(await actor.ask.tip({})));
+  await pair.failOver();
+  await until('the proposal is stored again', () => queryValue(pair.standbyUrl, 'select count(*) = 1 from proposal'));
+  assert.equal((await actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, 2n) })).height, 2n);
+  assert.deepEqual(actor.failures, []);
+});
+
+test('a chain that an earlier version left in schema public is not ignored', async (t) => {
+  await queryValue(server.url, 'create database stray');
+  const url = server.url.replace(/potoroo$/, 'stray');
+  await start(t, 'public', url);
+  await queryValue(url, 'create schema potoroo');
+  await assert.rejects(startActor(url), (error) => hasCode(error, 'DATABASE_SCHEMA_MISPLACED'));
+});
