@@ -18,7 +18,7 @@ import { Node } from './views/node.tsx';
 import { Parameters, Relays, Staked, Supply } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
-/** By the first part of the address. */
+/** By the first segment of the route. */
 const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   network: Network,
   node: Node,
@@ -37,7 +37,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   find: Find,
 };
 
-/** Part of the page that a view belongs to; the others are below Explore. */
+/** The navigation tab of a view. All other views belong to Explore. */
 const PARTS: Readonly<Record<string, string>> = { network: 'network', node: 'node', crash: 'node' };
 
 const route = signal(parseRoute(location.hash));
@@ -48,15 +48,15 @@ addEventListener('hashchange', () => {
 export function App() {
   const { value: place } = route;
   const View = Object.hasOwn(VIEWS, place.view) ? VIEWS[place.view]! : Missing;
-  const part = PARTS[place.view] ?? 'explore';
+  const part = Object.hasOwn(PARTS, place.view) ? PARTS[place.view]! : 'explore';
   const main = useRef<HTMLElement>(null);
   const address = `${place.view}/${place.id}`;
   const shown = useRef(address);
-  // Before the new view is seen: whoever types at once would lose the field.
+  // Runs before paint. Later, it could take the focus from a user who has started typing.
   useLayoutEffect(() => {
     if (shown.current === address) return;
     shown.current = address;
-    // As after a link between pages: reading begins at the top of what is new.
+    // Behave like a page load: start at the top of the new view.
     scrollTo(0, 0);
     main.current?.focus({ preventScroll: true });
   }, [address]);
@@ -85,7 +85,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
   return (
     <header class="bar">
       <button type="button" class="skip" onClick={onSkip}>
-        Skip to the content
+        Skip to content
       </button>
       <a class="brand" href={hrefOf(HOME)}>
         <svg viewBox="0 0 40 20" aria-hidden="true">
@@ -94,7 +94,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
         </svg>
         Potoroo
       </a>
-      <nav aria-label="Parts of the page">
+      <nav aria-label="Main">
         {LINKS.map(([name, view]) => (
           <a key={view} href={hrefOf(view)} aria-current={part === view ? 'page' : undefined}>
             {name}
@@ -110,16 +110,16 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
 const WORDS: Readonly<Record<string, string>> = {
   pacemaker: 'Voting',
   synced: 'Following',
-  sync_mode: 'Catching up',
+  sync_mode: 'Syncing',
   unsynced: 'Behind',
 };
 
-/** In a word, how the node is. */
+/** The node's state in one word. */
 function State() {
   const health = node.value?.health;
   const { state } = connection.value;
   if (state !== 'open' || health === undefined) {
-    return <span class="state">{state === 'away' ? 'Away' : 'Connecting'}</span>;
+    return <span class="state">{state === 'away' ? 'Disconnected' : 'Connecting'}</span>;
   }
   const color = health.degraded ? 'down' : health.ready ? 'up' : 'warn';
   return <span class={`state ${color}`}>{WORDS[health.sync_state] ?? 'Starting'}</span>;
@@ -128,9 +128,9 @@ function State() {
 function Missing({ view }: Route) {
   return (
     <>
-      <Title>No such view</Title>
+      <Title>Page not found</Title>
       <p class="lead">
-        This page has no view <code>{view}</code>. <a href={hrefOf(HOME)}>Network</a> shows how all is.
+        There is no view named <code>{view}</code>. Go to <a href={hrefOf(HOME)}>Network</a>.
       </p>
     </>
   );

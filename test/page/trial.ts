@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
@@ -11,14 +11,13 @@ import { signTransaction } from '../../actors/pocket/chain/transactions/transact
 import { loadKey } from '../../config/keystore.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
+import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
 
 /**
  * The web page as people use it: a real browser, on a network that this starts. `npm run test:page`; with POTOROO_PICTURES=FOLDER
  * it leaves a picture of each view there.
  */
 
-const BROWSER = process.env.CHROMIUM ?? '/usr/bin/chromium';
-const skip = existsSync(BROWSER) ? false : `there is no ${BROWSER}: install Chromium, or name it in CHROMIUM`;
 const pictures = process.env.POTOROO_PICTURES ?? '';
 
 /** What the page promises for news. */
@@ -38,7 +37,7 @@ describe('the web page', { skip }, () => {
     await network.allRunning();
     await network.reaches(3);
     url = `${network.node(1).rpc_url}/`;
-    browser = await chromium.launch({ executablePath: BROWSER, args: ['--no-sandbox'] });
+    browser = await launchBrowser();
     if (pictures !== '') mkdirSync(pictures, { recursive: true });
   });
   after(async () => {
@@ -51,12 +50,7 @@ describe('the web page', { skip }, () => {
   async function open(place = '', options: Parameters<Browser['newContext']>[0] = {}) {
     const context = await browser.newContext({ viewport: { width: 1600, height: 1000 }, ...options });
     const page = await context.newPage();
-    const faults: string[] = [];
-    page.on('pageerror', (error) => faults.push(String(error)));
-    page.on('console', (line) => {
-      // Refused requests are answers: 404 tells that an address is not staked.
-      if (line.type() === 'error' && !/status of 4\d\d/.test(line.text())) faults.push(line.text());
-    });
+    const faults = collectErrors(page);
     await page.goto(url + place);
     return { page, context, faults };
   }
@@ -116,7 +110,7 @@ describe('the web page', { skip }, () => {
     await row.locator('rect.break').first().waitFor({ state: 'attached' });
     assert.equal((await killed).code, 0);
     await row.getByRole('link').click();
-    await page.getByRole('heading', { name: /utility died of/ }).waitFor();
+    await page.getByRole('heading', { name: /utility crashed/ }).waitFor();
     await close(rest);
   });
 
@@ -154,10 +148,10 @@ describe('the web page', { skip }, () => {
   test('whoever verifies a balance has it proven by the browser', async () => {
     const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
     await page.getByRole('button', { name: 'Verify this balance' }).click();
-    await page.getByRole('heading', { name: 'Proven by your browser' }).waitFor({ timeout: 10_000 });
+    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor({ timeout: 10_000 });
     // The second time it goes on from the header that it believes.
     await page.getByRole('button', { name: 'Verify again' }).click();
-    await page.getByRole('heading', { name: 'Proven by your browser' }).waitFor({ timeout: 10_000 });
+    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor({ timeout: 10_000 });
     await close(rest);
   });
 
@@ -165,7 +159,7 @@ describe('the web page', { skip }, () => {
     const { page, ...rest } = await open();
     await page.locator('.latest .huge a').waitFor();
     await page.keyboard.press('Tab');
-    assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), 'Skip to the content');
+    assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), 'Skip to content');
     for (const name of ['Potoroo', 'Network', 'Node']) {
       await page.keyboard.press('Tab');
       assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), name);
@@ -187,9 +181,9 @@ describe('the web page', { skip }, () => {
     const { page, context, faults } = await open();
     await page.locator('.latest .huge a').waitFor();
     assert.equal((await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory)).code, 0);
-    await page.getByText('The node does not answer.').waitFor();
+    await page.getByText('The node is not responding.').waitFor();
     assert.equal((await potoroo('localnet', 'node', 'start', '1', '--dir', network.directory)).code, 0);
-    await page.getByText('The node does not answer.').waitFor({ state: 'detached' });
+    await page.getByText('The node is not responding.').waitFor({ state: 'detached' });
     await page.locator('.state.up').waitFor({ timeout: 30_000 });
     await context.close();
     assert.deepEqual(
@@ -199,7 +193,7 @@ describe('the web page', { skip }, () => {
   });
 
   describe('every view, in every light', () => {
-    const sizes = { phone: { width: 375, height: 800 }, desk: { width: 1600, height: 1000 } };
+    const sizes = { phone: { width: 390, height: 800 }, desk: { width: 1600, height: 1000 } };
     const looks = Object.entries(sizes).flatMap(([size, viewport]) =>
       (['light', 'dark'] as const).map((colorScheme) => ({ name: `${size} ${colorScheme}`, viewport, colorScheme })),
     );
@@ -221,10 +215,7 @@ describe('the web page', { skip }, () => {
         ];
         for (const view of views) {
           await page.goto(`${url}#/${view}`);
-          await page.locator('h1').first().waitFor({ state: 'attached' });
-          await page.locator('.loading').first().waitFor({ state: 'detached' });
-          const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-          assert.ok(overflow <= 0, `${view} is ${overflow} px too wide`);
+          assert.deepEqual(await findCutContent(page), [], view);
           if (pictures !== '') {
             const file = `${name} ${view}`.replaceAll(/[ /]/g, '-').slice(0, 60);
             await page.screenshot({ path: join(pictures, `${file}.png`), fullPage: true });

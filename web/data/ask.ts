@@ -2,41 +2,48 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Answer, ApiError, Asking, UNANSWERED } from './asking.ts';
 
 const TIMEOUT_ms = 10_000;
+/** 429 and 502 come from proxies. */
+const TRANSIENT_STATUSES = [429, 502, 503, 504];
 
 /**
- * @param path relative: the API stands where the page does
- * @param body undefined: a GET
+ * @param path relative to the page
+ * @param body undefined for a GET request
  * @throws ApiError
  */
 export async function ask<T>(path: string, body?: object): Promise<T> {
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   const signal = AbortSignal.timeout(TIMEOUT_ms);
-  const response = await fetch(path, body === undefined ? { signal } : { ...post, signal }).catch(() => {
-    throw new ApiError('UNREACHABLE', 'The node does not answer. It restarts, or was stopped.', true);
-  });
+  const unreachable = (): never => {
+    throw new ApiError('UNREACHABLE', 'The node is not responding. It is restarting or stopped.', true);
+  };
+  const response = await fetch(path, body === undefined ? { signal } : { ...post, signal }).catch(unreachable);
+  // The connection can also break in the middle of the body.
+  if (response.ok) return (await response.json().catch(unreachable)) as T;
   const answer = await response.json().catch(() => ({}));
-  if (response.ok) return answer as T;
   const { code = `HTTP_${response.status}`, message = response.statusText } = answer as Partial<ApiError>;
-  throw new ApiError(code, message, response.status === 503 || response.status === 504);
+  throw new ApiError(code, message, TRANSIENT_STATUSES.includes(response.status));
 }
 
 /**
- * Asks when the question changes, and again with each `beat`. Until the next answer the last one stays.
- * @param path null: nothing is asked
+ * Sends a request when it changes, and again whenever `beat` changes. The last response stays visible during a refresh, but is
+ * never returned for a different request.
+ * @param path null: no request
  */
 export function useAnswer<T>(path: string | null, body?: object, beat: unknown = 0): Answer<T> {
-  const [answer, setAnswer] = useState<Answer<T>>(UNANSWERED);
-  const again = useRef(() => {});
-  // Stands before the other: what is asked for the first time needs no repetition.
-  // A beat asks again, whatever it is
-  useEffect(() => again.current(), [beat]);
-  // A question is what it says
+  const key = JSON.stringify([path, body]);
+  const [state, setState] = useState<{ key: string; answer: Answer<T> }>({ key, answer: UNANSWERED });
+  const refresh = useRef(() => {});
+  // Runs before the next effect, so a new request is not sent twice.
+  useEffect(() => refresh.current(), [beat]);
   useEffect(() => {
     if (path === null) return;
-    const asking = new Asking(() => ask<T>(path, body), setAnswer);
-    again.current = () => void asking.again();
-    again.current();
+    const asking = new Asking(
+      () => ask<T>(path, body),
+      (answer) => setState({ key, answer }),
+    );
+    refresh.current = () => void asking.again();
+    refresh.current();
     return () => asking.end();
-  }, [path, JSON.stringify(body)]);
-  return answer;
+  }, [key]);
+  return state.key === key ? state.answer : UNANSWERED;
 }

@@ -1,10 +1,10 @@
-/** What is asked again has restarted within about a second. */
+/** An actor restarts in about a second. */
 const AGAIN_ms = 1_000;
 
-/** An answer of the API that is an error, or none at all (`UNREACHABLE`). */
+/** An error response from the API, or no response (`UNREACHABLE`). */
 export class ApiError extends Error {
   readonly code: string;
-  /** It ends by itself: the node, or a part of it, restarts or is busy. */
+  /** True for a transient error: the node or one of its actors is restarting or busy. */
   readonly passes: boolean;
 
   constructor(code: string, message: string, passes: boolean) {
@@ -15,14 +15,14 @@ export class ApiError extends Error {
 }
 
 export interface Answer<T> {
-  /** Undefined until it is there; the last one while the next is asked for, or cannot be had at the moment. */
+  /** The latest response; undefined before the first. It is kept during a refresh and a transient error. */
   readonly value: T | undefined;
   readonly error: ApiError | undefined;
 }
 
 export const UNANSWERED: Answer<never> = { value: undefined, error: undefined };
 
-/** One question: never asked twice at once, and asked again until what passes by itself has passed. */
+/** A repeatable request. At most one is in flight, and transient errors are retried. */
 export class Asking<T> {
   readonly #question: () => Promise<T>;
   readonly #tell: (answer: Answer<T>) => void;
@@ -37,7 +37,7 @@ export class Asking<T> {
     this.#tell = tell;
   }
 
-  /** Asks now, or as soon as the answer is there that is waited for. */
+  /** Sends the request now, or after the one in flight. */
   async again(): Promise<void> {
     this.#isWanted = true;
     if (this.#isAsking) return;
@@ -57,7 +57,7 @@ export class Asking<T> {
     this.#isAsking = false;
   }
 
-  /** Tells nothing any more. */
+  /** Stops retrying and reporting. */
   end(): void {
     this.#isOver = true;
   }

@@ -1,33 +1,41 @@
 import type { BlockLine } from './answers.ts';
 
-/** Blocks that the page keeps: those of about a minute. */
+/** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;
+/** Extra blocks per request: the known tip, whose signers were provisional, and blocks committed while the request travels. */
+const OVERLAP = 3;
 
-/** Both newest first. A chain that was taken back begins anew: heights above the fresh ones are gone. */
-export function withNewBlocks(known: readonly BlockLine[], fresh: readonly BlockLine[]): readonly BlockLine[] {
-  const oldest = fresh.at(-1)?.height;
-  if (oldest === undefined) return known;
-  const before = known.filter(({ height }) => height < oldest);
-  const isGapless = before.length > 0 && before[0]!.height + 1 === oldest;
-  return [...fresh, ...(isGapless ? before : [])].slice(0, KEPT_BLOCKS);
+/**
+ * Brings the list of recent blocks up to date. Lists are newest first.
+ * @param tip the highest height that a live event reported
+ * @param fetchLatest requests the latest blocks
+ */
+export async function refreshBlocks(
+  known: readonly BlockLine[],
+  tip: number,
+  fetchLatest: (count: number) => Promise<readonly BlockLine[]>,
+): Promise<readonly BlockLine[]> {
+  const count = known.length === 0 ? KEPT_BLOCKS : Math.max(0, tip - known[0]!.height) + OVERLAP;
+  if (count >= KEPT_BLOCKS) return fetchLatest(KEPT_BLOCKS);
+  const fresh = await fetchLatest(count);
+  const joint = known.findIndex(({ hash }) => hash === fresh.at(-1)?.hash);
+  // No common block: more blocks arrived than expected, or the chain was rolled back or replaced.
+  if (joint < 0) return fetchLatest(KEPT_BLOCKS);
+  return [...fresh, ...known.slice(joint + 1)].slice(0, KEPT_BLOCKS);
 }
 
-export type Part = 'proposed' | 'signed' | 'absent';
+/** `none`: the validator was not in the set, or the block's signers are not final yet. */
+export type Participation = 'proposed' | 'signed' | 'missed' | 'none';
 
-/** What a validator did in each of the blocks, in their order. */
-export function partsOf(address: string, blocks: readonly BlockLine[]): Part[] {
-  return blocks.map(({ proposer, signers }) =>
-    proposer === address ? 'proposed' : signers.includes(address) ? 'signed' : 'absent',
-  );
+export function getParticipation(address: string, { proposer, signers, missed }: BlockLine): Participation {
+  if (missed?.includes(address)) return 'missed';
+  if (proposer === address) return 'proposed';
+  return signers.includes(address) ? 'signed' : 'none';
 }
 
-/** Time between neighbours, ms, by the time of the later one; oldest first. */
-export function intervalsOf(blocks: readonly BlockLine[]): { at_ms: number; value: number }[] {
-  return blocks
-    .slice(0, -1)
-    .map((block, i) => {
-      const at_ms = block.timestamp_ms;
-      return { at_ms, value: at_ms - blocks[i + 1]!.timestamp_ms };
-    })
-    .reverse();
+/** The share of blocks that a validator signed, of those with final signers that it had to sign; null if there are none. */
+export function getSignedShare(address: string, blocks: readonly BlockLine[]): number | null {
+  const signed = blocks.filter(({ signers, missed }) => missed !== null && signers.includes(address)).length;
+  const due = signed + blocks.filter(({ missed }) => missed?.includes(address)).length;
+  return due === 0 ? null : signed / due;
 }

@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { BlockLine, Figures } from './answers.ts';
 import { type Answer, ApiError, Asking } from './asking.ts';
-import { intervalsOf, KEPT_BLOCKS, partsOf, withNewBlocks } from './blocks.ts';
-import { lifePath, lived, NO_LIFE, SPAN_ms } from './lifeline.ts';
+import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
+import { lifePath, updateOutages } from './lifeline.ts';
 import { hrefOf, parseRoute, searchTarget } from './route.ts';
+import { mergeSamples, type Sample, SPAN_ms, toPoints } from './samples.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
@@ -73,25 +74,56 @@ const block = (height: number, part: Partial<BlockLine> = {}): BlockLine => ({
   ...part,
 });
 
-test('new blocks join those that are known, and never leave a gap', () => {
-  const heights = (list: readonly BlockLine[]) => list.map(({ height }) => height);
-  const known = [block(3), block(2), block(1)];
-  assert.deepEqual(heights(withNewBlocks(known, [block(5), block(4)])), [5, 4, 3, 2, 1]);
-  assert.deepEqual(heights(withNewBlocks(known, [block(4), block(3)])), [4, 3, 2, 1]);
-  assert.deepEqual(heights(withNewBlocks(known, [block(9)])), [9], 'what lies between is not known');
-  assert.deepEqual(heights(withNewBlocks(known, [block(2)])), [2, 1], 'the chain was taken back');
-  assert.deepEqual(heights(withNewBlocks(known, [])), [3, 2, 1]);
-  const many = Array.from({ length: KEPT_BLOCKS }, (_, i) => block(KEPT_BLOCKS - i));
-  assert.equal(withNewBlocks(many, [block(KEPT_BLOCKS + 1)]).length, KEPT_BLOCKS);
-  assert.deepEqual(intervalsOf([block(4), block(2), block(1)]), [
-    { at_ms: 2_000, value: 1_000 },
-    { at_ms: 4_000, value: 2_000 },
-  ]);
+/** A node at this height. Records the size of each request. */
+function chainAt(height: number, requests: number[] = [], fork = '') {
+  return async (count: number) => {
+    requests.push(count);
+    return Array.from({ length: Math.min(count, height) }, (_, i) =>
+      block(height - i, { hash: `${fork}${height - i}` }),
+    );
+  };
+}
+
+test('the list of blocks stays complete, however many arrive during a request', async () => {
+  const known = await refreshBlocks([], 0, chainAt(100));
+  assert.equal(known.length, KEPT_BLOCKS);
+  for (const height of [100, 101, 102, 103, 104, 150, 500]) {
+    assert.deepEqual(await refreshBlocks(known, 101, chainAt(height)), await chainAt(height)(KEPT_BLOCKS));
+  }
+  assert.equal((await refreshBlocks(known, 101, chainAt(90)))[0]?.height, 90, 'after a rollback');
+  const requests: number[] = [];
+  await refreshBlocks(known, 101, chainAt(102, requests));
+  assert.deepEqual(requests, [4]);
+  assert.deepEqual(
+    await refreshBlocks(known, 101, chainAt(101, [], 'fork')),
+    await chainAt(101, [], 'fork')(KEPT_BLOCKS),
+  );
 });
 
-test('a validator has proposed a block, signed it, or neither', () => {
-  const seen = [block(1, { proposer: ADDRESS, signers: [ADDRESS] }), block(2, { signers: [ADDRESS] }), block(3)];
-  assert.deepEqual(partsOf(ADDRESS, seen), ['proposed', 'signed', 'absent']);
+test('a validator misses only final blocks that it had to sign', () => {
+  const seen = [
+    block(1, { proposer: ADDRESS, signers: [ADDRESS] }),
+    block(2, { signers: [ADDRESS] }),
+    block(3, { missed: [ADDRESS] }),
+    block(4),
+    block(5, { missed: null }),
+  ];
+  assert.deepEqual(
+    seen.map((one) => getParticipation(ADDRESS, one)),
+    ['proposed', 'signed', 'missed', 'none', 'none'],
+  );
+  assert.equal(getSignedShare(ADDRESS, seen), 2 / 3);
+  assert.equal(getSignedShare(ADDRESS, seen.slice(3)), null);
+});
+
+const sample = (time_ms: number): Sample => ({
+  ...{ time_ms, transactions_per_s: null, block_interval_ms: null, commit_ms: null },
+  ...{ mempool_transactions: 0, peers: 3, cpu: { p2p: 0.25 } },
+});
+
+test('history that arrives after live samples is merged before them', () => {
+  const merged = mergeSamples([sample(SPAN_ms + 500)], [sample(0), sample(1_000), sample(SPAN_ms + 500)]);
+  assert.deepEqual(merged, [sample(1_000), sample(SPAN_ms + 500)]);
 });
 
 const actor = (part: Partial<Figures>): Figures => ({
@@ -102,23 +134,21 @@ const actor = (part: Partial<Figures>): Figures => ({
 const death = (at_ms: number) => ({ time: new Date(at_ms).toISOString(), code: 'EXITED', message: '', report: null });
 
 test('a lifeline breaks where its actor was down, for as long as the supervisor says', () => {
-  let line = lived(NO_LIFE, 10_000, actor({}));
-  line = lived(line, 11_000, actor({ phase: 'starting', last_death: death(10_600) }));
-  assert.deepEqual(line.breaks, [{ from_ms: 10_600, to_ms: null, reason: 'EXITED' }]);
-  line = lived(line, 12_000, actor({ last_death: death(10_600), recovery_ms: 700 }));
-  assert.deepEqual(line.breaks, [{ from_ms: 10_600, to_ms: 11_300, reason: 'EXITED' }]);
-  line = lived(line, 13_000, actor({ last_death: death(12_100), recovery_ms: 300 }));
+  let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: death(10_600) }));
+  assert.deepEqual(outages, [{ from_ms: 10_600, to_ms: null, reason: 'EXITED' }]);
+  outages = updateOutages(outages, 12_000, actor({ last_death: death(10_600), recovery_ms: 700 }));
+  assert.deepEqual(outages, [{ from_ms: 10_600, to_ms: 11_300, reason: 'EXITED' }]);
+  outages = updateOutages(outages, 13_000, actor({ last_death: death(12_100), recovery_ms: 300 }));
   assert.deepEqual(
-    line.breaks.map(({ to_ms }) => to_ms),
+    outages.map(({ to_ms }) => to_ms),
     [11_300, 12_400],
   );
-  line = lived(line, 12_000 + SPAN_ms, actor({ last_death: death(12_100), recovery_ms: 300 }));
-  assert.equal(line.breaks.length, 1, 'what is too old leaves');
-  assert.equal(line.samples.length, 3);
+  outages = updateOutages(outages, 12_000 + SPAN_ms, actor({ last_death: death(12_100), recovery_ms: 300 }));
+  assert.equal(outages.length, 1, 'old outages are dropped');
 });
 
-test('the path of a lifeline goes by the share of a core, and has gaps where nothing was heard', () => {
-  const line = { samples: [0, 1_000, 9_000].map((at_ms) => ({ at_ms, cpu: 0.25 })), breaks: [] };
-  assert.equal(lifePath(line, SPAN_ms), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
-  assert.equal(lifePath(NO_LIFE, SPAN_ms), '');
+test('the path of a lifeline shows CPU usage, with gaps where there are no samples', () => {
+  const points = toPoints([0, 1_000, 9_000].map(sample), ({ cpu }) => cpu.p2p ?? null);
+  assert.equal(lifePath(points, SPAN_ms), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
+  assert.equal(lifePath([], SPAN_ms), '');
 });

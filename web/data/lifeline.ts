@@ -1,57 +1,42 @@
 import type { Figures } from './answers.ts';
+import { type Point, SPAN_ms } from './samples.ts';
 
-/** What the page knows of the last minutes of an actor: how much it worked, and when it was down. Both oldest first. */
-export interface Lifeline {
-  readonly samples: readonly { readonly at_ms: number /** Share of a core. */; readonly cpu: number }[];
-  readonly breaks: readonly Break[];
-}
-
-interface Break {
+/** A period in which an actor was down. */
+export interface Outage {
   readonly from_ms: number;
-  /** Null: it is down yet. */
+  /** Null while the actor is still down. */
   readonly to_ms: number | null;
-  /** What it died of. */
+  /** Error code of the crash. */
   readonly reason: string;
 }
 
-/** How far back lifelines reach. */
-export const SPAN_ms = 120_000;
-
-export const NO_LIFE: Lifeline = { samples: [], breaks: [] };
-
-/** The line, one look later. Deaths are dated by the supervisor, so none is missed between two looks. */
-export function lived({ samples, breaks }: Lifeline, at_ms: number, actor: Figures): Lifeline {
-  const from_ms = at_ms - SPAN_ms;
-  return {
-    samples: [...samples.filter((one) => one.at_ms >= from_ms), { at_ms, cpu: actor.cpu ?? 0 }],
-    breaks: withDeath(breaks, actor).filter(({ to_ms }) => to_ms === null || to_ms >= from_ms),
-  };
-}
-
-function withDeath(breaks: readonly Break[], { phase, last_death, recovery_ms }: Figures): readonly Break[] {
-  if (last_death === null) return breaks;
+/** An actor's recent outages, oldest first. The supervisor dates each crash, so one between two events is not missed. */
+export function updateOutages(known: readonly Outage[], nowMs: number, actor: Figures): readonly Outage[] {
+  const { phase, last_death, recovery_ms } = actor;
+  if (last_death === null) return [];
   const from_ms = Date.parse(last_death.time);
-  const to_ms = phase === 'running' ? from_ms + (recovery_ms ?? 0) : null;
-  return [...breaks.filter((one) => one.from_ms < from_ms), { from_ms, to_ms, reason: last_death.code }];
+  const latest = { from_ms, to_ms: phase === 'running' ? from_ms + (recovery_ms ?? 0) : null, reason: last_death.code };
+  const earlier = known.filter((one) => one.from_ms < from_ms).map((one) => ({ ...one, to_ms: one.to_ms ?? from_ms }));
+  return [...earlier, latest].filter(({ to_ms }) => to_ms === null || to_ms >= nowMs - SPAN_ms);
 }
-
-/** Longer silence between two looks is a gap: the page heard nothing. */
-const GAP_ms = 3_500;
 
 /**
- * The line as an SVG path in a box of SPAN_ms × 1, closed at the bottom: the height is the share of a core.
- * @param now_ms the right edge
+ * CPU usage as an SVG path in a box of SPAN_ms × 1, closed at the bottom. Unknown values leave a gap.
+ * @param nowMs the right edge
  */
-export function lifePath({ samples }: Lifeline, now_ms: number): string {
-  const left_ms = now_ms - SPAN_ms;
+export function lifePath(cpu: readonly Point[], nowMs: number): string {
   let path = '';
   let last: number | null = null;
-  for (const { at_ms, cpu } of samples) {
-    const x = Math.round(at_ms - left_ms);
-    const y = (1 - Math.min(1, Math.sqrt(cpu))).toFixed(3);
-    if (last === null || x - last > GAP_ms) path += `${last === null ? '' : `L${last} 1Z`}M${x} 1`;
-    path += `L${x} ${y}`;
+  for (const { at_ms, value } of [...cpu, { at_ms: nowMs, value: null }]) {
+    if (value === null) {
+      if (last !== null) path += `L${last} 1Z`;
+      last = null;
+      continue;
+    }
+    const x = Math.round(at_ms - (nowMs - SPAN_ms));
+    if (last === null) path += `M${x} 1`;
+    path += `L${x} ${(1 - Math.min(1, Math.sqrt(value))).toFixed(3)}`;
     last = x;
   }
-  return last === null ? '' : `${path}L${last} 1Z`;
+  return path;
 }

@@ -1,123 +1,147 @@
 import { batch, signal } from '@preact/signals';
 import type { ActorEvent, BlockLine, LiveEvent, NodeEvent } from './answers.ts';
 import { ask } from './ask.ts';
-import type { ApiError } from './asking.ts';
-import { KEPT_BLOCKS, withNewBlocks } from './blocks.ts';
-import { type Lifeline, lived, NO_LIFE, SPAN_ms } from './lifeline.ts';
+import { type ApiError, Asking } from './asking.ts';
+import { refreshBlocks } from './blocks.ts';
+import { type Outage, updateOutages } from './lifeline.ts';
+import { mergeSamples, type Sample, toSample } from './samples.ts';
 
-/** Views ask again with every block, but not more often than this. */
-const BEAT_ms = 900;
-const AGAIN_ms = 800;
-const TICK_ms = 500;
+/** Minimum time between two refreshes of the blocks, and therefore of the views. */
+const REFRESH_MS = 900;
+const RECONNECT_MS = 800;
+const TICK_MS = 500;
+/** The node sends an event every second. A connection that is silent for this long is treated as lost. */
+const SILENCE_MS = 15_000;
 
-/** How the page hears of the node. `away`: since when it does not, and why; null: the node does not answer at all. */
+/** State of the subscription. When `away`, `reason` says why the node refuses it; null: the node does not respond. */
 export type Connection =
   | { readonly state: 'opening' | 'open' }
   | { readonly state: 'away'; readonly since_ms: number; readonly reason: string | null };
 
 export const connection = signal<Connection>({ state: 'opening' });
-/** The last word of the node about itself. */
+/** The latest `node` event. */
 export const node = signal<NodeEvent | null>(null);
-/** What it said in the last minutes, oldest first. */
-export const past = signal<readonly NodeEvent[]>([]);
-/** By the names of the actors. */
-export const lifelines = signal<Readonly<Record<string, Lifeline>>>({});
-/** The latest ones, newest first. */
+/** Figures of the last two minutes, oldest first. */
+export const samples = signal<readonly Sample[]>([]);
+/** By actor name. */
+export const outages = signal<Readonly<Record<string, readonly Outage[]>>>({});
+/** Recent blocks, newest first. */
 export const blocks = signal<readonly BlockLine[]>([]);
-/** Changes with new blocks: what may have changed with them is asked again. */
+/** Incremented after each refresh of the blocks. Views reload their data when it changes. */
 export const beat = signal(0);
-/** Time by the clock of the node, which dates the blocks. */
+/** Current time by the node's clock, which also dates the blocks. */
 export const now_ms = signal(Date.now());
 
-/** How far the reader's clock is ahead of the node's. */
-let ahead_ms = 0;
-/** The highest block that was heard of. */
-let heard = 0;
-/** Word of every block came since the last ones were fetched: no others are missing than those up to `heard`. */
-let isComplete = false;
-let isLoading = false;
+/** How far the browser's clock is ahead of the node's. */
+let clockOffsetMs = 0;
+/** Height of the latest `block` event. */
+let tip = 0;
+let nextRefreshMs = 0;
 
-/** Follows the node as long as the page is open. */
+const blockLoader = new Asking(
+  async () => {
+    await new Promise((resolve) => setTimeout(resolve, nextRefreshMs - performance.now()));
+    nextRefreshMs = performance.now() + REFRESH_MS;
+    const fetchLatest = async (per_page: number) =>
+      (await ask<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page })).blocks;
+    return refreshBlocks(blocks.value, tip, fetchLatest);
+  },
+  ({ value, error }) => {
+    if (value === undefined || error !== undefined) return;
+    batch(() => {
+      blocks.value = value;
+      beat.value++;
+    });
+  },
+);
+
+const historyLoader = new Asking(
+  () => ask<{ samples: Sample[] }>('v1/node/history'),
+  ({ value }) => {
+    samples.value = mergeSamples(samples.value, value?.samples ?? []);
+  },
+);
+
+/** Follows the node for as long as the page is open. */
 export function follow(): void {
-  listen();
-  void loadBlocks();
+  subscribe(0);
+  loadBlocks();
   setInterval(() => {
-    now_ms.value = Date.now() - ahead_ms;
-  }, TICK_ms);
-  document.addEventListener('visibilitychange', () => void loadBlocks());
+    now_ms.value = Date.now() - clockOffsetMs;
+  }, TICK_MS);
+  document.addEventListener('visibilitychange', loadBlocks);
 }
 
-function listen(): void {
+/** A hidden tab loads nothing. */
+function loadBlocks(): void {
+  if (!document.hidden) void blockLoader.again();
+}
+
+/** @param refusals consecutive attempts that failed although the node responded */
+function subscribe(refusals: number): void {
   const url = new URL('v1/subscribe?events=block,actor,node', document.baseURI);
   url.protocol = url.protocol.replace('http', 'ws');
   const socket = new WebSocket(url);
-  socket.onmessage = ({ data }) => hear(JSON.parse(data) as LiveEvent);
+  const onLost = (): void => {
+    clearTimeout(watchdog);
+    socket.onclose = null;
+    socket.close();
+    void reconnect(connection.value.state === 'open' ? 0 : refusals);
+  };
+  let watchdog = setTimeout(onLost, SILENCE_MS);
+  socket.onclose = onLost;
   socket.onopen = () => {
     connection.value = { state: 'open' };
-    void loadBlocks();
+    loadBlocks();
+    void historyLoader.again();
   };
-  socket.onclose = () => void lose();
+  socket.onmessage = ({ data }) => {
+    clearTimeout(watchdog);
+    watchdog = setTimeout(onLost, SILENCE_MS);
+    onEvent(JSON.parse(data) as LiveEvent);
+  };
 }
 
-async function lose(): Promise<void> {
+const REFUSED = 'The node has reached rpc.max_subscribers, or a proxy does not forward WebSocket connections.';
+
+async function reconnect(refusals: number): Promise<void> {
   const { value: before } = connection;
   const away = before.state === 'away' ? before : ({ state: 'away', since_ms: now_ms.value, reason: null } as const);
   connection.value = away;
-  isComplete = false;
-  // A browser does not tell why a WebSocket was refused: a question to the same part of the API does.
+  // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
   const reason = await ask('v1/node/actors').then(
-    () => 'As many as rpc.max_subscribers allows follow it already.',
+    () => REFUSED,
     ({ passes, message }: ApiError) => (passes ? null : message),
   );
-  connection.value = { ...away, reason };
-  // Who gets no news can still ask.
-  if (reason !== null) void loadBlocks();
-  setTimeout(listen, AGAIN_ms);
+  // After a single refusal, the node may simply have come back between the two attempts.
+  connection.value = { ...away, reason: refusals > 0 ? reason : null };
+  // Without live events, the page polls.
+  if (reason !== null) loadBlocks();
+  setTimeout(() => subscribe(reason === null ? 0 : refusals + 1), RECONNECT_MS);
 }
 
-function hear(event: LiveEvent): void {
-  if (event.event === 'node') batch(() => hearNode(event));
-  if (event.event === 'actor') hearActor(event);
+function onEvent(event: LiveEvent): void {
+  if (event.event === 'node') batch(() => onNodeEvent(event));
+  if (event.event === 'actor') onActorEvent(event);
   if (event.event !== 'block') return;
-  heard = event.height;
-  void loadBlocks();
+  tip = event.height;
+  loadBlocks();
 }
 
-function hearNode(event: NodeEvent): void {
-  const { time_ms, actors } = event;
-  ahead_ms = Date.now() - time_ms;
-  node.value = event;
-  past.value = [...past.value.filter((one) => one.time_ms > time_ms - SPAN_ms), event];
-  lifelines.value = Object.fromEntries(
-    actors.map((actor) => [actor.name, lived(lifelines.value[actor.name] ?? NO_LIFE, time_ms, actor)]),
+function onNodeEvent(event: NodeEvent): void {
+  clockOffsetMs = Date.now() - event.time_ms;
+  // The list is empty when the supervisor did not respond in time.
+  const actors = event.actors.length > 0 ? event.actors : (node.value?.actors ?? []);
+  node.value = { ...event, actors };
+  samples.value = mergeSamples(samples.value, [toSample(event)]);
+  outages.value = Object.fromEntries(
+    actors.map((actor) => [actor.name, updateOutages(outages.value[actor.name] ?? [], event.time_ms, actor)]),
   );
 }
 
-/** A death is shown at once, its figures follow within the second. */
-function hearActor({ name, phase, restarts }: ActorEvent): void {
+/** Shows a crash immediately. Its details follow with the next `node` event. */
+function onActorEvent({ name, phase, restarts }: ActorEvent): void {
   if (node.value === null) return;
   const actors = node.value.actors.map((one) => (one.name === name ? { ...one, phase, restarts } : one));
   node.value = { ...node.value, actors };
-}
-
-/** Fetches the blocks that are missing: one question at a time, and none while nobody looks. */
-async function loadBlocks(): Promise<void> {
-  if (isLoading || document.hidden) return;
-  isLoading = true;
-  const missing = isComplete ? heard - (blocks.value[0]?.height ?? 0) : KEPT_BLOCKS;
-  const per_page = Math.min(KEPT_BLOCKS, Math.max(1, missing));
-  try {
-    const answer = await ask<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page });
-    isComplete = connection.value.state === 'open';
-    batch(() => {
-      blocks.value = withNewBlocks(blocks.value, answer.blocks);
-      beat.value++;
-    });
-  } catch {
-    // That the node is away is told by the connection, and its return asks again.
-  }
-  setTimeout(() => {
-    isLoading = false;
-    if (heard > (blocks.value[0]?.height ?? 0)) void loadBlocks();
-  }, BEAT_ms);
 }

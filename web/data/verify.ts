@@ -39,14 +39,14 @@ export function proofOf(address: string): Promise<ProofDocument> {
  * @param blockHash of the block of the proof, from somebody who is trusted; empty: the last header, or genesis
  * @throws ApiError with the code of the light client
  */
-export async function verify(proof: ProofDocument, blockHash: string): Promise<Proven> {
+export async function verify(address: string, proof: ProofDocument, blockHash: string): Promise<Proven> {
   const known = trustedOf(proof.network_id);
   const trust = await (async (): Promise<Question['trust']> => {
     if (blockHash !== '') return { kind: 'block', hash: blockHash };
     if (known !== null) return { kind: 'header', header: known.header };
     return { kind: 'genesis', genesis: await (await fetch('v1/genesis')).text() };
   })();
-  const proven = await answerOf({ proof, trust });
+  const proven = await answerOf({ proof, address, trust });
   const since_ms = known !== null && blockHash === '' ? known.since_ms : Date.now();
   const trusted: Trusted = { header: proven.header, height: proof.height, since_ms };
   localStorage.setItem(keyOf(proof.network_id), JSON.stringify(trusted));

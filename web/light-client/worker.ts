@@ -11,7 +11,7 @@ import {
   trustHeader,
   verifyStateProof,
 } from '../../actors/pocket/chain/library.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 
 /**
@@ -25,6 +25,8 @@ declare const KERNELS: Readonly<Record<string, string>>;
 export interface Question {
   /** Answer of /v1/proof/account. */
   readonly proof: unknown;
+  /** Hex address that the proof must be about. */
+  readonly address: string;
   readonly trust:
     | { readonly kind: 'genesis'; readonly genesis: string }
     /** Canonical bytes, hex. */
@@ -51,11 +53,13 @@ addEventListener('message', ({ data }: MessageEvent<Question>) => {
   });
 });
 
-async function answer({ proof: document, trust }: Question): Promise<Proven> {
+async function answer({ proof: document, address, trust }: Question): Promise<Proven> {
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
-  const { value } = verifyStateProof(proof, trustOf(trust));
+  const { tree, key, value } = verifyStateProof(proof, trustOf(trust));
+  if (tree !== 'account' || toHex(key) !== address)
+    throw new CodedError('PROOF_WRONG', 'The node returned a proof for a different account.');
   const { stateHash, stateTreeHashes } = decodeHeader(proof.header);
   return {
     amount: String(value !== null && 'account' in value ? value.account.amount : 0n),

@@ -3,12 +3,12 @@ import type { Answer, ApiError } from '../data/asking.ts';
 
 interface AnsweredProps<T> {
   readonly answer: Answer<T>;
-  /** What is waited for, as in "Loading the block". */
+  /** Completes the text "Loading …". */
   readonly what: string;
   readonly children: (value: T) => ComponentChildren;
 }
 
-/** Shows an answer, or that it is on its way, or why there is none. An older answer stays while a newer one fails. */
+/** Shows a response, a loading indicator or an error. The last response stays visible during a transient error. */
 export function Answered<T>({ answer: { value, error }, what, children }: AnsweredProps<T>) {
   if (value !== undefined) return <>{children(value)}</>;
   return error === undefined ? <Loading what={what} /> : <Failure error={error} />;
@@ -28,7 +28,7 @@ export function Loading({ what }: { what: string }) {
 export function Failure({ error }: { error: ApiError }) {
   return (
     <div class={error.passes ? 'notice warn' : 'notice'} role="status">
-      <strong>{error.passes ? 'Not now. The page asks again by itself.' : 'There is nothing to show.'}</strong>
+      <strong>{error.passes ? 'Temporarily unavailable. Retrying.' : 'Nothing to show.'}</strong>
       <p>
         {error.message} <code>{error.code}</code>
       </p>

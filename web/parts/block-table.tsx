@@ -14,7 +14,7 @@ export function BlockTable({ blocks }: { blocks: readonly BlockLine[] }) {
         <thead>
           <tr>
             <th class="end">Block</th>
-            <th>When</th>
+            <th>Age</th>
             <th class="end">Transactions</th>
             <th class="end wide">Size</th>
             <th class="end wide">Signers</th>
@@ -34,7 +34,8 @@ export function BlockTable({ blocks }: { blocks: readonly BlockLine[] }) {
               <td class="end number">{one.transactions === null ? UNKNOWN : number(one.transactions)}</td>
               <td class="end wide number">{one.size_bytes === null ? UNKNOWN : bytes(one.size_bytes)}</td>
               <td class="end wide number">
-                {one.round > 0 && <span class="tag warn">round {one.round}</span>} {number(one.signers.length)}
+                {one.round > 0 && <span class="tag warn">round {one.round}</span>}{' '}
+                {one.missed === null ? 'pending' : number(one.signers.length)}
               </td>
               <td class="wide">
                 <Address value={one.proposer} />

@@ -1,10 +1,11 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
-import { clockTime } from '../text/format.ts';
+import type { Point } from '../data/samples.ts';
+import { clockTime, count } from '../text/format.ts';
 
 interface ChartProps {
-  /** Oldest first; null where nothing is known. */
-  readonly points: readonly { readonly at_ms: number; readonly value: number | null }[];
+  /** Oldest first. */
+  readonly points: readonly Point[];
   readonly span_ms: number;
   readonly now_ms: number;
   /** The value as text, with its unit. */
@@ -13,11 +14,14 @@ interface ChartProps {
 }
 
 const HEIGHT_px = 132;
-const AXIS_px = 46;
-/** The scale ends there or higher, so that a quiet network has different numbers on it. */
+const LABEL_MARGIN_S = 24;
+const CHARACTER_PX = 7;
+/** Whole steps only: fractions would round to the same label. */
+const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
+/** Minimum top of the scale, so that an idle network still has distinct labels. */
 const LEAST_TOP = 2;
 
-/** A line over the last minutes that moves with them. */
+/** A line chart over a sliding time window. */
 export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
   const box = useRef<HTMLDivElement>(null);
   const readout = useRef<HTMLParagraphElement>(null);
@@ -25,7 +29,7 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
   const right_ms = useRef(now_ms);
   right_ms.current = now_ms;
 
-  // What it draws comes by setData
+  // Created once; new points arrive through setData.
   useEffect(() => {
     const element = box.current!;
     const range = (): [number, number] => [(right_ms.current - span_ms) / 1_000, right_ms.current / 1_000];
@@ -50,9 +54,11 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
 
   const known = points.flatMap(({ value }) => (value === null ? [] : [value]));
   const summary =
-    known.length === 0 ? 'no values yet' : `now ${text(known.at(-1)!)}, highest ${text(Math.max(...known))}`;
+    known.length === 0
+      ? 'no values yet'
+      : `${count(known.length, 'value')}, latest ${text(known.at(-1)!)}, highest ${text(Math.max(...known))}`;
   return (
-    <div class="chart" ref={box} role="img" aria-label={`${label} in the last minutes: ${summary}`}>
+    <div class="chart" ref={box} role="img" aria-label={`${label} over the last two minutes: ${summary}`}>
       <p class="readout number" ref={readout} />
     </div>
   );
@@ -72,13 +78,15 @@ function optionsOf(width: number, range: () => [number, number], text: (value: n
       {
         ...axis,
         size: 22,
-        space: 70,
+        space: 95,
         grid: { show: false },
-        values: (_plot, ticks) => ticks.map((at) => clockTime(at * 1_000)),
+        // A label at the right edge would be cut.
+        values: (_plot, ticks) => ticks.map((at) => (range()[1] - at < LABEL_MARGIN_S ? '' : clockTime(at * 1_000))),
       },
       {
         ...axis,
-        size: AXIS_px,
+        size: (_plot, labels) => 12 + CHARACTER_PX * Math.max(1, ...(labels ?? []).map(({ length }) => length)),
+        incrs: Y_STEPS,
         space: 34,
         grid: { stroke: color('--line'), width: 1 },
         values: (_plot, ticks) => ticks.map(text),

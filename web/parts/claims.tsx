@@ -4,7 +4,7 @@ import { beat } from '../data/live.ts';
 import { number } from '../text/format.ts';
 import { Answered, Empty } from './answered.tsx';
 import { Pager } from './pager.tsx';
-import { Address, Amount, Height } from './values.tsx';
+import { Address, Amount, ChainText, Height } from './values.tsx';
 
 const LINES = 25;
 
@@ -14,13 +14,13 @@ interface ClaimsAnswer {
 }
 
 interface ClaimsProps {
-  /** Whose; left out: of all. */
+  /** Filter; all claims if omitted. */
   readonly parties?: { readonly servicer?: string; readonly application?: string };
-  /** Left out: only the first ones are shown. */
+  /** If omitted, only the first page is shown, without a pager. */
   readonly page?: number;
 }
 
-/** What servicers have claimed for relays and is not paid yet. */
+/** Relay claims that are not settled yet. */
 export function Claims({ parties, page }: ClaimsProps) {
   const question = { ...parties, page: page ?? 1, per_page: LINES };
   const answer = useAnswer<ClaimsAnswer>('v1/query/claims', question, beat.value);
@@ -38,19 +38,19 @@ export function Claims({ parties, page }: ClaimsProps) {
 
 function ClaimTable({ claims }: { claims: readonly Claim[] }) {
   if (claims.length === 0) {
-    return <Empty>No claim waits to be paid. One comes at the end of a session in which relays were served.</Empty>;
+    return <Empty>No open claims. Servicers submit claims after each session in which they served relays.</Empty>;
   }
   return (
     <div class="scroll">
-      <table>
+      <table class="cards">
         <thead>
           <tr>
             <th>Servicer</th>
             <th class="wide">Application</th>
             <th class="wide">Service</th>
-            <th class="wide end">Session from</th>
+            <th class="wide end">Session start</th>
             <th class="end">Amount</th>
-            <th class="end">Settled at block</th>
+            <th class="end">Settles at block</th>
           </tr>
         </thead>
         <tbody>
@@ -62,14 +62,16 @@ function ClaimTable({ claims }: { claims: readonly Claim[] }) {
               <td class="wide">
                 <Address value={claim.application} />
               </td>
-              <td class="wide">{claim.service}</td>
+              <td class="wide">
+                <ChainText value={claim.service} />
+              </td>
               <td class="wide end">
                 <Height value={claim.session_height} />
               </td>
               <td class="end">
                 <Amount upokt={claim.amount} />
               </td>
-              <td class="end number">
+              <td class="end number" data-label="Settles at block">
                 {claim.proved && <span class="tag up">proved</span>} {number(claim.settle_height)}
               </td>
             </tr>

@@ -1,12 +1,12 @@
 import { number } from '../text/format.ts';
 import { fieldName } from '../text/message.ts';
 import { Facts } from './facts.tsx';
-import { Address, Amount, Hex } from './values.tsx';
+import { Address, Amount, ChainText, Hex } from './values.tsx';
 
-/** The value of a field, whatever message it is of. What users wrote is text. */
+/** The value of a field of any message type. */
 export function Field({ name, value }: { name: string; value: unknown }) {
   if (name === 'amount' && typeof value === 'string') return <Amount upokt={value} />;
-  if (Array.isArray(value)) return <>{value.join(', ')}</>;
+  if (Array.isArray(value)) return <ChainText value={value.join(', ')} />;
   if (typeof value === 'object' && value !== null) {
     const fields = Object.entries(value);
     return (
@@ -15,7 +15,9 @@ export function Field({ name, value }: { name: string; value: unknown }) {
   }
   if (typeof value === 'number') return <>{number(value)}</>;
   const text = String(value);
+  // A URL is free text, even if it looks like an address.
+  if (name === 'service_url') return <ChainText value={text} />;
   if (/^[0-9a-f]{40}$/.test(text)) return <Address value={text} isWhole />;
   if (/^[0-9a-f]{64,}$/.test(text)) return <Hex value={text} what={fieldName(name).toLowerCase()} isWhole />;
-  return <>{text}</>;
+  return <ChainText value={text} />;
 }

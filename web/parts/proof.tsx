@@ -11,7 +11,7 @@ type State =
   | { readonly step: 'proven'; readonly proof: ProofDocument; readonly proven: Proven }
   | { readonly step: 'refused'; readonly proof: ProofDocument | null; readonly error: ApiError };
 
-/** Lets the reader's own browser check the balance, instead of believing the node. */
+/** Verifies a balance in the browser with the light client. */
 export function Proof({ address }: { address: string }) {
   const [state, setState] = useState<State>({ step: 'idle' });
   const check = async (known: ProofDocument | null, blockHash: string): Promise<void> => {
@@ -19,7 +19,7 @@ export function Proof({ address }: { address: string }) {
     let proof = known;
     try {
       proof ??= await proofOf(address);
-      setState({ step: 'proven', proof, proven: await verify(proof, blockHash) });
+      setState({ step: 'proven', proof, proven: await verify(address, proof, blockHash) });
     } catch (error) {
       setState({ step: 'refused', proof, error: error as ApiError });
     }
@@ -33,14 +33,14 @@ export function Proof({ address }: { address: string }) {
           {state.step === 'working' ? 'Verifying…' : state.step === 'idle' ? 'Verify this balance' : 'Verify again'}
         </button>
         {state.step === 'idle' && (
-          <span class="soft"> Your browser checks it by the signatures of the validators, and believes no node.</span>
+          <span class="soft"> Your browser checks a Merkle proof and the validators' signatures.</span>
         )}
       </p>
     </div>
   );
 }
 
-/** What the balance rests on, from the value down to what was believed before. */
+/** The chain of evidence, from the balance to the trusted header. */
 function Evidence({ proof, proven }: { proof: ProofDocument; proven: Proven }) {
   const since_ms = trustedOf(proof.network_id)?.since_ms ?? Date.now();
   return (
@@ -49,24 +49,23 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: Proven }) {
         <svg class="seal" viewBox="0 0 16 16" aria-hidden="true">
           <path d="M3 8.500 6.500 12 13 4.500" />
         </svg>
-        Proven by your browser
+        Verified by your browser
       </h2>
       <ol>
         <li>
-          <Amount upokt={proven.amount} /> stands in the trie of accounts{' '}
-          <Hex value={proven.root} what="root of accounts" />
+          <Amount upokt={proven.amount} /> is in the account trie <Hex value={proven.root} what="account trie root" />
         </li>
         <li>
-          which is part of the state <Hex value={proven.state_hash} what="hash of the state" />
+          which is part of the state <Hex value={proven.state_hash} what="state hash" />
         </li>
         <li>
-          of block <Height value={proof.height} /> <Hex value={proof.block_hash} what="hash of the block" />
+          of block <Height value={proof.height} /> <Hex value={proof.block_hash} what="block hash" />
         </li>
         <li>
-          which {number(proven.signers)} of {count(proven.validators, 'validator')} have signed,
+          which {number(proven.signers)} of {count(proven.validators, 'validator')} signed.
         </li>
         <li>
-          and these your browser trusts, header by header, since <Time at_ms={since_ms} />.
+          Your browser first trusted this chain of headers <Time at_ms={since_ms} />.
         </li>
       </ol>
     </>
@@ -80,12 +79,12 @@ interface RefusalProps {
   readonly again: (blockHash: string) => void;
 }
 
-/** Validators that changed while nobody looked are believed by a hash that the reader has from elsewhere. */
+/** If the validator set changed too much since the trusted header, the user supplies a trusted block hash. */
 function Refusal({ proof, error, again }: RefusalProps) {
   const isUntrusted = proof !== null && error.code.startsWith('LIGHT_');
   return (
     <div class="notice down">
-      <strong>Not proven.</strong>
+      <strong>Verification failed.</strong>
       <p>
         {error.message} <code>{error.code}</code>
       </p>
@@ -98,7 +97,7 @@ function Refusal({ proof, error, again }: RefusalProps) {
           }}
         >
           <label>
-            Hash of block {number(proof.height)}, from another node or somebody that you trust
+            Hash of block {number(proof.height)}, from another node or a source that you trust
             <input name="hash" required pattern="\s*(0[xX])?[0-9a-fA-F]{64}\s*" autocomplete="off" spellcheck={false} />
           </label>
           <button type="submit">Trust this block</button>

@@ -5,7 +5,7 @@ import { count, number } from '../text/format.ts';
 /** The lowest bar: a block without transactions is a block. */
 const LEAST = 0.04;
 
-/** The last blocks as bars: as high as they have transactions, and marked where a round was lost. */
+/** Recent blocks as bars. The height shows the transaction count; blocks that needed extra rounds are marked. */
 export function Pulse({ blocks }: { blocks: readonly BlockLine[] }) {
   const most = Math.max(1, ...blocks.map(({ transactions }) => transactions ?? 0));
   const total = blocks.reduce((sum, { transactions }) => sum + (transactions ?? 0), 0);
@@ -15,7 +15,7 @@ export function Pulse({ blocks }: { blocks: readonly BlockLine[] }) {
       <div aria-hidden="true">
         {blocks.map(({ height, transactions, round }) => {
           const share = Math.max(LEAST, Math.sqrt((transactions ?? 0) / most));
-          const lost = round > 0 ? `, decided in round ${round}` : '';
+          const lost = round > 0 ? `, committed in round ${round}` : '';
           return (
             <a
               key={height}

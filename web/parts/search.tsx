@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { searchTarget } from '../data/route.ts';
 
-/** One field for all that the chain has. The key / leads to it. */
+/** The search field. The / key focuses it. */
 export function Search() {
   const field = useRef<HTMLInputElement>(null);
   const [isUnknown, setUnknown] = useState(false);
@@ -42,7 +42,7 @@ export function Search() {
         />
         {isUnknown && (
           <p id="search-hint" role="alert">
-            Write a height (812), an address (40 hex digits), a hash (64), or the name of a parameter.
+            Enter a height (812), an address (40 hex digits), a hash (64 hex digits) or a parameter name.
           </p>
         )}
       </form>

@@ -3,14 +3,16 @@ import { useAnswer } from '../data/ask.ts';
 import { beat, blocks } from '../data/live.ts';
 import { number } from '../text/format.ts';
 import { Answered } from './answered.tsx';
-import { Address } from './values.tsx';
+import { Address, ChainText } from './values.tsx';
 
-/** Who serves an application at present, and how far its session is. */
+/** An application's current servicers, and the progress of its session. */
 export function Session({ application, chain }: { application: string; chain: string }) {
   const answer = useAnswer<Answer>('v1/client/get_session', { app_address: application, chain }, beat.value);
   return (
     <div class="session">
-      <h3>Service {chain}</h3>
+      <h3>
+        Service <ChainText value={chain} />
+      </h3>
       <Answered answer={answer} what="session">
         {({ session_number, session_height, num_session_blocks, servicers }) => {
           const [first, length] = [session_height, num_session_blocks];
@@ -19,14 +21,17 @@ export function Session({ application, chain }: { application: string; chain: st
             <>
               <p class="soft">
                 Session {number(session_number)}, blocks {number(first)} to {number(first + length - 1)}{' '}
-                <progress max={length} value={done} aria-label="Blocks of the session">
+                <progress max={length} value={done} aria-label="Session progress">
                   {done} of {length}
                 </progress>
               </p>
               <ul class="plain">
                 {servicers.map(({ address, service_url }) => (
                   <li key={address}>
-                    <Address value={address} /> <span class="soft">{service_url}</span>
+                    <Address value={address} />{' '}
+                    <span class="soft">
+                      <ChainText value={service_url} />
+                    </span>
                   </li>
                 ))}
               </ul>

@@ -6,9 +6,9 @@ import { Address, Amount, Height, Hex } from './values.tsx';
 
 interface TransactionsProps {
   readonly transactions: readonly Transaction[];
-  /** Whose list it is: what this address received is told from what it sent. */
+  /** The account whose list this is. Amounts that it received are highlighted. */
   readonly of?: string;
-  /** Within a block the height is known. */
+  /** False for the transactions of a single block. */
   readonly hasHeights?: boolean;
 }
 
@@ -16,12 +16,12 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
   if (transactions.length === 0) return <Empty>No transactions.</Empty>;
   return (
     <div class="scroll">
-      <table>
+      <table class="cards">
         <thead>
           <tr>
             {hasHeights && <th class="end">Block</th>}
             <th>Transaction</th>
-            <th>What</th>
+            <th>Type</th>
             <th class="wide">From</th>
             <th class="wide">To</th>
             <th class="end">Amount</th>
@@ -31,7 +31,7 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
           {transactions.map((one) => (
             <tr key={one.tx.hash}>
               {hasHeights && (
-                <td class="end">
+                <td class="end" data-label="Block">
                   <Height value={one.height} />
                 </td>
               )}
@@ -61,6 +61,12 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
 function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {
   const { message } = transaction.tx.txMsg;
   if (!('amount' in message)) return <span class="soft">{UNKNOWN}</span>;
+  if (transaction.result_code !== 0)
+    return (
+      <s>
+        <Amount upokt={message.amount} />
+      </s>
+    );
   const isReceived = of !== undefined && transaction.recipient_addr === of && transaction.signer_addr !== of;
   return (
     <span class={isReceived ? 'received' : undefined}>

@@ -1,15 +1,15 @@
 import { now_ms } from '../data/live.ts';
 import { hrefOf } from '../data/route.ts';
-import { ago, moment, number, pokt, shortened, UNKNOWN } from '../text/format.ts';
+import { ago, escapeInvisible, moment, number, pokt, shortened, UNKNOWN } from '../text/format.ts';
 import { Copy } from './copy.tsx';
 
 interface HexProps {
   readonly value: string;
-  /** What it is, for those who copy it. */
+  /** Label for the copy button. */
   readonly what: string;
-  /** View that has more about it. */
+  /** The view to link to. */
   readonly view?: string;
-  /** Shows all of it. */
+  /** Shows the value unshortened. */
   readonly isWhole?: boolean;
 }
 
@@ -35,6 +35,11 @@ export function Address({ value, isWhole }: { value: string; isWhole?: boolean }
   return <Hex value={value} what="address" view="account" isWhole={isWhole ?? false} />;
 }
 
+/** Text that a user wrote into the chain. It is never markup or a link, and cannot affect the text around it. */
+export function ChainText({ value }: { value: string }) {
+  return <bdi class="written">{escapeInvisible(value)}</bdi>;
+}
+
 export function Height({ value }: { value: number | bigint }) {
   return (
     <a class="number" href={hrefOf('block', value)}>
@@ -43,17 +48,18 @@ export function Height({ value }: { value: number | bigint }) {
   );
 }
 
-/** @param upokt as the API gives it, which is what is copied: commands take uPOKT */
+/** @param upokt as returned by the API. This is the value that is copied, because commands take uPOKT */
 export function Amount({ upokt }: { upokt: string }) {
+  const text = pokt(upokt);
   return (
-    <span class="amount number">
-      {pokt(upokt)} <small>POKT</small>
+    <span class="amount number" style={{ '--characters': text.length }}>
+      {text} <small>POKT</small>
       <Copy value={upokt} what="amount in uPOKT" />
     </span>
   );
 }
 
-/** When something was: how long ago, and exactly. */
+/** A relative time, with the exact time as its tooltip. */
 export function Time({ at_ms, isWhole = false }: { at_ms: number; isWhole?: boolean }) {
   const exact = moment(at_ms);
   const since = ago(at_ms, now_ms.value);

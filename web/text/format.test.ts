@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ago, bytes, count, duration, number, pokt, shortened } from './format.ts';
+import { ago, bytes, count, duration, escapeInvisible, number, pokt, shortened } from './format.ts';
 
 /** Digits and their order, whatever the locale of the machine writes between them. */
 const digits = (text: string): string => text.replaceAll(/[^\d-]/g, '');
@@ -21,6 +21,10 @@ test('times get the unit that people would use', () => {
   assert.equal(duration(12 * 86_400_000 + 4 * 3_600_000), '12 d 4 h');
   assert.equal(duration(-5), '0 ms', 'the clock of a proposer may be ahead');
   assert.deepEqual([ago(1_000, 1_400), ago(1_000, 13_400)], ['now', '12 s ago']);
+});
+
+test('invisible characters are shown as escapes', () => {
+  assert.equal(escapeInvisible('é\u202eevil\n<b>'), 'é\\u{202e}evil\\u{a}<b>');
 });
 
 test('sizes, counts and hashes are short', () => {

@@ -72,7 +72,12 @@ export function count(value: number, one: string, many = `${one}s`): string {
   return `${number(value)} ${value === 1 ? one : many}`;
 }
 
-/** The ends of a long hash: enough to tell it from its neighbours. */
+/** Makes control and formatting characters visible, so that text from the chain cannot hide or reorder anything. */
+export function escapeInvisible(text: string): string {
+  return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (char) => `\\u{${char.codePointAt(0)!.toString(16)}}`);
+}
+
+/** The start and end of a long hash. */
 export function shortened(hex: string): string {
   return hex.length > 20 ? `${hex.slice(0, 8)}…${hex.slice(-6)}` : hex;
 }

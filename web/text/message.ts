@@ -1,17 +1,17 @@
-/** What transactions are called, by the ends of their message types. */
+/** Display names, by the suffix of the message type. */
 const NAMES: Readonly<Record<string, string>> = {
-  Send: 'Payment',
+  Send: 'Transfer',
   Stake: 'Stake',
-  EditStake: 'Change of stake',
+  EditStake: 'Edit stake',
   Unstake: 'Unstake',
   Pause: 'Pause',
-  Unpause: 'End of pause',
-  Delegate: 'Gateway allowed',
-  Undelegate: 'Gateway removed',
-  Claim: 'Claim for relays',
-  Proof: 'Proof of a relay',
-  DoubleSign: 'Evidence of double signing',
-  ChangeParameter: 'Change of a parameter',
+  Unpause: 'Unpause',
+  Delegate: 'Delegate to gateway',
+  Undelegate: 'Undelegate from gateway',
+  Claim: 'Relay claim',
+  Proof: 'Relay proof',
+  DoubleSign: 'Double-sign evidence',
+  ChangeParameter: 'Parameter change',
 };
 
 export function messageName(type: string): string {

@@ -11,7 +11,7 @@ import { Session } from '../parts/session.tsx';
 import { Standing } from '../parts/standing.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
-import { Address, Amount, Height, Hex } from '../parts/values.tsx';
+import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';
 import { number, pokt, UNKNOWN } from '../text/format.ts';
 
 const LINES = 25;
@@ -20,11 +20,10 @@ const FIRST = 10;
 
 interface BalancesAnswer {
   readonly balances: readonly Balance[];
-  readonly total_balances: number;
   readonly total_pages: number;
 }
 
-/** All that an address is and did. */
+/** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
   const history = useAnswer<BalancesAnswer>('v1/query/balances', { address, per_page: FIRST }, beat.value);
   return (
@@ -34,7 +33,7 @@ export function Account({ id: address, page }: Route) {
         <Hex value={address} what="address" isWhole />
       </p>
       <Answered answer={history} what="account">
-        {({ balances, total_balances, total_pages }) => (
+        {({ balances, total_pages }) => (
           <>
             <p class="huge">
               <Amount upokt={balances[0]?.amount ?? '0'} />
@@ -43,12 +42,11 @@ export function Account({ id: address, page }: Route) {
             {ROLES.map(([route, name]) => (
               <Role key={route} route={route} name={name} address={address} />
             ))}
-            {/* Whatever it sends or gets changes its balance: only then its transactions are asked again. */}
-            <History address={address} page={page} changed={balances[0]?.height} />
+            <History address={address} page={page} />
             <section>
               <header class="title">
-                <h2>Balance by block</h2>
-                {total_pages > 1 && <a href={hrefOf('balances', address)}>All {number(total_balances)}</a>}
+                <h2>Balance history</h2>
+                {total_pages > 1 && <a href={hrefOf('balances', address)}>Show all</a>}
               </header>
               <BalanceTable balances={balances} isEnd={total_pages === 1} />
             </section>
@@ -63,7 +61,7 @@ export function Balances({ id: address, page }: Route) {
   const answer = useAnswer<BalancesAnswer>('v1/query/balances', { address, page, per_page: LINES });
   return (
     <>
-      <Title>Balance by block</Title>
+      <Title>Balance history</Title>
       <p class="lead">
         <Address value={address} isWhole />
       </p>
@@ -79,15 +77,15 @@ export function Balances({ id: address, page }: Route) {
   );
 }
 
-/** @param isEnd before the last of them there was nothing; else it is not known here what that one changed */
+/** @param isEnd true if the last row is the account's first balance; otherwise the change in that row is unknown */
 function BalanceTable({ balances, isEnd }: { balances: readonly Balance[]; isEnd: boolean }) {
-  if (balances.length === 0) return <Empty>It never had anything.</Empty>;
+  if (balances.length === 0) return <Empty>This account has never held funds.</Empty>;
   return (
     <div class="scroll">
-      <table>
+      <table class="cards">
         <thead>
           <tr>
-            <th class="end">From block</th>
+            <th class="end">Block</th>
             <th class="end">Change</th>
             <th class="end">Balance</th>
           </tr>
@@ -95,11 +93,13 @@ function BalanceTable({ balances, isEnd }: { balances: readonly Balance[]; isEnd
         <tbody>
           {balances.map(({ height, amount }, i) => (
             <tr key={height}>
-              <td class="end">{height === 0 ? 'genesis' : <Height value={height} />}</td>
-              <td class="end">
+              <td class="end" data-label="Block">
+                {height === 0 ? 'genesis' : <Height value={height} />}
+              </td>
+              <td class="end" data-label="Change">
                 <Change from={balances[i + 1]?.amount ?? (isEnd ? '0' : null)} to={amount} />
               </td>
-              <td class="end">
+              <td class="end" data-label="Balance">
                 <Amount upokt={amount} />
               </td>
             </tr>
@@ -121,8 +121,12 @@ interface AccountTxsAnswer {
   readonly total_pages: number;
 }
 
-function History({ address, page, changed }: { address: string; page: number; changed: unknown }) {
-  const answer = useAnswer<AccountTxsAnswer>('v1/query/account_txs', { address, page, per_page: LINES }, changed);
+function History({ address, page }: { address: string; page: number }) {
+  const answer = useAnswer<AccountTxsAnswer>(
+    'v1/query/account_txs',
+    { address, page, per_page: LINES },
+    page === 1 ? beat.value : 0,
+  );
   return (
     <section>
       <h2>Transactions</h2>
@@ -138,7 +142,7 @@ function History({ address, page, changed }: { address: string; page: number; ch
   );
 }
 
-/** As what an address can be staked, by the names of the routes. */
+/** Staking roles, by route name. */
 const ROLES = [
   ['validator', 'Validator'],
   ['app', 'Application'],
@@ -159,11 +163,11 @@ function Role({ route, name, address }: { route: string; name: string; address: 
       <Facts
         facts={[
           ['Stake', <Amount key="stake" upokt={actor.staked_amount} />],
-          ['Service URL', actor.service_url || 'none'],
-          ['Services', chains.join(', ') || 'none'],
-          ['Stake goes back to', <Address key="output" value={actor.output_addr} isWhole />],
+          ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
+          ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
+          ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
-          ...(route === 'validator' ? [['Blocks missed in a row', number(actor.missed_blocks)] as const] : []),
+          ...(route === 'validator' ? [['Consecutive missed blocks', number(actor.missed_blocks)] as const] : []),
           ...(gateways.length > 0
             ? [['Gateways', gateways.map((one) => <Address key={one} value={one} />)] as const]
             : []),
@@ -172,7 +176,7 @@ function Role({ route, name, address }: { route: string; name: string; address: 
       {route === 'app' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
       {(route === 'app' || route === 'servicer') && (
         <>
-          <h3>Claims for relays</h3>
+          <h3>Relay claims</h3>
           <Claims parties={route === 'app' ? { application: address } : { servicer: address }} />
         </>
       )}

@@ -1,4 +1,4 @@
-import type { Block as BlockAnswer, Transaction } from '../data/answers.ts';
+import type { Block as BlockAnswer, BlockLine, Transaction } from '../data/answers.ts';
 import { useAnswer } from '../data/ask.ts';
 import { blocks } from '../data/live.ts';
 import { hrefOf, type Route } from '../data/route.ts';
@@ -8,7 +8,7 @@ import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
-import { Address, Hex, Time } from '../parts/values.tsx';
+import { Address, ChainText, Hex, Time } from '../parts/values.tsx';
 import { count, number } from '../text/format.ts';
 
 const LINES = 25;
@@ -17,32 +17,43 @@ const LINES = 25;
 export function Block({ id, page }: Route) {
   const asked = Number(id);
   const isFirst = asked === 0;
-  // For the API height 0 is the latest block: the first one, which is genesis unless the node began later, is asked for by its hash.
-  const first = useAnswer<BlocksAnswer>(isFirst ? 'v1/query/blocks' : null, { per_page: 1, sort: 'asc' });
+  // The API reads height 0 as the latest block. The first block, genesis unless the node started from a snapshot, is found by hash.
+  const first = useAnswer<BlocksAnswer>('v1/query/blocks', { per_page: 1, sort: 'asc' });
+  // Reloads until the next block, which makes the signers final, is committed.
+  const progress = Math.min(blocks.value[0]?.height ?? 0, asked + 1);
   const hash = first.value?.blocks[0]?.hash;
   const isKnown = !isFirst || hash !== undefined;
-  const answer = useAnswer<BlockAnswer>(isKnown ? 'v1/query/block' : null, isFirst ? { hash } : { height: asked });
+  const answer = useAnswer<BlockAnswer>(
+    isKnown ? 'v1/query/block' : null,
+    isFirst ? { hash } : { height: asked },
+    Math.max(asked - 1, Math.min(progress, asked)),
+  );
   const height = answer.value?.block.block_header.height ?? asked;
+  const position = height - (first.value?.blocks[0]?.height ?? Number.POSITIVE_INFINITY) + 1;
+  const listed = useAnswer<BlocksAnswer>(
+    answer.value && position > 0 ? 'v1/query/blocks' : null,
+    { page: position, per_page: 1, sort: 'asc' },
+    progress,
+  );
   return (
     <>
       <header class="title">
-        <Title>{`Block ${number(height)}`}</Title>
-        <nav class="steps" aria-label="Neighbours">
+        <Title>{Number.isNaN(height) ? 'Block' : `Block ${number(height)}`}</Title>
+        <nav class="steps" aria-label="Adjacent blocks">
           {height > 0 && <a href={hrefOf('block', height - 1)}>Previous</a>}
           {height < (blocks.value[0]?.height ?? 0) && <a href={hrefOf('block', height + 1)}>Next</a>}
         </nav>
       </header>
       <Answered answer={answer} what="block">
-        {(block) => <BlockFacts block={block} />}
+        {(block) => <BlockFacts block={block} line={listed.value?.blocks[0]} />}
       </Answered>
       {height > 0 && answer.value && <Contents height={height} page={page} />}
     </>
   );
 }
 
-function BlockFacts({ block: { block, commit_cert } }: { block: BlockAnswer }) {
+function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswer; line: BlockLine | undefined }) {
   const header = block.block_header;
-  const signers = commit_cert?.threshold_sig.signatures ?? [];
   return (
     <>
       <Facts
@@ -51,35 +62,31 @@ function BlockFacts({ block: { block, commit_cert } }: { block: BlockAnswer }) {
           ['Hash', <Hex key="hash" value={header.block_hash} what="hash" isWhole />],
           ['Proposer', <Address key="proposer" value={header.proposer_addr} isWhole />],
           ['Transactions', number(block.transactions.length)],
-          ['Decided in round', number(commit_cert?.round ?? 0)],
-          ['Network', header.network_id],
+          ['Round', number(commit_cert?.round ?? 0)],
+          ['Network', <ChainText key="network" value={header.network_id} />],
         ]}
       />
+      {line && (
+        <Validators
+          summary={`${count(line.signers.length, 'signer')}${line.missed === null ? ' so far' : ''}`}
+          addresses={line.signers}
+        />
+      )}
+      {line?.missed && line.missed.length > 0 && (
+        <Validators summary={`Missed by ${count(line.missed.length, 'validator')}`} addresses={line.missed} />
+      )}
       <details>
-        <summary>{count(signers.length, 'signer')}</summary>
-        <ul class="plain">
-          {signers.map(({ address }) => (
-            <li key={address}>
-              <Address value={address} isWhole />
-            </li>
-          ))}
-        </ul>
-      </details>
-      <details>
-        <summary>Hashes of the header</summary>
+        <summary>Header hashes</summary>
         <Facts
           facts={[
-            ['Parent', <Hex key="parent" value={header.parent_hash} what="hash of the parent" isWhole />],
-            ['State', <Hex key="state" value={header.state_hash} what="hash of the state" isWhole />],
-            [
-              'State before',
-              <Hex key="before" value={header.prev_state_hash} what="hash of the state before" isWhole />,
-            ],
-            ['Transactions', <Hex key="body" value={header.body_root} what="root of the transactions" isWhole />],
-            ['Validators', <Hex key="set" value={header.val_set_hash} what="hash of the validators" isWhole />],
+            ['Parent', <Hex key="parent" value={header.parent_hash} what="parent hash" isWhole />],
+            ['State', <Hex key="state" value={header.state_hash} what="state hash" isWhole />],
+            ['Previous state', <Hex key="before" value={header.prev_state_hash} what="previous state hash" isWhole />],
+            ['Transactions', <Hex key="body" value={header.body_root} what="transaction root" isWhole />],
+            ['Validators', <Hex key="set" value={header.val_set_hash} what="validator set hash" isWhole />],
             [
               'Next validators',
-              <Hex key="next" value={header.next_val_set_hash} what="hash of the next validators" isWhole />,
+              <Hex key="next" value={header.next_val_set_hash} what="next validator set hash" isWhole />,
             ],
             ...Object.entries(header.state_tree_hashes).map(
               ([tree, root]) =>
@@ -89,6 +96,21 @@ function BlockFacts({ block: { block, commit_cert } }: { block: BlockAnswer }) {
         />
       </details>
     </>
+  );
+}
+
+function Validators({ summary, addresses }: { summary: string; addresses: readonly string[] }) {
+  return (
+    <details>
+      <summary>{summary}</summary>
+      <ul class="plain">
+        {addresses.map((address) => (
+          <li key={address}>
+            <Address value={address} isWhole />
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

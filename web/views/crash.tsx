@@ -7,13 +7,13 @@ import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
 import { bytes, clockTime, decimal, duration, number } from '../text/format.ts';
 
-/** What is known of a death: its reason, where it threw, and what the actor was doing. */
+/** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
   const answer = useAnswer<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
   const { value: report } = answer;
   return (
     <>
-      <Title>{report ? `${report.actor} died of ${report.reason.code}` : 'Crash report'}</Title>
+      <Title>{report ? `${report.actor} crashed: ${report.reason.code}` : 'Crash report'}</Title>
       <Answered answer={answer} what="crash report">
         {(report) => <Report report={report} />}
       </Answered>
@@ -28,28 +28,29 @@ function Report({ report }: { report: CrashReport }) {
       <p class="lead">{reason.message}</p>
       <Facts
         facts={[
-          ['When', <Time key="when" at_ms={Date.parse(report.time)} isWhole />],
-          ['What was done', report.decision],
-          ['Message to blame', report.blamed ?? 'none'],
-          ['Life', `number ${number(report.incarnation)}, of ${duration(report.lived_ms)}`],
-          ['Event loop silent for', duration(report.silent_ms)],
+          ['Time', <Time key="when" at_ms={Date.parse(report.time)} isWhole />],
+          ['Supervisor action', report.decision],
+          ['Suspected message', report.blamed ?? 'none'],
+          ['Incarnation', number(report.incarnation)],
+          ['Uptime', duration(report.lived_ms)],
+          ['Event loop blocked for', duration(report.silent_ms)],
           ['CPU time', `${decimal(report.cpu_s, 1)} s`],
           ['Heap', `${bytes(memory.heap_bytes)} of ${bytes(memory.heap_limit_bytes)}`],
-          ['Outside of the heap', bytes(memory.external_bytes)],
-          ['Whole process', bytes(memory.process_rss_bytes)],
+          ['External memory', bytes(memory.external_bytes)],
+          ['Process memory', bytes(memory.process_rss_bytes)],
           ['Software', report.software],
         ]}
       />
       {stack !== '' && (
         <section>
-          <h2>Where it threw</h2>
+          <h2>Stack trace</h2>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached by keyboard */}
           <pre tabIndex={0}>{stack}</pre>
         </section>
       )}
       {messages.length > 0 && (
         <section>
-          <h2>Its last messages</h2>
+          <h2>Last messages</h2>
           <Messages messages={messages} />
         </section>
       )}
@@ -78,7 +79,7 @@ function Messages({ messages }: Pick<CrashReport, 'messages'>) {
               <td>
                 <code>{message}</code>
               </td>
-              <td>{inHand ? <span class="tag down">in hand</span> : 'done'}</td>
+              <td>{inHand ? <span class="tag down">in progress</span> : 'done'}</td>
             </tr>
           ))}
         </tbody>

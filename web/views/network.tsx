@@ -1,9 +1,9 @@
-import type { Actor, NodeEvent } from '../data/answers.ts';
+import type { Actor } from '../data/answers.ts';
 import { useAnswer } from '../data/ask.ts';
-import { intervalsOf, partsOf } from '../data/blocks.ts';
-import { SPAN_ms } from '../data/lifeline.ts';
-import { beat, blocks, node, now_ms, past } from '../data/live.ts';
+import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
+import { beat, blocks, connection, now_ms, samples } from '../data/live.ts';
 import { hrefOf } from '../data/route.ts';
+import { type Sample, SPAN_ms, toPoints } from '../data/samples.ts';
 import { Answered } from '../parts/answered.tsx';
 import { Chart } from '../parts/chart.tsx';
 import { Pulse } from '../parts/pulse.tsx';
@@ -11,7 +11,7 @@ import { Title } from '../parts/title.tsx';
 import { Address, Amount, Height } from '../parts/values.tsx';
 import { count, decimal, duration, number, percent, UNKNOWN } from '../text/format.ts';
 
-/** Validators whose part is shown; the list of all has pages. */
+/** Validators shown here. The full list is paginated. */
 const SHOWN = 100;
 
 export function Network() {
@@ -25,7 +25,7 @@ export function Network() {
   );
 }
 
-/** The latest block, how old it is, and those before it. */
+/** The latest block, its age, and the blocks before it. */
 function Head() {
   const latest = blocks.value[0];
   const age_ms = latest === undefined ? null : Math.max(0, now_ms.value - latest.timestamp_ms);
@@ -46,53 +46,41 @@ function Head() {
 
 interface Figure {
   readonly name: string;
-  readonly of: (event: NodeEvent) => number | null;
+  readonly select: (sample: Sample) => number | null;
   readonly text: (value: number) => string;
 }
 
 const FIGURES: readonly Figure[] = [
+  { name: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: duration },
   {
-    name: 'Transactions per second',
-    of: (event) => event.transactions_per_s,
+    name: 'Transactions/s (10 blocks)',
+    select: (sample) => sample.transactions_per_s,
     text: (value) => decimal(value, value < 100 ? 1 : 0),
   },
-  { name: 'Time to commit', of: (event) => event.commit_ms, text: duration },
-  { name: 'Mempool', of: (event) => event.mempool?.transactions ?? null, text: (value) => number(Math.round(value)) },
-  {
-    name: 'Peers',
-    of: ({ health }) => (health.peers < 0 ? null : health.peers),
-    text: (value) => number(Math.round(value)),
-  },
+  { name: 'Time to commit', select: (sample) => sample.commit_ms, text: duration },
+  { name: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: number },
+  { name: 'Peers', select: (sample) => sample.peers, text: number },
 ];
 
 function Figures() {
-  const right_ms = node.value?.time_ms ?? now_ms.value;
-  const intervals = intervalsOf(blocks.value);
   return (
     <section class="figures" aria-label="Figures of the last two minutes">
-      <Tile name="Block interval" points={intervals} text={duration} right_ms={right_ms} />
-      {FIGURES.map(({ name, of, text }) => {
-        const points = past.value.map((event) => ({ at_ms: event.time_ms, value: of(event) }));
-        return <Tile key={name} name={name} points={points} text={text} right_ms={right_ms} />;
-      })}
+      {FIGURES.map((figure) => (
+        <Tile key={figure.name} {...figure} />
+      ))}
     </section>
   );
 }
 
-interface TileProps {
-  readonly name: string;
-  readonly points: readonly { readonly at_ms: number; readonly value: number | null }[];
-  readonly text: (value: number) => string;
-  readonly right_ms: number;
-}
-
-function Tile({ name, points, text, right_ms }: TileProps) {
-  const value = points.at(-1)?.value ?? null;
+function Tile({ name, select, text }: Figure) {
+  const points = toPoints(samples.value, select);
+  const latest = points.at(-1);
+  const value = connection.value.state === 'open' ? (latest?.value ?? null) : null;
   return (
     <div class="tile">
       <h2>{name}</h2>
       <p class="big number">{value === null ? UNKNOWN : text(value)}</p>
-      <Chart points={points} span_ms={SPAN_ms} now_ms={right_ms} text={text} label={name} />
+      <Chart points={points} span_ms={SPAN_ms} now_ms={latest?.at_ms ?? now_ms.value} text={text} label={name} />
     </div>
   );
 }
@@ -116,8 +104,11 @@ function Validators() {
           <span>
             <i class="cell signed" /> signed
           </span>
-          <span title="A block needs more than two thirds of the validators: whose vote came later is not among its signers.">
-            <i class="cell absent" /> not among the signers
+          <span>
+            <i class="cell missed" /> missed
+          </span>
+          <span>
+            <i class="cell none" /> pending or not in the set
           </span>
         </p>
       </header>
@@ -129,7 +120,7 @@ function Validators() {
                 <tr>
                   <th>Validator</th>
                   <th class="wide end">Stake</th>
-                  <th class="parts">Part in the last {count(seen.length, 'block')}</th>
+                  <th class="parts">Last {count(seen.length, 'block')}</th>
                   <th class="end">Signed</th>
                   <th class="wide end">Proposed</th>
                 </tr>
@@ -153,12 +144,11 @@ function Validators() {
 }
 
 function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof blocks.value }) {
-  const parts = partsOf(validator.address, seen);
-  const proposed = parts.filter((part) => part === 'proposed').length;
-  const signed = parts.filter((part) => part !== 'absent').length;
-  const share = (some: number): string => (parts.length === 0 ? UNKNOWN : percent(some / parts.length));
-  const state = validator.unstaking_height >= 0 ? 'leaving' : validator.paused_height >= 0 ? 'paused' : '';
-  const path = (wanted: string): string =>
+  const parts = seen.map((block) => getParticipation(validator.address, block));
+  const proposed = seen.filter(({ proposer }) => proposer === validator.address).length;
+  const signed = getSignedShare(validator.address, seen);
+  const state = validator.unstaking_height >= 0 ? 'unstaking' : validator.paused_height >= 0 ? 'paused' : '';
+  const path = (wanted: Participation): string =>
     parts.map((part, i) => (part === wanted ? `M${i * 10} 0h8v20h-8z` : '')).join('');
   return (
     <tr>
@@ -170,13 +160,14 @@ function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof bloc
       </td>
       <td class="parts">
         <svg viewBox={`0 0 ${Math.max(parts.length, 1) * 10 - 2} 20`} preserveAspectRatio="none" aria-hidden="true">
-          <path class="absent" d={path('absent')} />
+          <path class="none" d={path('none')} />
+          <path class="missed" d={path('missed')} />
           <path class="signed" d={path('signed')} />
           <path class="proposed" d={path('proposed')} />
         </svg>
       </td>
-      <td class="end number">{share(signed)}</td>
-      <td class="wide end number">{share(proposed)}</td>
+      <td class="end number signed-share">{signed === null ? UNKNOWN : percent(signed)}</td>
+      <td class="wide end number">{seen.length === 0 ? UNKNOWN : percent(proposed / seen.length)}</td>
     </tr>
   );
 }

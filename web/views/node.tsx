@@ -1,24 +1,27 @@
 import type { Figures, NodeEvent } from '../data/answers.ts';
 import { useAnswer } from '../data/ask.ts';
-import { type Lifeline, lifePath, NO_LIFE, SPAN_ms } from '../data/lifeline.ts';
-import { lifelines, node, now_ms } from '../data/live.ts';
+import { lifePath } from '../data/lifeline.ts';
+import { node, now_ms, outages, samples } from '../data/live.ts';
 import { hrefOf } from '../data/route.ts';
+import { SPAN_ms, toPoints } from '../data/samples.ts';
 import { Answered, Empty, Loading } from '../parts/answered.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
 import { ago, bytes, count, duration, number, percent, UNKNOWN } from '../text/format.ts';
 
-/** What becomes of the node when an actor of a group dies too often. */
-const FATES: Readonly<Record<string, string>> = {
-  chain: 'Each is replaced within a second. If one dies too often, the node ends.',
-  api: 'Dies too often: it rests, and the validator goes on.',
-  observation: 'Dies too often: it rests, and the validator goes on.',
-  servicer: 'Dies too often: it rests, and the node goes on.',
-  gateway: 'Dies too often: it rests, and the node goes on.',
+/** What happens when the actors of a group crash repeatedly. */
+const GROUP_POLICIES: Readonly<Record<string, string>> = {
+  chain: 'Restarted within a second. Repeated crashes stop the node.',
+  api: 'Backs off after repeated crashes. The validator keeps running.',
+  observation: 'Backs off after repeated crashes. The validator keeps running.',
+  servicer: 'Backs off after repeated crashes. The node keeps running.',
+  gateway: 'Backs off after repeated crashes. The node keeps running.',
 };
 
-/** How long a death is worth a line beside its actor, ms. */
+/** How long a crash is shown beside its actor. */
 const NEWS_ms = 60_000;
+/** A crash report is written and listed within this time of the crash. */
+const REPORT_DELAY_MS = 5_000;
 
 /** The actors as their supervisor sees them. */
 export function Node() {
@@ -29,14 +32,14 @@ export function Node() {
         <div>
           <Title>Node</Title>
           <p class="soft lead">
-            Every part of this node runs on a thread of its own, under a supervisor that replaces whatever dies. The
-            lines show how hard each one worked in the last two minutes, and where it was replaced.
+            Each actor runs on its own thread, and a supervisor restarts it if it crashes. The graphs show CPU usage and
+            restarts over the last two minutes.
           </p>
         </div>
         {value && <Totals event={value} />}
       </section>
       {value ? <Actors event={value} /> : <Loading what="actors" />}
-      <Crashes restarts={restartsOf(value)} />
+      <Crashes event={value} />
     </>
   );
 }
@@ -84,31 +87,26 @@ function Actors({ event }: { event: NodeEvent }) {
               </span>
             </th>
             <th class="end">CPU</th>
-            <th class="end wide" title="How late its event loop ran, at worst">
+            <th class="end wide" title="Maximum event loop delay">
               Delay
             </th>
-            <th class="end wide" title="Messages that wait for it">
+            <th class="end wide" title="Queued messages">
               Mailbox
             </th>
             <th class="end wide">Memory</th>
             <th class="end">Restarts</th>
-            <th class="end wide">Up for</th>
+            <th class="end wide">Uptime</th>
           </tr>
         </thead>
         {[...groups].map(([group, members]) => (
           <tbody key={group}>
             <tr class="group">
               <th colSpan={8} scope="rowgroup">
-                {group} <span class="soft">{FATES[group] ?? ''}</span>
+                {group} <span class="soft">{GROUP_POLICIES[group] ?? ''}</span>
               </th>
             </tr>
             {members.map((actor) => (
-              <ActorRow
-                key={actor.name}
-                actor={actor}
-                line={lifelines.value[actor.name] ?? NO_LIFE}
-                now={event.time_ms}
-              />
+              <ActorRow key={actor.name} actor={actor} now={event.time_ms} />
             ))}
           </tbody>
         ))}
@@ -117,7 +115,7 @@ function Actors({ event }: { event: NodeEvent }) {
   );
 }
 
-function ActorRow({ actor, line, now }: { actor: Figures; line: Lifeline; now: number }) {
+function ActorRow({ actor, now }: { actor: Figures; now: number }) {
   const { name, phase, restarts, uptime_s, mailbox, delay_ms, cpu, memory_bytes } = actor;
   const isUp = phase === 'running';
   return (
@@ -128,7 +126,7 @@ function ActorRow({ actor, line, now }: { actor: Figures; line: Lifeline; now: n
         <LastDeath actor={actor} />
       </th>
       <td class="life">
-        <Life line={line} now={now} />
+        <Life name={name} now={now} />
       </td>
       <td class="end number">{cpu === null ? UNKNOWN : percent(cpu)}</td>
       <td class="end wide number">{delay_ms === null ? UNKNOWN : duration(delay_ms)}</td>
@@ -140,12 +138,12 @@ function ActorRow({ actor, line, now }: { actor: Figures; line: Lifeline; now: n
   );
 }
 
-/** What it died of, as long as that is news. */
+/** The cause of a recent crash. */
 function LastDeath({ actor: { phase, last_death: death, recovery_ms } }: { actor: Figures }) {
   if (death === null) return null;
   const at_ms = Date.parse(death.time);
   if (phase === 'running' && now_ms.value - at_ms > NEWS_ms) return null;
-  const back = phase === 'running' && recovery_ms !== null ? `, back after ${duration(recovery_ms)}` : '';
+  const back = phase === 'running' && recovery_ms !== null ? `, recovered in ${duration(recovery_ms)}` : '';
   return (
     <small class="soft">
       {death.report === null ? death.code : <a href={hrefOf('crash', death.report)}>{death.code}</a>}{' '}
@@ -155,15 +153,21 @@ function LastDeath({ actor: { phase, last_death: death, recovery_ms } }: { actor
   );
 }
 
-/** Narrower than this nobody sees a break, in ms of the line. */
+/** Minimum width of an outage, so that it stays visible. */
 const LEAST_ms = 900;
 
-function Life({ line, now }: { line: Lifeline; now: number }) {
+function Life({ name, now }: { name: string; now: number }) {
   const left = now - SPAN_ms;
   return (
     <svg viewBox={`0 0 ${SPAN_ms} 1`} preserveAspectRatio="none" aria-hidden="true">
-      <path class="work" d={lifePath(line, now)} />
-      {line.breaks.map(({ from_ms, to_ms, reason }) => (
+      <path
+        class="work"
+        d={lifePath(
+          toPoints(samples.value, ({ cpu }) => cpu[name] ?? null),
+          now,
+        )}
+      />
+      {outages.value[name]?.map(({ from_ms, to_ms, reason }) => (
         <rect
           key={from_ms}
           class="break"
@@ -189,11 +193,18 @@ interface CrashesAnswer {
   }[];
 }
 
-/** Reports that are shown; the rest is in the folder of the node. */
+/** Reports shown here. Older ones are in the node's home directory. */
 const REPORTS = 20;
 
-function Crashes({ restarts }: { restarts: number }) {
-  const answer = useAnswer<CrashesAnswer>('v1/node/crashes', undefined, restarts);
+function Crashes({ event }: { event: NodeEvent | null }) {
+  const hasRecentCrash = event?.actors.some(
+    ({ last_death: death }) => death !== null && event.time_ms - Date.parse(death.time) < REPORT_DELAY_MS,
+  );
+  const answer = useAnswer<CrashesAnswer>(
+    'v1/node/crashes',
+    undefined,
+    hasRecentCrash ? event?.time_ms : restartsOf(event),
+  );
   return (
     <section>
       <header class="title">
@@ -202,7 +213,7 @@ function Crashes({ restarts }: { restarts: number }) {
       <Answered answer={answer} what="crash reports">
         {({ crashes }) =>
           crashes.length === 0 ? (
-            <Empty>Nothing has crashed. A part that is replaced by order leaves no report.</Empty>
+            <Empty>No crashes. A requested restart does not create a report.</Empty>
           ) : (
             <div class="scroll">
               <table>
@@ -210,7 +221,7 @@ function Crashes({ restarts }: { restarts: number }) {
                   <tr>
                     <th>When</th>
                     <th>Actor</th>
-                    <th>Died of</th>
+                    <th>Cause</th>
                   </tr>
                 </thead>
                 <tbody>
@@ -220,7 +231,7 @@ function Crashes({ restarts }: { restarts: number }) {
                         <Time at_ms={Date.parse(time)} />
                       </td>
                       <td>{actor}</td>
-                      <td>
+                      <td class="written">
                         <a href={hrefOf('crash', name)}>{code}</a> <span class="wide soft">{message}</span>
                       </td>
                     </tr>
@@ -229,7 +240,7 @@ function Crashes({ restarts }: { restarts: number }) {
               </table>
               {crashes.length > REPORTS && (
                 <p class="soft">
-                  {count(crashes.length - REPORTS, 'older report')} in the folder <code>crashes</code> of the node.
+                  {count(crashes.length - REPORTS, 'older report')} in the node's <code>crashes</code> directory.
                 </p>
               )}
             </div>

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { Actor } from '../data/answers.ts';
 import { useAnswer } from '../data/ask.ts';
+import { beat } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { Answered, Empty } from '../parts/answered.tsx';
 import { Claims } from '../parts/claims.tsx';
@@ -9,7 +10,7 @@ import { Pager } from '../parts/pager.tsx';
 import { Session } from '../parts/session.tsx';
 import { Standing } from '../parts/standing.tsx';
 import { Title } from '../parts/title.tsx';
-import { Address, Amount } from '../parts/values.tsx';
+import { Address, Amount, ChainText } from '../parts/values.tsx';
 import { number } from '../text/format.ts';
 
 const LINES = 50;
@@ -26,7 +27,7 @@ type ActorsAnswer = Readonly<Record<string, readonly Actor[] | number>> & { read
 
 export function Staked({ id, page }: Route) {
   const kind = Object.hasOwn(KINDS, id) ? id : 'validators';
-  const answer = useAnswer<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: LINES, sort: 'asc' });
+  const answer = useAnswer<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: LINES, sort: 'asc' }, beat.value);
   return (
     <>
       <Title>{KINDS[kind]!}</Title>
@@ -43,15 +44,15 @@ export function Staked({ id, page }: Route) {
 }
 
 function ActorTable({ actors }: { actors: readonly Actor[] }) {
-  if (actors.length === 0) return <Empty>Nobody is staked as such.</Empty>;
+  if (actors.length === 0) return <Empty>None are staked.</Empty>;
   return (
     <div class="scroll">
-      <table>
+      <table class="cards">
         <thead>
           <tr>
             <th>Address</th>
             <th class="end">Stake</th>
-            <th>State</th>
+            <th>Status</th>
             <th class="wide">Services</th>
             <th class="wide">Service URL</th>
           </tr>
@@ -68,8 +69,12 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
               <td>
                 <Standing actor={actor} />
               </td>
-              <td class="wide">{actor.chains.join(', ')}</td>
-              <td class="wide written">{actor.service_url}</td>
+              <td class="wide">
+                <ChainText value={actor.chains.join(', ')} />
+              </td>
+              <td class="wide written">
+                <ChainText value={actor.service_url} />
+              </td>
             </tr>
           ))}
         </tbody>
@@ -101,7 +106,7 @@ export function Relays({ page }: Route) {
 }
 
 function Sessions({ apps }: { apps: readonly Actor[] }) {
-  if (apps.length === 0) return <Empty>No application is staked, so nobody is served.</Empty>;
+  if (apps.length === 0) return <Empty>No applications are staked.</Empty>;
   return (
     <div class="sessions">
       {apps.flatMap(({ address, chains }) =>
@@ -136,12 +141,12 @@ export function Supply() {
                 <Amount upokt={String(total)} />
               </p>
               <div class="scroll">
-                <table>
+                <table class="cards">
                   <thead>
                     <tr>
-                      <th>Where</th>
+                      <th>Holder</th>
                       <th class="end">Amount</th>
-                      <th class="bar">Share</th>
+                      <th class="wide share">Share</th>
                     </tr>
                   </thead>
                   <tbody>
@@ -153,7 +158,7 @@ export function Supply() {
                           <td class="end">
                             <Amount upokt={amount} />
                           </td>
-                          <td class="bar">
+                          <td class="wide share">
                             <meter min={0} max={1} value={share} aria-label={`Share of ${name}`} />
                           </td>
                         </tr>
@@ -185,11 +190,11 @@ export function Parameters({ id }: Route) {
         {(params) => (
           <>
             {id !== '' && !params.some((one) => one.parameter_name === id) && (
-              <p class="notice">The network has no parameter {id}.</p>
+              <p class="notice">The network has no parameter named {id}.</p>
             )}
-            <p class="soft">{number(params.length)} parameters govern this network.</p>
+            <p class="soft">{number(params.length)} governance parameters.</p>
             <div class="scroll">
-              <table>
+              <table class="cards">
                 <thead>
                   <tr>
                     <th>Name</th>
@@ -203,7 +208,7 @@ export function Parameters({ id }: Route) {
                         <code>{name}</code>
                       </td>
                       <td class="written">
-                        {value} <Copy value={value} what={name} />
+                        <ChainText value={value} /> <Copy value={value} what={name} />
                       </td>
                     </tr>
                   ))}

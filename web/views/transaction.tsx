@@ -6,12 +6,12 @@ import { Answered } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Field } from '../parts/field.tsx';
 import { Title } from '../parts/title.tsx';
-import { Amount, Height, Hex } from '../parts/values.tsx';
+import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';
 import { number } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 
 export function Transaction({ id }: Route) {
-  // With every block: one that waits in the mempool appears here by itself.
+  // Reloads with every block, so a pending transaction appears once it is committed.
   const answer = useAnswer<TransactionAnswer>('v1/query/tx', { hash: id }, beat.value);
   return (
     <>
@@ -32,9 +32,9 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
     <>
       {result_code !== 0 && (
         <div class="notice down">
-          <strong>It failed, and its fee was kept.</strong>
+          <strong>The transaction failed. Its fee was charged.</strong>
           <p>
-            {error} <code>{result_code}</code>
+            <ChainText value={error} /> <code>{result_code}</code>
           </p>
         </div>
       )}
@@ -42,19 +42,19 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
         facts={fields.map(([field, value]) => [fieldName(field), <Field key={field} name={field} value={value} />])}
       />
       <section>
-        <h2>In the chain</h2>
+        <h2>Details</h2>
         <Facts
           facts={[
             ['Hash', <Hex key="hash" value={tx.hash} what="hash" isWhole />],
             [
               'Block',
               <span key="block">
-                <Height value={height} />, place {number(index)}
+                <Height value={height} />, index {number(index)}
               </span>,
             ],
             ['Fee', <Amount key="fee" upokt={fee.amount} />],
             ['Valid until block', number(valid_until_height)],
-            ['Nonce', nonce],
+            ['Nonce', <ChainText key="nonce" value={nonce} />],
             ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],
             ['Signature', <Hex key="signature" value={signature.signature} what="signature" isWhole />],
           ]}

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import type { Browser, Page } from 'playwright-core';
+import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
+import { order } from '../support/command.ts';
+import { LocalNetwork } from '../support/local-network.ts';
+
+/** The built page, served by a real node, in a real browser. `npm run test:page` is the longer version. */
+describe('the web page in a browser', { skip }, () => {
+  let directory: string;
+  let network: LocalNetwork;
+  let browser: Browser;
+  let page: Page;
+  let errors: string[];
+  let accounts: string[];
+
+  before(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'potoroo-page-'));
+    chmodSync(directory, 0o755);
+    browser = await launchBrowser();
+    // Four is the smallest network whose quorum omits a validator.
+    network = LocalNetwork.quick(join(directory, 'net'), '--no-relays');
+    await network.reaches(3);
+    accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
+    await order('account', 'send', accounts[0]!, accounts[1]!, '123456789012', '--wait', '--dir', network.directory);
+    await network.reaches(12);
+    page = await browser.newPage({ viewport: { width: 390, height: 800 }, locale: 'en-US' });
+    errors = collectErrors(page);
+  });
+  after(async () => {
+    await browser?.close();
+    await network?.end();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  const open = (view: string) => page.goto(`${network.node(1).rpc_url}/#/${view}`);
+  const waitForHeight = (height: number) =>
+    page.waitForFunction((goal) => Number(document.querySelector('.latest .huge')?.textContent) >= goal, height);
+
+  test('charts start with history, without any live figures', async () => {
+    const silent = await browser.newPage();
+    await silent.routeWebSocket(/subscribe/, () => undefined);
+    await silent.goto(network.node(1).rpc_url);
+    await silent.waitForFunction(() => {
+      const labels = [...document.querySelectorAll('.chart')].map((chart) => chart.getAttribute('aria-label')!);
+      return labels.length === 5 && labels.every((label) => /\d+ values?,/.test(label));
+    });
+    await silent.close();
+  });
+
+  test('blocks that arrive during a request do not erase the history', async () => {
+    let requests = 0;
+    await page.route('**/v1/query/blocks', async (route) => {
+      if (++requests === 2) await network.reaches((await network.height(1)) + 5, [1]);
+      await route.continue();
+    });
+    await open('network');
+    await waitForHeight((await network.height(1)) + 5);
+    const [height, bars] = await page.evaluate(() => [
+      Number(document.querySelector('.latest .huge')!.textContent),
+      document.querySelectorAll('.pulse a').length,
+    ]);
+    assert.equal(bars, Math.min(60, height! + 1));
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  test('a validator misses on the page exactly the blocks that the chain counts', async () => {
+    await page.locator('.validators tbody tr').nth(3).waitFor();
+    const { height, rows } = await page.evaluate(() => ({
+      height: Number(document.querySelector('.latest .huge')!.textContent),
+      rows: [...document.querySelectorAll('.validators tbody tr')].map((row) => ({
+        missed: row.querySelector('.missed')!.getAttribute('d')!.split('M').length - 1,
+        signed: row.querySelector('.signed-share')!.textContent,
+      })),
+    }));
+    const counted = [0, 0, 0, 0];
+    const first = Math.max(1, height - 59);
+    for (let block = first; block < height; block++) {
+      const response = await fetch(`${network.node(1).rpc_url}/v1/query/validators`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ height: block + 1, sort: 'asc' }),
+      });
+      const { validators } = (await response.json()) as { validators: { missed_blocks: number }[] };
+      for (const [i, { missed_blocks }] of validators.entries()) if (missed_blocks > 0) counted[i]!++;
+    }
+    const due = height - first;
+    assert.deepEqual(
+      rows,
+      counted.map((missed) => ({ missed, signed: `${(((due - missed) / due) * 100).toFixed(0)} %` })),
+    );
+  });
+
+  test('no view cuts its content at 390 px', async () => {
+    const views = ['network', 'node', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
+    for (const view of [...views, `account/${accounts[1]}`]) {
+      await open(view);
+      assert.deepEqual(await findCutContent(page), [], view);
+    }
+    await page.locator('td .received', { hasText: '123,456.789012' }).first().waitFor();
+  });
+
+  test('the browser reported no error', () => assert.deepEqual(errors, []));
+});

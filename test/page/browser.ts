@@ -1,0 +1,55 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { type Browser, chromium, type Page } from 'playwright-core';
+
+const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+
+function findChromium(): string | undefined {
+  const { CHROMIUM, PATH = '' } = process.env;
+  const candidates = CHROMIUM
+    ? [CHROMIUM]
+    : NAMES.flatMap((name) => PATH.split(delimiter).map((directory) => join(directory, name)));
+  return candidates.find((path) => existsSync(path));
+}
+
+const executablePath = findChromium();
+const MISSING = 'Chromium was not found. Install it, or set CHROMIUM to its path.';
+
+/** The `skip` option for browser tests. With CI=true they are never skipped: they fail without a browser. */
+export const skip = executablePath === undefined && process.env.CI !== 'true' ? MISSING : false;
+
+export function launchBrowser(): Promise<Browser> {
+  if (executablePath === undefined) throw new Error(MISSING);
+  return chromium.launch({ executablePath, args: ['--no-sandbox'] });
+}
+
+/** Returns a list that collects the page's uncaught exceptions and console errors. */
+export function collectErrors(page: Page): string[] {
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(String(error)));
+  page.on('console', (line) => {
+    // A 404 from a query is a normal result, for example for an address that is not staked.
+    const isEmptyResult = /status of 404/.test(line.text()) && /\/v1\/(query|client)\//.test(line.location().url);
+    if (line.type() === 'error' && !isEmptyResult) errors.push(line.text());
+  });
+  return errors;
+}
+
+/** Describes each part of the loaded view that is wider than its box, and each amount that is broken across lines. */
+export async function findCutContent(page: Page): Promise<string[]> {
+  await page.locator('h1').first().waitFor({ state: 'attached' });
+  await page.waitForFunction(() => document.querySelector('.loading') === null);
+  return page.evaluate(() => {
+    const boxes = [...document.querySelectorAll('html, .scroll, .pulse div')].filter(
+      (box) => box.scrollWidth > box.clientWidth,
+    );
+    const amounts = [...document.querySelectorAll('.amount')].filter((amount) => {
+      const digits = document.createRange();
+      digits.selectNode(amount.firstChild!);
+      return digits.getClientRects().length > 1;
+    });
+    return [...boxes, ...amounts].map(
+      (element) => `${element.tagName}.${element.className}: ${element.textContent?.slice(0, 60)}`,
+    );
+  });
+}
