@@ -14,6 +14,7 @@ import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { BlockRoom } from './core/block-room.ts';
+import { type BlockLimits, scaleLimits } from './core/block-space.ts';
 import {
   checkBlock,
   checkProposal,
@@ -26,7 +27,7 @@ import {
   signersOf,
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
-import { applyBlock, type LedgerBlock, selectTransactions } from './core/ledger.ts';
+import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } from './core/ledger.ts';
 import { type Prepared, prepare } from './core/prepared.ts';
 import { RelayBook } from './core/relays/relay-book.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
@@ -36,6 +37,9 @@ import { type StateView, stateView, touchedKeys } from './core/view.ts';
 import type { MempoolKeeper, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
+
+/** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
+const MAX_LOOKAHEAD_BLOCKS = 65_536;
 
 /** Builds and executes blocks: one read of all touched keys, the pure ledger, one durable stage. */
 export class Blocks {
@@ -93,11 +97,8 @@ export class Blocks {
   async #propose(terms: ProposalTerms, trace: string): Promise<{ block: Uint8Array; blockHash: Uint8Array }> {
     const stop = this.#metrics.propose_seconds.startTimer();
     const since_ns = this.#context.clock.monotonic_ns();
-    const candidates = this.#candidates(terms);
-    const { parent, view } = await this.#read(terms.parent, candidates, terms, trace);
-    checkProposal(terms, parent, this.#rules);
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
-    const chosen = selectTransactions(view, candidates, this.#rules, ledgerTerms);
+    const { chosen, parent, view } = await this.#select(ledgerTerms, trace);
     const transactions = chosen.map(({ bytes }) => bytes);
     const draft = draftHeader(terms, parent.stateHash, transactions, this.#rules);
     const staged = await this.#stage(draft, { ...ledgerTerms, transactions: chosen }, view, {
@@ -151,13 +152,42 @@ export class Blocks {
     }
   }
 
-  /** The oldest of the mempool that fit, whatever persistence will add to the header. */
-  #candidates(terms: ProposalTerms): Prepared[] {
+  /**
+   * Fills a proposal. The state is read for one block of candidates. If the ledger rejects some, the selection is repeated without
+   * them over twice as many, so the number of reads is logarithmic in the size of the mempool.
+   */
+  async #select(
+    terms: ProposalTerms & BlockTerms,
+    trace: string,
+  ): Promise<{ chosen: Prepared[]; parent: Parent; view: StateView }> {
+    const { mempool } = this.#keeper;
+    const limits = this.#limits(terms);
+    const excluded = new Set<Prepared>();
+    let candidates = mempool.candidates(limits);
+    for (let blocks = 2; ; blocks *= 2) {
+      const { parent, view } = await this.#read(terms.parent, candidates, terms, trace);
+      checkProposal(terms, parent, this.#rules);
+      const { chosen, rejected } = selectTransactions(view, candidates, this.#rules, terms, limits);
+      for (const one of rejected) excluded.add(one);
+      if (rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS) {
+        candidates = mempool.candidates(scaleLimits(limits, blocks), excluded);
+        if (candidates.length > chosen.length) continue;
+      }
+      this.#keeper.recheck([...excluded]);
+      return { chosen, parent, view };
+    }
+  }
+
+  /** Leaves room for what persistence adds to the header. */
+  #limits(terms: ProposalTerms): BlockLimits {
     const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), [], this.#rules);
-    const room = this.#rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES;
-    const most = this.#room.transactions(this.#context.config.utility.max_proposed_transactions);
-    const maxClaims = this.#rules.relays?.claimsPerBlock;
-    return this.#keeper.mempool.candidates(room, most, TRANSACTION_OVERHEAD_BYTES, maxClaims);
+    return {
+      bytes: this.#rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
+      overheadBytes: TRANSACTION_OVERHEAD_BYTES,
+      transactions: this.#room.transactions(this.#context.config.utility.max_proposed_transactions),
+      claims: this.#rules.relays?.claimsPerBlock ?? 0,
+      proofs: this.#rules.relays?.proofsPerBlock ?? 0,
+    };
   }
 
   /** Decodes and verifies what this node has not seen yet. @throws CodedError BLOCK_INVALID */
@@ -217,7 +247,7 @@ export class Blocks {
     return { view: relayView(request, answer), paid: [...dueActors(answer.actors, height), ...earners] };
   }
 
-  #stage(
+  async #stage(
     header: Header,
     ledgerBlock: LedgerBlock,
     view: StateView,
@@ -226,7 +256,9 @@ export class Blocks {
     const { changes, receipts } = judged(() => applyBlock(view, ledgerBlock, this.#rules));
     const transactions = ledgerBlock.transactions.map(({ bytes }) => bytes);
     const block = { header: encodeHeader(header), transactions, changes, receipts, isDecided };
-    return this.#context.peer(persistenceProtocol).ask('stage', block, { trace });
+    const staged = await this.#context.peer(persistenceProtocol).ask('stage', block, { trace });
+    this.#keeper.staged(staged.blockHash, ledgerBlock.transactions);
+    return staged;
   }
 }
 

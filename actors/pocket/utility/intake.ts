@@ -1,20 +1,17 @@
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { amountsByAddress } from '../chain/state/account.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { MAX_TRANSACTION_BYTES, transactionHash } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
-import { admit, checkDuplicate, type TipView } from './core/admission.ts';
+import { admit, checkDuplicate, checkPolicy, type TipView } from './core/admission.ts';
 import { isForGood, isWorthless, RESULT_DUPLICATE, RESULT_OK, resultOf } from './core/codes.ts';
-import { checkTerms, evidenceIn, type Prepared, payersOf, prepare, replayKeysOf } from './core/prepared.ts';
-import { RelayBook } from './core/relays/relay-book.ts';
-import { relayRequest, relayView } from './core/relays/relay-view.ts';
+import { checkTerms, evidenceIn, type Prepared, prepare } from './core/prepared.ts';
 import type { LedgerRules } from './core/rules.ts';
-import { validatorsByAddress } from './core/view.ts';
 import type { MempoolKeeper, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
+import { readTip } from './read-tip.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Transactions of one question. */
@@ -244,7 +241,9 @@ export class Intake {
     const results: SubmitResult[] = transactions.map(() => ({ code: RESULT_OK, hash: '', message: '' }));
     const since_ns = this.#context.clock.monotonic_ns();
     const prepared = await this.#examine(transactions, results, source);
-    const tip = await this.#readTip(prepared.filter((one) => one !== null));
+    const { nextHeight } = this.#keeper;
+    const wellFormed = prepared.filter((one) => one !== null);
+    const tip = await readTip(this.#context.peer(persistenceProtocol), wellFormed, this.#rules, nextHeight);
     await this.#verifier.prove(prepared, tip.validators, (error, i) => {
       prepared[i] = null;
       Object.assign(results[i]!, resultOf(error));
@@ -254,6 +253,8 @@ export class Intake {
     for (const [i, one] of prepared.entries()) {
       if (one !== null && this.#admit(one, tip, results[i]!, source)) accepted.push(this.#noted(one));
     }
+    // A block that was committed during the checks may have filled a slot.
+    if (this.#keeper.nextHeight !== nextHeight) this.#keeper.recheck(accepted);
     // The next batch is judged by this height or a later one.
     this.#keeper.recent.forgetUpTo(tip.height);
     this.#keeper.announce();
@@ -306,6 +307,7 @@ export class Intake {
       result.hash = toHex(hash);
       const one = mempool.get(result.hash) ?? this.#decode(bytes, hash);
       checkTerms(one, this.#rules, nextHeight);
+      checkPolicy(one);
       checkDuplicate(mempool, one);
       if (source !== 'journal') mempool.checkRoom(one);
       return one;
@@ -340,40 +342,6 @@ export class Intake {
       this.#context.log.warn(about, 'a validator has signed two things that exclude each other; evidence is admitted');
     }
     return one;
-  }
-
-  async #readTip(prepared: readonly Prepared[]): Promise<TipView> {
-    if (prepared.length === 0) {
-      return { height: 0n, accounts: new Map(), replayed: new Set(), validators: new Map(), relays: null };
-    }
-    const persistence = this.#context.peer(persistenceProtocol);
-    const needsValidators = prepared.some((one) => evidenceIn(one) !== null);
-    const claims = prepared.filter(({ claim }) => claim !== null);
-    const [read, { actors }, relays] = await Promise.all([
-      persistence.ask('read', {
-        at: null,
-        accounts: [...payersOf(prepared).values()],
-        pools: [],
-        replayKeys: replayKeysOf(prepared),
-      }),
-      needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
-      claims.length > 0 ? this.#readRelays(claims) : null,
-    ]);
-    return {
-      height: read.height,
-      accounts: amountsByAddress(read.accounts),
-      replayed: new Set(read.replayed.map(toHex)),
-      validators: validatorsByAddress(actors),
-      relays,
-    };
-  }
-
-  /** Whoever sends a claim too early for this node repeats it. */
-  async #readRelays(claims: readonly Prepared[]): Promise<RelayBook> {
-    const { nextHeight } = this.#keeper;
-    const request = relayRequest(claims, this.#rules, nextHeight);
-    const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at: null, ...request });
-    return new RelayBook(relayView(request, answer), this.#rules.relays!, nextHeight);
   }
 
   /**

@@ -1,24 +1,37 @@
 import type { Context } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/protocol.ts';
+import { LruMap } from '../../../wasm/lru.ts';
 import { addressHex } from '../chain/encoding/address.ts';
 import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
-import { amountsByAddress } from '../chain/state/account.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
+import type { BlockLimits } from './core/block-space.ts';
 import { type Dropped, Mempool } from './core/mempool.ts';
-import { payersOf, replayKeysOf } from './core/prepared.ts';
+import { type Prepared, payersOf } from './core/prepared.ts';
 import { RecentBlocks } from './core/recent.ts';
 import { feeOf, type LedgerRules } from './core/rules.ts';
+import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { UtilityProtocol } from './protocol.ts';
+import { readTip } from './read-tip.ts';
 
 export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
 type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 
 /** Transactions judged anew by one question to persistence. */
 const RECONCILE_PAGE = 1_000;
+/** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
+const REMEMBERED_BLOCKS = 64;
+/** Finds one transaction that is worth an early block. Claims and proofs are not: their windows are counted in blocks. */
+const ONE_URGENT: BlockLimits = {
+  bytes: Number.POSITIVE_INFINITY,
+  overheadBytes: 0,
+  transactions: 1,
+  claims: 0,
+  proofs: 0,
+};
 
 /** Keeps the mempool in step with the chain. */
 export class MempoolKeeper {
@@ -27,6 +40,8 @@ export class MempoolKeeper {
   readonly #context: UtilityContext;
   readonly #rules: LedgerRules;
   readonly #metrics: UtilityMetrics;
+  /** By hex block hash. */
+  readonly #stagedSlots = new LruMap<string, FilledSlots>(REMEMBERED_BLOCKS);
   #height = 0n;
   #announcedEmpty = true;
 
@@ -42,7 +57,12 @@ export class MempoolKeeper {
     return this.#height + 1n;
   }
 
-  /** Takes note of a committed block; true if blocks before it were missed. */
+  /** Records the slots that a block will fill if it is committed. */
+  staged(blockHash: Uint8Array, transactions: readonly Prepared[]): void {
+    this.#stagedSlots.set(toHex(blockHash), slotsFilledBy(transactions));
+  }
+
+  /** Applies a committed block to the mempool. Returns true if the event was not enough and the mempool must be reconciled. */
   committed(event: Committed): boolean {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
@@ -55,31 +75,42 @@ export class MempoolKeeper {
       if (removed?.journaled && !equalBytes(removed.hash, hashAt(event.hashes, place))) others.push(removed.hash);
     }
     this.forget(others);
+    const filled = this.#stagedSlots.get(toHex(event.blockHash));
+    if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
     this.#moveTo(event.height);
     for (const { address, amount } of event.accounts) this.#dropUnpayable(addressHex(address), amount);
     this.#left('unfunded', this.mempool.dropUnfunded());
     this.announce();
-    return missed;
+    return missed || (filled === undefined && this.mempool.hasSlotted);
   }
 
   /** Asks for the tip, and judges all that is in the mempool by it: for when events may have been lost. */
   async reconcile(): Promise<void> {
-    const persistence = this.#context.peer(persistenceProtocol);
-    const { height } = await persistence.ask('tip', {});
+    const { height } = await this.#context.peer(persistenceProtocol).ask('tip', {});
     if (height > this.#height) this.#moveTo(height);
-    const all = this.mempool.page(0, this.mempool.size);
-    for (let at = 0; at < all.length; at += RECONCILE_PAGE) {
-      const page = all.slice(at, at + RECONCILE_PAGE);
-      const senders = payersOf(page);
-      const read = await persistence.ask('read', {
-        at: null,
-        accounts: [...senders.values()],
-        pools: [],
-        replayKeys: replayKeysOf(page),
-      });
-      const balances = amountsByAddress(read.accounts);
-      this.#forgetAll(read.replayed.flatMap((key) => this.mempool.removeCommitted(toHex(key)) ?? []));
-      for (const sender of senders.keys()) this.#dropUnpayable(sender, balances.get(sender) ?? 0n);
+    await this.#check(this.mempool.page(0, this.mempool.size));
+  }
+
+  /** Drops, in the background, the claims, proofs and evidence among these that the tip has superseded. */
+  recheck(transactions: readonly Prepared[]): void {
+    const suspects = transactions.filter(hasSlot);
+    if (suspects.length === 0) return;
+    this.#check(suspects).catch((error: unknown) => {
+      this.#context.log.warn({ error: toErrorRecord(error), count: suspects.length }, 'mempool recheck failed');
+    });
+  }
+
+  async #check(transactions: readonly Prepared[]): Promise<void> {
+    for (let at = 0; at < transactions.length; at += RECONCILE_PAGE) {
+      const page = transactions.slice(at, at + RECONCILE_PAGE);
+      const tip = await readTip(this.#context.peer(persistenceProtocol), page, this.#rules, this.nextHeight);
+      this.#forgetAll([...tip.replayed].flatMap((key) => this.mempool.removeCommitted(key) ?? []));
+      const superseded = page.filter((one) => isSuperseded(one, tip)).map(({ hashHex }) => hashHex);
+      this.#left('superseded', this.mempool.drop(superseded));
+      for (const sender of payersOf(page).keys()) {
+        const balance = this.recent.balanceSince(tip.height, sender) ?? tip.accounts.get(sender) ?? 0n;
+        this.#dropUnpayable(sender, balance);
+      }
     }
     this.announce();
   }
@@ -92,7 +123,7 @@ export class MempoolKeeper {
     const { size, bytes } = this.mempool;
     this.#metrics.transactions.set(size);
     this.#metrics.bytes.set(bytes);
-    const isEmpty = this.mempool.candidates(Number.POSITIVE_INFINITY, 1, 0).length === 0;
+    const isEmpty = this.mempool.candidates(ONE_URGENT).length === 0;
     if (!always && this.#announcedEmpty === isEmpty) return;
     this.#announcedEmpty = isEmpty;
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size, bytes });

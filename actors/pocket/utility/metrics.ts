@@ -20,7 +20,7 @@ export function utilityMetrics(registry: Registry) {
     }),
     dropped: new Counter({
       name: 'potoroo_mempool_dropped_total',
-      help: 'Accepted transactions that left without being committed, by reason (expired, unpayable, unfunded)',
+      help: 'Accepted transactions that left without being committed, by reason (expired, unpayable, unfunded, superseded)',
       labelNames: ['reason'],
       registers,
     }),

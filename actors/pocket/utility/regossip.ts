@@ -40,8 +40,6 @@ export class Regossip {
   }
 
   #send(): void {
-    const oldest = this.#mempool.page(0, MAX_SENT);
-    const accepted = oldest.filter(({ hashHex }) => this.#mempool.isJournaled(hashHex));
-    this.#intake.spread(accepted.map(({ bytes }) => bytes));
+    this.#intake.spread(this.#mempool.oldestJournaled(MAX_SENT).map(({ bytes }) => bytes));
   }
 }

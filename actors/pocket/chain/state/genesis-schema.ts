@@ -5,6 +5,7 @@ import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, plainHex, toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
+import { isStorableText } from '../encoding/text.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from './actor.ts';
 import { isOwnerParam, RELAY_PARAMS } from './params.ts';
@@ -50,6 +51,7 @@ const TIME_FIX = 'write an ISO 8601 time such as "2026-01-31T12:00:00.000Z", or 
 const isoTime = z.iso
   .datetime({ offset: true, error: TIME_FIX })
   .refine((text) => Date.parse(text) >= 0, { error: 'write a time after 1969' })
+  .refine((text) => Date.parse(text) < (MAX_SECONDS + 1) * 1_000, { error: 'write a time before the year 10000' })
   .transform((text) => BigInt(Date.parse(text)));
 /** The earlier node's form. Microseconds are cut off. */
 const protoTime = z
@@ -81,7 +83,11 @@ const publicKey = z
 
 const serviceUrl = z.string(SERVICE_URL_FIX).refine(isServiceUrl, { error: SERVICE_URL_FIX });
 /** Nobody calls an application; the earlier node wrote `unused` or nothing. */
-const noServiceUrl = z.string().max(MAX_URL_CHARACTERS).default('');
+const noServiceUrl = z
+  .string()
+  .max(MAX_URL_CHARACTERS)
+  .refine(isStorableText, { error: 'remove the NUL character' })
+  .default('');
 
 function actor(type: number) {
   const isApp = type === ACTOR_APP;

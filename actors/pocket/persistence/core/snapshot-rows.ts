@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../chain/encoding/hex.ts';
+import { isStorableText } from '../../chain/encoding/text.ts';
 import type { WindowOffsets } from '../../chain/relays/windows.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { type Actor, decodeActor } from '../../chain/state/actor.ts';
@@ -29,6 +30,8 @@ export type SnapshotRows =
 const SLICE_ROWS = 2_000;
 /** The greatest number of a bigint column. */
 const MAX_INT8 = 2n ** 63n - 1n;
+/** The name is an index key, and PostgreSQL refuses index rows above about 2,700 bytes. Real names have under 64 characters. */
+const MAX_PARAM_NAME_CHARACTERS = 128;
 
 /**
  * Turns the chunks of a snapshot, one after the other, into rows. What only the state hash can show is not judged here,
@@ -118,6 +121,7 @@ function readValue(tree: ValueRow['tree'], value: Uint8Array, offsets: WindowOff
 function readParam(value: Uint8Array): ParamRow {
   const param = decodeParam(value);
   requireHeights(param.height);
+  require(param.name.length <= MAX_PARAM_NAME_CHARACTERS, 'a parameter name is too long');
   requireText(param.name, param.value);
   return param;
 }
@@ -142,9 +146,8 @@ function requireHeights(...heights: bigint[]): void {
   require(heights.every((height) => height <= MAX_INT8), 'a height is above 2^63 - 1');
 }
 
-/** PostgreSQL's text cannot hold the zero character. */
 function requireText(...texts: string[]): void {
-  require(!texts.some((text) => text.includes('\0')), 'a text has a zero character');
+  require(texts.every(isStorableText), 'a text has a zero character');
 }
 
 function require(ok: boolean, reason: string): asserts ok {

@@ -1,13 +1,13 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { costOf } from './ledger.ts';
 import type { Mempool } from './mempool.ts';
-import { evidenceIn, type Prepared } from './prepared.ts';
-import { requirePunishable } from './punishment.ts';
+import type { Prepared } from './prepared.ts';
 import type { RecentBlocks } from './recent.ts';
 import { judge } from './relays/claims.ts';
 import type { RelayBook } from './relays/relay-book.ts';
 import type { LedgerRules } from './rules.ts';
+import { requireOpenSlot } from './slots.ts';
 import type { StateView } from './view.ts';
 
 /** The state that a batch of admissions is judged by: read at a height, with the blocks since laid over it. */
@@ -15,6 +15,20 @@ export interface TipView extends Pick<StateView, 'accounts' | 'replayed' | 'vali
   readonly height: bigint;
   /** The next block, as it begins for relays; null where nobody has asked for them. */
   readonly relays: RelayBook | null;
+}
+
+/**
+ * Mempool policy: transactions that a block may contain, because existing chains may, but that this node does not accept.
+ * @throws CodedError TX_SERVICE_URL_INVALID, TX_UNBOUND
+ */
+export function checkPolicy({ transaction: { message, validUntilHeight }, claim }: Prepared): void {
+  if ('serviceUrl' in message && hasControlCharacter(message.serviceUrl)) {
+    throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
+  }
+  // It would stay in the mempool after its window has closed.
+  if (claim !== null && validUntilHeight === 0n) {
+    throw new CodedError('TX_UNBOUND', 'A claim or proof must set network_id and a valid_until_height in its window.');
+  }
 }
 
 /** @throws CodedError TX_DUPLICATE */
@@ -41,16 +55,13 @@ export function admit(
     throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
   }
   checkDuplicate(mempool, prepared);
-  const evidence = evidenceIn(prepared);
-  if (evidence !== null) requirePunishable(tip.validators.get(toHex(evidence.address)), evidence);
   // What the journal held was in its window when it was accepted: a later one is told by its last height.
   if (prepared.claim !== null && !journaled) judge(tip.relays!, prepared, tip.height + 1n);
+  requireOpenSlot(prepared, tip);
   const cost = costOf(prepared, rules);
   const balance = recent.balanceSince(tip.height, prepared.sender) ?? tip.accounts.get(prepared.sender) ?? 0n;
-  if (!journaled) {
-    mempool.checkRoom(prepared);
-    requireFunds(mempool, prepared, cost, balance);
-  }
+  if (!journaled || prepared.claim !== null) mempool.checkRoom(prepared);
+  if (!journaled) requireFunds(mempool, prepared, cost, balance);
   mempool.add(prepared, cost, balance, journaled);
 }
 

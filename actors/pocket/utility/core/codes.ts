@@ -79,10 +79,10 @@ const TEMPORARY = new Set(
   ['TX_DUPLICATE', 'INSUFFICIENT_FUNDS', 'MEMPOOL_FULL', 'SENDER_LIMIT'].map((code) => RESULT_CODES[code]),
 );
 
-/** These depend on the height or the state, which are not the same on all nodes. */
+/** These depend on the height, the state or the release, which differ between honest nodes. */
 const RELATIVE = [
   ...['TX_DUPLICATE', 'TX_COMMITTED', 'TX_EXPIRED', 'TX_TOO_FAR', 'TX_UNBOUND', 'TX_UNKNOWN_MESSAGE'],
-  ...['TX_RECIPIENT_POOL', 'TX_CHAINS_TOO_MANY', 'TX_ACTOR_TYPE', 'TX_CLAIM_INVALID'],
+  ...['TX_RECIPIENT_POOL', 'TX_CHAINS_TOO_MANY', 'TX_ACTOR_TYPE', 'TX_CLAIM_INVALID', 'TX_SERVICE_URL_INVALID'],
 ];
 const WORTHLESS = new Set(
   Object.keys(RESULT_CODES)

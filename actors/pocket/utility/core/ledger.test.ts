@@ -208,7 +208,8 @@ test('the ledger agrees with a naive one, and neither makes nor loses money', ()
 test('what a proposer selects always makes a valid block in which everybody pays everything', () => {
   fc.assert(
     fc.property(anyState, (plan) => {
-      const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]));
+      const limits = { bytes: 1_000_000, overheadBytes: 0, transactions: 1_000, claims: 0, proofs: 0 };
+      const { chosen } = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), limits);
       const { receipts } = applyBlock(planned(plan), block(chosen), rules);
       assert.ok(receipts.every(({ code }) => code === 0));
     }),

@@ -1,12 +1,15 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { isStorableText } from '../../chain/encoding/text.ts';
+import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimPlace } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { isOnClaim, type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorBook } from './actor-book.ts';
 import { Balances } from './balances.ts';
+import { type BlockLimits, BlockSpace } from './block-space.ts';
 import type { BlockState } from './block-state.ts';
 import { RESULT_OK, resultOf } from './codes.ts';
 import { checkTerms, evidenceIn, type Prepared } from './prepared.ts';
@@ -205,23 +208,49 @@ export function applyBlock(
     ledger.admit(prepared);
     receipts.push(ledger.apply(prepared));
   }
-  return { changes: ledger.end(block.proposer), receipts };
+  const changes = ledger.end(block.proposer);
+  for (const actor of changes.actors) requireStorable(actor);
+  return { changes, receipts };
 }
 
 /**
- * Of the candidates in their order, those that a proposer puts into a block: whatever would make it invalid, or
- * cannot pay its whole price at its place, is left out.
+ * Checks the block's result and not its messages: a stake that fails, or whose URL is replaced in the same block, writes no such
+ * row, so existing chains may contain one.
+ * @throws CodedError TX_SERVICE_URL_INVALID
+ */
+function requireStorable({ address, serviceUrl }: Actor): void {
+  if (isStorableText(serviceUrl)) return;
+  const actor = toHex(address);
+  throw new CodedError('TX_SERVICE_URL_INVALID', `The service URL of ${actor} contains a NUL character.`, { actor });
+}
+
+/**
+ * Picks the transactions of a proposal from the candidates, in order, until the block is full.
+ * @returns `rejected`: candidates that would make the block invalid or cannot be paid in full. They use none of the limits.
  */
 export function selectTransactions(
   view: StateView,
   candidates: readonly Prepared[],
   rules: LedgerRules,
   terms: BlockTerms,
-): Prepared[] {
+  limits: BlockLimits,
+): { chosen: Prepared[]; rejected: Prepared[] } {
   const ledger = new BlockLedger(view, rules, terms);
+  const space = new BlockSpace(limits);
   const chosen: Prepared[] = [];
-  for (const prepared of candidates) if (tryApply(ledger, prepared, rules)) chosen.push(prepared);
-  return chosen;
+  const rejected: Prepared[] = [];
+  for (const prepared of candidates) {
+    const fit = space.fit(prepared);
+    if (fit === 'full') break;
+    if (fit === 'skip') continue;
+    if (tryApply(ledger, prepared, rules)) {
+      space.take(prepared);
+      chosen.push(prepared);
+    } else {
+      rejected.push(prepared);
+    }
+  }
+  return { chosen, rejected };
 }
 
 /** Applies what may stand at this point of the block and can be paid in full; false for all else. */

@@ -4,7 +4,9 @@ import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { signTransaction } from '../../chain/transactions/transaction.ts';
+import { doubleSign } from '../test-support/chain.ts';
 import { NETWORK, send, testKey } from '../test-support/fixtures.ts';
+import type { BlockLimits } from './block-space.ts';
 import { Mempool } from './mempool.ts';
 import { type Prepared, prepare } from './prepared.ts';
 
@@ -15,6 +17,9 @@ function tx(from: number, nonce: number, validUntilHeight = 10n): Prepared {
   const known = cache.get(id) ?? prepare(send(keys[from]!, keys[0]!.address, 1n, `${nonce}`, { validUntilHeight }));
   cache.set(id, known);
   return known;
+}
+function limitsOf(bytes: number, transactions: number, overheadBytes: number, claims = 0): BlockLimits {
+  return { bytes, transactions, overheadBytes, claims, proofs: claims };
 }
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
@@ -38,9 +43,9 @@ test('candidates come in order of arrival and stop at the first that does not fi
   const all = [tx(2, 0), tx(0, 0), tx(1, 0)];
   for (const one of all) mempool.add(one, 1n, 100n, true);
   const size = all[0]!.bytes.length + 4;
-  assert.deepEqual(mempool.candidates(size * 2, 9, 4), all.slice(0, 2));
-  assert.deepEqual(mempool.candidates(size * 2 - 1, 9, 4), all.slice(0, 1));
-  assert.deepEqual(mempool.candidates(size * 9, 2, 4), all.slice(0, 2));
+  assert.deepEqual(mempool.candidates(limitsOf(size * 2, 9, 4)), all.slice(0, 2));
+  assert.deepEqual(mempool.candidates(limitsOf(size * 2 - 1, 9, 4)), all.slice(0, 1));
+  assert.deepEqual(mempool.candidates(limitsOf(size * 9, 2, 4)), all.slice(0, 2));
   assert.deepEqual(mempool.page(1, 1), [all[1]]);
 });
 
@@ -50,7 +55,7 @@ test('what its sender cannot pay takes no place among the candidates, and leaves
   const other = tx(1, 0);
   for (const one of own) mempool.add(one, 30n, 120n, true);
   mempool.add(other, 30n, 30n, true);
-  assert.deepEqual(mempool.candidates(10_000, 2, 0), own.slice(0, 2));
+  assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), own.slice(0, 2));
   const balances: [bigint, Prepared[], number][] = [
     [45n, [own[0]!, other], 0],
     [29n, [other], 2],
@@ -58,7 +63,7 @@ test('what its sender cannot pay takes no place among the candidates, and leaves
   ];
   for (const [balance, expected, dropped] of balances) {
     assert.equal(mempool.dropUnpayable(keys[0]!.hex, balance, () => 10n).length, dropped, `${balance}`);
-    assert.deepEqual(mempool.candidates(10_000, 2, 0), expected, `${balance}`);
+    assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), expected, `${balance}`);
   }
 });
 
@@ -179,9 +184,37 @@ test('claims and proofs have room of their own, one a seat, and go ahead of paym
   }
   assert.throws(() => mempool.checkRoom(claim(0, 'Claim', '2')), refused('SENDER_LIMIT'));
   assert.throws(() => mempool.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
-  assert.deepEqual(mempool.candidates(100_000, 9, 0, 9), [...claims, payment]);
-  assert.deepEqual(mempool.candidates(100_000, 9, 0, 1), [claims[0], claims[2], payment]);
+  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [...claims, payment]);
+  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[0], claims[2], payment]);
+  const noProofs = { ...limitsOf(100_000, 9, 0, 2), proofs: 0 };
+  assert.deepEqual(mempool.candidates(noProofs), [claims[0], claims[1], payment], 'proofs have their own limit');
+  mempool.dropUnpayable(keys[0]!.hex, 0n, () => 0n);
+  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[1]], 'an unfunded claim uses no quota');
   for (const { replayHex } of [claims[0]!, payment]) mempool.removeCommitted(replayHex);
   mempool.checkRoom(claim(0, 'Claim', '2'));
   mempool.checkRoom(tx(1, 0));
+});
+
+test('a transaction that is too large for any proposal does not hold up the queue', () => {
+  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  const [large, small] = [tx(0, 1_000_000), tx(1, 0)];
+  for (const one of [large, small]) mempool.add(one, 1n, 100n, true);
+  assert.deepEqual(mempool.candidates(limitsOf(small.bytes.length, 9, 0)), [small]);
+});
+
+test('gossiped transactions do not count against the limit of those that are sent again', () => {
+  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  for (const nonce of [0, 1, 2, 3, 4]) mempool.add(tx(0, nonce), 1n, 100n, nonce >= 2);
+  assert.deepEqual(mempool.oldestJournaled(2), [tx(0, 2), tx(0, 3)]);
+});
+
+test('pending evidence is limited per offender', () => {
+  const mempool = new Mempool({ max_transactions: 1, max_bytes: 1, max_per_sender: 1 });
+  const evidence = (offender: number, height: number) => prepare(doubleSign(keys[offender]!, BigInt(height), 100n));
+  for (let height = 1; height <= 16; height++) {
+    mempool.checkRoom(evidence(0, height));
+    mempool.add(evidence(0, height), 0n, 0n, true);
+  }
+  assert.throws(() => mempool.checkRoom(evidence(0, 17)), refused('SENDER_LIMIT'));
+  mempool.checkRoom(evidence(1, 17));
 });

@@ -1,6 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { isOnClaim } from '../../chain/transactions/messages.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { type BlockLimits, BlockSpace } from './block-space.ts';
 import { evidenceIn, type Prepared } from './prepared.ts';
+import { claimSlotOf, type FilledSlots, hasSlot } from './slots.ts';
 
 /** What the mempool holds at most. Full means refusal: only what cannot be paid gives way to what comes later. */
 export interface MempoolLimits {
@@ -12,6 +14,8 @@ export interface MempoolLimits {
 /** Where it is fuller than this, what waits for funds gives way, until it is as empty as that. */
 const CROWDED = 0.9;
 const ROOMY = 0.75;
+/** A validator can sign evidence against itself for every height of the evidence age; one piece is enough to pause it. */
+const MAX_EVIDENCE_PER_OFFENDER = 16;
 
 interface Entry {
   readonly prepared: Prepared;
@@ -45,8 +49,8 @@ export class Mempool {
   readonly #entries = new Map<string, Entry>();
   readonly #byReplayKey = new Map<string, string>();
   readonly #senders = new Map<string, Sender>();
-  /** Hex hashes of the evidence: it goes ahead of everything. */
-  readonly #evidence = new Set<string>();
+  /** Hex hashes of the evidence by offender. It goes ahead of everything. */
+  readonly #evidence = new Map<string, Set<string>>();
   /** Hex hashes of claims and proofs by what they are about: they follow, and have room of their own. */
   readonly #claims = new Map<string, string>();
   #claimBytes = 0;
@@ -64,6 +68,11 @@ export class Mempool {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** True if a claim, a proof or evidence is pending. */
+  get hasSlotted(): boolean {
+    return this.#claims.size > 0 || this.#evidence.size > 0;
   }
 
   /** The transaction with this hex hash. */
@@ -92,12 +101,13 @@ export class Mempool {
 
   /**
    * Checks the bounds. A full mempool keeps nobody from being punished: of evidence there is one piece an offender and height, and
-   * as only heights of the evidence age are admitted, a handful an offender. Nor does it keep servicers from being paid: there is
+   * MAX_EVIDENCE_PER_OFFENDER in all. Nor does it keep servicers from being paid: there is
    * one claim and one proof a seat in a session.
    * @throws CodedError MEMPOOL_FULL, SENDER_LIMIT
    */
   checkRoom(prepared: Prepared): void {
-    if (evidenceIn(prepared) !== null) this.#checkSender(prepared, 1);
+    const offender = offenderOf(prepared);
+    if (offender !== null) this.#checkEvidence(prepared, offender);
     else if (prepared.claim !== null) this.#checkClaim(prepared);
     else this.#checkAll(prepared);
   }
@@ -113,8 +123,16 @@ export class Mempool {
     this.#checkSender(prepared, max_per_sender);
   }
 
+  #checkEvidence(prepared: Prepared, offender: string): void {
+    this.#checkSender(prepared, 1);
+    const limit = MAX_EVIDENCE_PER_OFFENDER;
+    if ((this.#evidence.get(offender)?.size ?? 0) < limit) return;
+    const message = `${limit} pieces of evidence against ${offender} are already pending. Retry after they are committed.`;
+    throw new CodedError('SENDER_LIMIT', message, { sender: offender, limit });
+  }
+
   #checkClaim(prepared: Prepared): void {
-    const hash = this.#claims.get(placeOf(prepared));
+    const hash = this.#claims.get(claimSlotOf(prepared));
     if (hash === undefined) return;
     const message = `Another transaction, ${hash}, claims or proves the same already; submit this one if that expires.`;
     throw new CodedError('SENDER_LIMIT', message, { hash });
@@ -140,9 +158,10 @@ export class Mempool {
     this.#senders.set(sender, account);
     this.#entries.set(hashHex, { prepared, cost, journaled, account });
     this.#byReplayKey.set(replayHex, hashHex);
-    if (evidenceIn(prepared) !== null) this.#evidence.add(hashHex);
+    const offender = offenderOf(prepared);
+    if (offender !== null) addTo(this.#evidence, offender, hashHex);
     if (prepared.claim !== null) {
-      this.#claims.set(placeOf(prepared), hashHex);
+      this.#claims.set(claimSlotOf(prepared), hashHex);
       account.claims++;
       this.#claimBytes += bytes.length;
     }
@@ -150,16 +169,29 @@ export class Mempool {
     account.entries.add(hashHex);
     account.pending += cost;
     account.balance = balance;
-    const last = transaction.validUntilHeight;
-    const expiring = this.#byLastHeight.get(last) ?? new Set();
-    expiring.add(hashHex);
-    this.#byLastHeight.set(last, expiring);
+    addTo(this.#byLastHeight, transaction.validUntilHeight, hashHex);
   }
 
   /** Removes what is committed, also where what stands in the block carries another signature. */
   removeCommitted(replayKey: string): Dropped | undefined {
     const hash = this.#byReplayKey.get(replayKey);
     return hash === undefined ? undefined : this.#remove(hash);
+  }
+
+  /** Drops the claims, proofs and evidence whose slots a committed block has filled. */
+  dropFilled({ claims, offences }: FilledSlots): Dropped[] {
+    const hashes = claims.flatMap((slot) => this.#claims.get(slot) ?? []);
+    for (const { offender, height } of offences) {
+      for (const hash of this.#evidence.get(offender) ?? []) {
+        if (evidenceIn(this.get(hash)!)!.first.height <= height) hashes.push(hash);
+      }
+    }
+    return this.drop(hashes);
+  }
+
+  /** Drops those of the hex hashes that are still pending. */
+  drop(hashes: readonly string[]): Dropped[] {
+    return hashes.flatMap((hash) => (this.#entries.has(hash) ? this.#remove(hash) : []));
   }
 
   /** Drops what may not stand in a block of this height any more. */
@@ -230,38 +262,44 @@ export class Mempool {
   }
 
   /**
-   * The transactions for a proposal, evidence first, then the oldest, each counted with `overhead` bytes more than it has.
-   * One that does not fit ends the search: later ones do not overtake it. What its sender cannot pay at the tip takes nobody's
-   * place.
-   * @param maxClaims most claims, and most proofs, that a block has room for
+   * The candidates for a proposal: evidence, then claims and proofs, then the oldest of the rest. A transaction that its sender
+   * cannot pay at the tip uses none of the limits.
+   * @param excluded transactions that the ledger has already rejected for this proposal
    */
-  candidates(maxBytes: number, maxCount: number, overhead: number, maxClaims = 0): Prepared[] {
+  candidates(limits: BlockLimits, excluded?: ReadonlySet<Prepared>): Prepared[] {
     const chosen: Prepared[] = [];
-    const claims = { 'utility.MessageClaim': 0, 'utility.MessageProof': 0 };
-    /** What those have left who cannot pay for all of theirs. */
+    const space = new BlockSpace(limits);
+    /** The remaining balance of senders that cannot pay for all their transactions. */
     const short = new Map<Sender, bigint>();
-    let bytes = 0;
     for (const { prepared, cost, account } of this.#inOrder()) {
-      const { message } = prepared.transaction;
-      if (isOnClaim(message) && ++claims[message.type] > maxClaims) continue;
+      const fit = space.fit(prepared);
+      if (fit === 'skip' || excluded?.has(prepared)) continue;
       if (account.pending > account.balance) {
         const left = (short.get(account) ?? account.balance) - cost;
         if (left < 0n) continue;
         short.set(account, left);
       }
-      bytes += prepared.bytes.length + overhead;
-      if (chosen.length >= maxCount || bytes > maxBytes) break;
+      if (fit === 'full') break;
+      space.take(prepared);
       chosen.push(prepared);
     }
     return chosen;
   }
 
   *#inOrder(): Generator<Entry> {
-    for (const hash of this.#evidence) yield this.#entries.get(hash)!;
+    for (const hashes of this.#evidence.values()) for (const hash of hashes) yield this.#entries.get(hash)!;
     for (const hash of this.#claims.values()) yield this.#entries.get(hash)!;
-    for (const [hash, entry] of this.#entries) {
-      if (entry.prepared.claim === null && !this.#evidence.has(hash)) yield entry;
+    for (const entry of this.#entries.values()) if (!hasSlot(entry.prepared)) yield entry;
+  }
+
+  /** The oldest transactions in this node's journal. */
+  oldestJournaled(limit: number): Prepared[] {
+    const oldest: Prepared[] = [];
+    for (const { prepared, journaled } of this.#entries.values()) {
+      if (oldest.length >= limit) break;
+      if (journaled) oldest.push(prepared);
     }
+    return oldest;
   }
 
   /** Transactions from a position on, oldest first. */
@@ -279,26 +317,37 @@ export class Mempool {
   #remove(hash: string): Dropped {
     const { prepared, cost, journaled, account } = this.#entries.get(hash)!;
     this.#entries.delete(hash);
-    this.#evidence.delete(hash);
+    const offender = offenderOf(prepared);
+    if (offender !== null) deleteFrom(this.#evidence, offender, hash);
     this.#byReplayKey.delete(prepared.replayHex);
     this.#bytes -= prepared.bytes.length;
     if (prepared.claim !== null) {
-      this.#claims.delete(placeOf(prepared));
+      this.#claims.delete(claimSlotOf(prepared));
       account.claims--;
       this.#claimBytes -= prepared.bytes.length;
     }
     account.entries.delete(hash);
     account.pending -= cost;
     if (account.entries.size === 0) this.#senders.delete(prepared.sender);
-    const last = prepared.transaction.validUntilHeight;
-    const expiring = this.#byLastHeight.get(last)!;
-    expiring.delete(hash);
-    if (expiring.size === 0) this.#byLastHeight.delete(last);
+    deleteFrom(this.#byLastHeight, prepared.transaction.validUntilHeight, hash);
     return { hash: prepared.hash, journaled };
   }
 }
 
-/** What there is one of: the claim of a seat, or its proof. */
-function placeOf({ claim, transaction }: Prepared): string {
-  return `${transaction.message.type} ${claim}`;
+/** The hex address that evidence is against; null for other transactions. */
+function offenderOf(prepared: Prepared): string | null {
+  const evidence = evidenceIn(prepared);
+  return evidence === null ? null : toHex(evidence.address);
+}
+
+function addTo<K>(index: Map<K, Set<string>>, key: K, hash: string): void {
+  const hashes = index.get(key);
+  if (hashes === undefined) index.set(key, new Set([hash]));
+  else hashes.add(hash);
+}
+
+function deleteFrom<K>(index: Map<K, Set<string>>, key: K, hash: string): void {
+  const hashes = index.get(key)!;
+  hashes.delete(hash);
+  if (hashes.size === 0) index.delete(key);
 }

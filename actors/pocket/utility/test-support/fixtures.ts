@@ -82,3 +82,18 @@ export function genesisText(validators: readonly TestKey[], balances: readonly [
     ...rest,
   });
 }
+
+/** The genesis entry of an application or servicer for service 0001. */
+export function stakedEntry({ hex, publicKey }: TestKey, stake: bigint): object {
+  const keys = { address: hex, public_key: toHex(publicKey), output: hex };
+  return { ...keys, chains: ['0001'], service_url: 'localhost:1', staked_amount: String(stake) };
+}
+
+/** Sessions of ten blocks. Claims for the first one go into blocks 11 to 15, and its proofs into blocks 17 to 21. */
+export const SHORT_SESSIONS = {
+  blocks_per_session: '10',
+  session_grace: '1',
+  claim_window_open_offset: '1',
+  claim_window_close_offset: '4',
+  proof_window_close_offset: '4',
+} as const;

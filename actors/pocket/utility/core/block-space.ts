@@ -1,0 +1,59 @@
+import type { Prepared } from './prepared.ts';
+
+/** What a proposal may contain. */
+export interface BlockLimits {
+  /** For transactions, each counted with `overheadBytes` more than its length. */
+  readonly bytes: number;
+  readonly overheadBytes: number;
+  readonly transactions: number;
+  readonly claims: number;
+  readonly proofs: number;
+}
+
+/** `skip`: the transaction does not fit, but later ones may. `full`: the block ends here, so nothing overtakes it. */
+type Fit = 'fits' | 'skip' | 'full';
+
+/** The space left in a proposal. Only a transaction that is taken counts against the limits. */
+export class BlockSpace {
+  readonly #limits: BlockLimits;
+  readonly #used = { bytes: 0, transactions: 0, claims: 0, proofs: 0 };
+
+  constructor(limits: BlockLimits) {
+    this.#limits = limits;
+  }
+
+  fit(prepared: Prepared): Fit {
+    const [limits, used] = [this.#limits, this.#used];
+    if (used.transactions >= limits.transactions) return 'full';
+    const quota = quotaOf(prepared);
+    if (quota !== null && used[quota] >= limits[quota]) return 'skip';
+    const bytes = prepared.bytes.length + limits.overheadBytes;
+    // Too large even for an empty block: waiting for it would hold up the queue until it expires.
+    if (bytes > limits.bytes) return 'skip';
+    return used.bytes + bytes > limits.bytes ? 'full' : 'fits';
+  }
+
+  take(prepared: Prepared): void {
+    const quota = quotaOf(prepared);
+    if (quota !== null) this.#used[quota]++;
+    this.#used.transactions++;
+    this.#used.bytes += prepared.bytes.length + this.#limits.overheadBytes;
+  }
+}
+
+/** The limits of `blocks` blocks together. */
+export function scaleLimits(limits: BlockLimits, blocks: number): BlockLimits {
+  const { bytes, overheadBytes, transactions, claims, proofs } = limits;
+  return {
+    bytes: bytes * blocks,
+    overheadBytes,
+    transactions: transactions * blocks,
+    claims: claims * blocks,
+    proofs: proofs * blocks,
+  };
+}
+
+function quotaOf({ claim, transaction }: Prepared): 'claims' | 'proofs' | null {
+  if (claim === null) return null;
+  return transaction.message.type === 'utility.MessageClaim' ? 'claims' : 'proofs';
+}

@@ -1,0 +1,55 @@
+import type { Peer } from '../../../runtime/actor.ts';
+import { toHex } from '../chain/encoding/hex.ts';
+import { amountsByAddress } from '../chain/state/account.ts';
+import type { PersistenceProtocol } from '../persistence/protocol.ts';
+import type { TipView } from './core/admission.ts';
+import { evidenceIn, type Prepared, payersOf, replayKeysOf } from './core/prepared.ts';
+import { RelayBook } from './core/relays/relay-book.ts';
+import { relayRequest, relayView } from './core/relays/relay-view.ts';
+import type { LedgerRules } from './core/rules.ts';
+import { validatorsByAddress } from './core/view.ts';
+
+/**
+ * Reads the committed state that these transactions are checked against.
+ * @param nextHeight the first height that could include them
+ */
+export async function readTip(
+  persistence: Peer<PersistenceProtocol>,
+  prepared: readonly Prepared[],
+  rules: LedgerRules,
+  nextHeight: bigint,
+): Promise<TipView> {
+  if (prepared.length === 0) {
+    return { height: 0n, accounts: new Map(), replayed: new Set(), validators: new Map(), relays: null };
+  }
+  const needsValidators = prepared.some((one) => evidenceIn(one) !== null);
+  const claims = prepared.filter(({ claim }) => claim !== null);
+  const [read, { actors }, relays] = await Promise.all([
+    persistence.ask('read', {
+      at: null,
+      accounts: [...payersOf(prepared).values()],
+      pools: [],
+      replayKeys: replayKeysOf(prepared),
+    }),
+    needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
+    claims.length > 0 ? readRelays(persistence, claims, rules, nextHeight) : null,
+  ]);
+  return {
+    height: read.height,
+    accounts: amountsByAddress(read.accounts),
+    replayed: new Set(read.replayed.map(toHex)),
+    validators: validatorsByAddress(actors),
+    relays,
+  };
+}
+
+async function readRelays(
+  persistence: Peer<PersistenceProtocol>,
+  claims: readonly Prepared[],
+  rules: LedgerRules,
+  nextHeight: bigint,
+): Promise<RelayBook> {
+  const request = relayRequest(claims, rules, nextHeight);
+  const answer = await persistence.ask('relays', { at: null, ...request });
+  return new RelayBook(relayView(request, answer), rules.relays!, nextHeight);
+}

@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { after, before, type TestContext, test } from 'node:test';
+import { until } from '../../../test/support/command.ts';
+import type { Message } from '../chain/transactions/messages.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { doubleSign, editOf } from './test-support/chain.ts';
+import {
+  genesisText,
+  NETWORK,
+  SHORT_SESSIONS,
+  send,
+  stakedEntry,
+  type TestKey,
+  testKey,
+} from './test-support/fixtures.ts';
+import { LedgerNode } from './test-support/ledger-node.ts';
+import { claimOf, type Served, serve } from './test-support/relays.ts';
+
+const STAKE = 15_000_000_000n;
+const BALANCE = 1_000_000n;
+const [validator, offender, app, honest, ...twice] = [1, 2, 3, 4, 5, 6].map(testKey) as [
+  TestKey,
+  TestKey,
+  TestKey,
+  TestKey,
+  ...TestKey[],
+];
+const servicers = [honest, ...twice];
+const GENESIS = genesisText(
+  [validator, offender],
+  [validator, ...servicers].map((key): [TestKey, bigint] => [key, BALANCE]),
+  {
+    relays_from_height: 0,
+    allow_v1_transactions: true,
+    applications: [stakedEntry(app, STAKE)],
+    servicers: servicers.map((key) => stakedEntry(key, STAKE)),
+    params: { ...SHORT_SESSIONS, claims_per_block: '2', proofs_per_block: '3', proof_requirement_threshold: '1' },
+  },
+);
+
+let server: TestServer;
+let schemas = 0;
+before(async () => {
+  server = await testServer();
+});
+after(() => server.stop());
+
+/** Two nodes of one chain at height 10, and the relays that each servicer has served in the first session. */
+async function network(t: TestContext, config = {}) {
+  const schema = `a_${schemas++}`;
+  const nodes = {
+    a: await LedgerNode.start(server, schema, GENESIS, config),
+    b: await LedgerNode.start(server, `b_${schemas}`, GENESIS),
+  };
+  t.after(() => Promise.all([nodes.a.stop(), nodes.b.stop()]));
+  const { id } = await nodes.a.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
+  const place = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
+  const served = new Map<TestKey, Served>(
+    servicers.map((key) => [key, serve(place, { servicer: key, gateway: app }, [5n])]),
+  );
+  for (let height = 1; height <= 10; height++) await nodes.a.decide(nodes.b);
+  const claim = (key: TestKey, nonce: string) => sign(claimOf(served.get(key)!, key), key, nonce, 15n);
+  return { nodes, ...nodes, schema, served, claim };
+}
+
+function sign(message: Message, { seed }: TestKey, nonce: string, validUntilHeight: bigint): Uint8Array {
+  return signTransaction({ message, nonce, networkId: validUntilHeight > 0n ? NETWORK : '', validUntilHeight }, seed)
+    .bytes;
+}
+
+async function accept(node: LedgerNode, ...transactions: Uint8Array[]): Promise<void> {
+  for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
+}
+
+test('a committed claim or proof removes its rivals from the mempool and the journal', async (t) => {
+  const { a, b, schema, served, claim } = await network(t);
+  await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
+  await accept(b, ...twice.map((key) => claim(key, 'b')));
+  assert.equal((await b.decide(a)).length, 2);
+  assert.equal(await a.pending(), 1);
+  assert.deepEqual(await a.decide(b), [claim(honest, 'a')]);
+
+  for (let height = 13; height <= 16; height++) await a.decide(b);
+  const { blockHash } = await a.persistence.ask('tip', {});
+  const proofs = (nonce: string) =>
+    servicers.map((key) => sign(served.get(key)!.prove(blockHash, key), key, nonce, 21n));
+  await accept(a, ...proofs('a'));
+  await accept(b, ...proofs('b'));
+  assert.equal((await b.decide(a)).length, 3, 'proofs_per_block, not claims_per_block');
+  assert.equal(await a.pending(), 0);
+  const sql = connect(server.url, schema);
+  t.after(() => sql.end());
+  await until('an empty journal', async () => (await sql`select from journal`).count === 0);
+});
+
+test('claims that the ledger rejects take no room, even before the mempool learns of the block', async (t) => {
+  const { a, b, claim } = await network(t);
+  await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
+  await accept(b, ...twice.map((key) => claim(key, 'b')));
+  a.deliversEvents = false;
+  await b.decide(a);
+  assert.deepEqual(await a.decide(b), [claim(honest, 'a')]);
+  await until('the rejected claims to be dropped', async () => (await a.pending()) === 1);
+});
+
+test('a superseded claim is not restored from the journal', async (t) => {
+  const { nodes, b, schema, claim } = await network(t);
+  await accept(nodes.a, claim(twice[0]!, 'a'), claim(honest, 'a'));
+  await accept(b, claim(twice[0]!, 'b'));
+  nodes.a.deliversEvents = false;
+  await b.decide(nodes.a);
+  await nodes.a.stop();
+  nodes.a = await LedgerNode.start(server, schema, GENESIS);
+  // Submissions wait until the journal is restored.
+  await nodes.a.submit();
+  assert.equal(await nodes.a.pending(), 1);
+});
+
+test('a claim without a last height is refused, although the network takes such transfers', async (t) => {
+  const { a, served } = await network(t);
+  const transfer = send(honest, app.address, 1n, 'old', { networkId: '', validUntilHeight: 0n });
+  const results = await a.submit(sign(claimOf(served.get(honest)!, honest), honest, 'old', 0n), transfer);
+  assert.deepEqual(
+    results.map(({ code }) => code),
+    [210, 0],
+  );
+});
+
+test('a punishment removes the evidence that it covers', async (t) => {
+  const { a, b } = await network(t);
+  await accept(a, ...[5n, 6n, 7n, 8n].map((height) => doubleSign(offender, height, 8n)));
+  await accept(b, doubleSign(offender, 7n, 8n, 1));
+  await b.decide(a);
+  assert.equal(await a.pending(), 1);
+  assert.deepEqual(await a.decide(b), [doubleSign(offender, 8n, 8n)]);
+});
+
+test('transfers that the ledger rejects do not count against the size of a proposal', async (t) => {
+  const { a } = await network(t, { max_proposed_transactions: 3 });
+  const transfer = (from: TestKey, nonce: number) => send(from, app.address, 1n, `${nonce}`, { validUntilHeight: 20n });
+  // The mempool counts only the fee of a raised stake, so it cannot know that this one empties the account.
+  const raise = sign(editOf(validator, STAKE + BALANCE - 10_000n), validator, 'raise', 20n);
+  const unfunded = Array.from({ length: 40 }, (_, nonce) => transfer(validator, nonce));
+  const funded = [0, 1, 2].map((nonce) => transfer(honest, nonce));
+  await accept(a, raise, ...unfunded, ...funded);
+  assert.deepEqual(await a.decide(), [raise, funded[0], funded[1]]);
+});

@@ -1,0 +1,110 @@
+import { Registry } from 'prom-client';
+import type { Behaviour, Envelope, Peer } from '../../../../runtime/actor.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import type { Protocol } from '../../../../runtime/protocol.ts';
+import { systemRandom } from '../../../../runtime/random.ts';
+import { type Frame, frameCodec } from '../../../../runtime/wire.ts';
+import { decodeBlock } from '../../chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { databaseConfigSchema } from '../../persistence/config.ts';
+import persistence from '../../persistence/index.ts';
+import { type PersistenceProtocol, persistenceProtocol } from '../../persistence/protocol.ts';
+import { silent, type TestServer } from '../../persistence/testing/harness.ts';
+import { utilityConfigSchema } from '../config.ts';
+import utility from '../index.ts';
+import type { SubmitResult, UtilityProtocol } from '../protocol.ts';
+
+const codec = frameCodec([persistenceProtocol]);
+
+/** The utility and persistence actors of one node on a real database. Requests and events go through the codec of their link. */
+export class LedgerNode {
+  /** False drops `committed` events, as if they were still on their way. */
+  deliversEvents = true;
+  readonly persistence: Peer<PersistenceProtocol>;
+  #store!: Behaviour<PersistenceProtocol>;
+  #ledger!: Behaviour<UtilityProtocol>;
+
+  private constructor() {
+    const ask = async (type: string, body: object) => {
+      const handler = this.#store.ask[type as never] as (body: object, envelope: Envelope) => Promise<object>;
+      return overWire(await handler(overWire(body), envelope()));
+    };
+    this.persistence = { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
+  }
+
+  /** @param config the `utility` section of the configuration */
+  static async start(server: TestServer, schema: string, genesisText: string, config = {}): Promise<LedgerNode> {
+    const node = new LedgerNode();
+    const genesis = parseGenesis(genesisText);
+    const context = () => ({
+      ...{
+        name: schema,
+        incarnation: 1,
+        clock: systemClock,
+        random: systemRandom,
+        log: silent,
+        metrics: new Registry(),
+      },
+      peer: <P extends Protocol>() => node.persistence as unknown as Peer<P>,
+      observe: async () => [],
+      fail: (error: unknown) => {
+        throw error;
+      },
+    });
+    const database = { ...databaseConfigSchema.parse({ schema, snapshot_interval_blocks: 0 }), url: server.url };
+    node.#store = await persistence.start({
+      ...context(),
+      config: { database, genesis, relaysFrom: null, snapshots: `${server.home}/${schema}` },
+      emit: (type, body) => {
+        if (node.deliversEvents) void node.#ledger.on?.persistence?.[type]?.(overWire(body) as never, envelope());
+      },
+    });
+    await node.#store.ready?.();
+    node.#ledger = await utility.start({
+      ...context(),
+      config: { utility: utilityConfigSchema.parse({ verify_threads: 0, ...config }), genesis, relaysFrom: null },
+      emit: () => undefined,
+    });
+    await node.#ledger.ready?.();
+    return node;
+  }
+
+  async stop(): Promise<void> {
+    await this.#ledger.stop();
+    await this.#store.stop();
+  }
+
+  async submit(...transactions: Uint8Array[]): Promise<SubmitResult[]> {
+    return (await this.#ledger.ask.submit({ transactions }, envelope())).results;
+  }
+
+  /** The number of transactions in the mempool. */
+  async pending(): Promise<number> {
+    return (await this.#ledger.ask.load({}, envelope())).transactions;
+  }
+
+  /** Builds the next block, and has this node and the others commit it. Returns its transactions. */
+  async decide(...others: LedgerNode[]): Promise<Uint8Array[]> {
+    const tip = await this.persistence.ask('tip', {});
+    const height = tip.height + 1n;
+    const terms = {
+      ...{ parent: tip.blockHash, height, timestamp_ms: tip.timestamp_ms + 1n },
+      ...{ proposer: tip.validators[0]!.address, quorumCertificate: tip.commitQc ?? new Uint8Array() },
+    };
+    const { block, blockHash } = await this.#ledger.ask.propose(terms, envelope());
+    for (const other of others) await other.#ledger.ask.execute({ block }, envelope());
+    const signatures = tip.validators.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
+    const commitQc = encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash, signatures });
+    for (const node of [this, ...others]) await node.persistence.ask('commit', { blockHash, commitQc });
+    return decodeBlock(block).transactions;
+  }
+}
+
+function overWire<T>(body: T): T {
+  return codec.decode(codec.encode(body as Frame)) as T;
+}
+
+function envelope(): Envelope {
+  return { from: 'test', trace: '', deadline_ms: systemClock.monotonic_ms() + 30_000 };
+}
