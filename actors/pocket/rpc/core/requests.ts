@@ -11,6 +11,9 @@ const MAX_BLOCKS_PER_PAGE = 100;
 /** Heights of one tx_hashes request. */
 const MAX_HASH_BLOCKS = 200;
 
+/** Servicers in one request for claims. */
+const MAX_SERVICERS = 1_000;
+
 const HEX = /^(?:[0-9a-fA-F]{2})+$/;
 
 /** Taken as people and other programs write it; from here on it is lower case without 0x. */
@@ -118,12 +121,32 @@ export const claimHeightRequest = z.strictObject({
   session_height: sessionHeight,
   height,
 });
-export const claimsRequest = z.strictObject({
-  servicer: hexOf(20, 'Whose claims; left out: of all servicers.').optional(),
-  application: hexOf(20, 'Claims on whom; left out: on all applications.').optional(),
-  page,
-  per_page: perPage,
-});
+/** The length is checked first, for the same reason as in `hexList`. */
+const servicerList = z
+  .custom<string[]>((value) => Array.isArray(value) && value.length >= 1 && value.length <= MAX_SERVICERS, {
+    error: `must be an array of 1 to ${MAX_SERVICERS} addresses`,
+  })
+  .pipe(z.array(hexOf(20, 'Servicer address.')))
+  .meta({
+    type: 'array',
+    items: { type: 'string' },
+    minItems: 1,
+    maxItems: MAX_SERVICERS,
+    description: 'Only claims of these servicers, as hex addresses. Use instead of `servicer`.',
+  });
+export const claimsRequest = z
+  .strictObject({
+    servicer: hexOf(20, 'Only claims of this servicer.').optional(),
+    servicers: servicerList.optional(),
+    application: hexOf(20, 'Only claims against this application.').optional(),
+    height,
+    page,
+    per_page: perPage,
+  })
+  .refine(({ servicer, servicers }) => servicer === undefined || servicers === undefined, {
+    error: 'set either servicer or servicers, not both',
+    path: ['servicers'],
+  });
 export const pageRequest = z.strictObject({
   page,
   per_page: perPage,

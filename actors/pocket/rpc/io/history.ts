@@ -34,8 +34,8 @@ export function histories(database: Database, validatorLimit: number) {
       (sql) => sql<{ at: bigint; addresses: string | null }[]>`
       select at, (
         select string_agg(address, ',' order by address) from (
-          select address from actors_at(greatest(at - 1, 0))
-          where actor_type = 'validator' and paused_height < 0 and unstaking_height < 0
+          select address from actors_of('validator', greatest(at - 1, 0))
+          where paused_height < 0 and unstaking_height < 0
           order by staked_amount desc, address limit ${validatorLimit}
         ) members
       ) as addresses

@@ -2,14 +2,15 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
-import type { ActorAnswer, ClaimAnswer, HashesAnswer } from '../core/answers.ts';
+import type { ActorAnswer, HashesAnswer } from '../core/answers.ts';
 import type { LatestBlock } from '../core/health.ts';
 import type { BlockEvent, Staked } from '../core/live/events.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
+import { claimQueries } from './claim-queries.ts';
 import type { Database, Sql } from './database.ts';
 
 /**
- * The SQL statements of this actor, but for those of history.ts. They name only the views and functions that persistence
+ * The SQL statements of this actor, but for those of history.ts and claim-queries.ts. They name only the views and functions that persistence
  * declares stable in its README; the search path is its schema.
  */
 
@@ -53,12 +54,6 @@ export interface PaceRow {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly transactions: number;
-}
-
-/** Whose claims are meant; those of all where neither is given. */
-interface ClaimParties {
-  readonly servicer?: string | undefined;
-  readonly application?: string | undefined;
 }
 
 /** Lowest heights of which the state and the whole block are in the database, and the last one. */
@@ -147,6 +142,7 @@ export function queries(database: Database) {
     fees,
     resolveBlock,
     extent,
+    ...claimQueries(database),
 
     block: async (height: bigint): Promise<BlockRecord> => blockAt(await resolveBlock(height)),
 
@@ -229,8 +225,8 @@ export function queries(database: Database) {
       const rows = await database.query(
         'actors',
         (sql) => sql<ActorRow[]>`
-        select ${actorColumns(sql)} from actors_at(${height}) where actor_type = ${type}
-        order by address ${page.sort === 'asc' ? sql`asc` : sql`desc`} limit ${page.limit} offset ${page.offset}`,
+        select ${actorColumns(sql)} from actors_of(${type}, ${height}, ${page.sort === 'desc'})
+        limit ${page.limit} offset ${page.offset}`,
       );
       return rows.map(actorAnswer);
     },
@@ -239,7 +235,7 @@ export function queries(database: Database) {
       const [row] = await database.query(
         'actor_count',
         (sql) => sql<{ count: number }[]>`
-        select count(*)::int as count from actors_at(${height}) where actor_type = ${type}`,
+        select actor_count(${type}, ${height})::int as count`,
       );
       return row?.count ?? 0;
     },
@@ -249,30 +245,10 @@ export function queries(database: Database) {
       const [row] = await database.query(
         'actor',
         (sql) => sql<ActorRow[]>`
-        select ${actorColumns(sql)} from actors_at(${at}) where actor_type = ${type} and address = ${address}`,
+        select ${actorColumns(sql)} from actor_at(${type}, ${address}, ${at})`,
       );
       if (row !== undefined) return actorAnswer(row);
       throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
-    },
-
-    /** A page of the claims that are not settled, those first that are settled first. */
-    async claims(parties: ClaimParties, page: { offset: number; limit: number }): Promise<ClaimAnswer[]> {
-      const rows = await database.query(
-        'claims',
-        (sql) => sql<ClaimAnswer[]>`
-        select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height
-        from v_claims where ${ofParties(sql, parties)}
-        order by settle_height, session_height, servicer, application, service limit ${page.limit} offset ${page.offset}`,
-      );
-      return [...rows];
-    },
-
-    async claimCount(parties: ClaimParties): Promise<number> {
-      const [row] = await database.query(
-        'claim_count',
-        (sql) => sql<{ count: number }[]>`select count(*)::int as count from v_claims where ${ofParties(sql, parties)}`,
-      );
-      return row?.count ?? 0;
     },
 
     /** What a committed block says of itself, for those who follow the chain. @throws BLOCK_NOT_FOUND */
@@ -314,8 +290,8 @@ export function queries(database: Database) {
       const rows = await database.query(
         'active',
         (sql) => sql<Staked[]>`
-        select address, staked_amount::text as staked_amount from actors_at(${height})
-        where actor_type = 'validator' and paused_height < 0 and unstaking_height < 0 order by address`,
+        select address, staked_amount::text as staked_amount from actors_of('validator', ${height})
+        where paused_height < 0 and unstaking_height < 0 order by address`,
       );
       return [...rows];
     },
@@ -349,8 +325,8 @@ export function queries(database: Database) {
       const rows = await database.query(
         'supported_chains',
         (sql) => sql<{ chain: string }[]>`
-        select distinct unnest(chains) as chain from actors_at(${at})
-        where actor_type = 'servicer' and paused_height < 0 and unstaking_height < 0 order by chain`,
+        select distinct unnest(chains) as chain from actors_of('servicer', ${at})
+        where paused_height < 0 and unstaking_height < 0 order by chain`,
       );
       return rows.map(({ chain }) => chain);
     },
@@ -405,12 +381,6 @@ function actorColumns(sql: Sql) {
 function actorAnswer({ chains, output_address, gateways, ...row }: ActorRow): ActorAnswer {
   const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address };
   return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;
-}
-
-function ofParties(sql: Sql, parties: ClaimParties) {
-  const [servicer, application] = [parties.servicer ?? null, parties.application ?? null];
-  return sql`(${servicer}::text is null or servicer = ${servicer})
-    and (${application}::text is null or application = ${application})`;
 }
 
 export function indexed(row: TransactionRow): IndexedTransaction {

@@ -49,10 +49,15 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
         response: { 200: claimsAnswer, ...FAILURES },
       },
     },
-    async ({ body: { page, per_page, ...parties } }) => {
-      const total_claims = await queries.claimCount(parties);
+    async ({ body: { page, per_page, height, servicer, servicers, application } }) => {
+      const filter = {
+        height: await queries.resolve(height),
+        servicers: servicer === undefined ? servicers : [servicer],
+        application,
+      };
+      const total_claims = await queries.claimCount(filter);
       const { offset, total_pages } = pageOf(page, per_page, total_claims);
-      return { claims: await queries.claims(parties, { offset, limit: per_page }), total_claims, page, total_pages };
+      return { claims: await queries.claims(filter, { offset, limit: per_page }), total_claims, page, total_pages };
     },
   );
 }

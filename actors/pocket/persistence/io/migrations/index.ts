@@ -8,6 +8,7 @@ import { relays } from './007-relays.ts';
 import { plainProposals } from './008-plain-proposals.ts';
 import { history } from './009-history.ts';
 import { hashPrefix } from './010-hash-prefix.ts';
+import { keyedLookups } from './011-keyed-lookups.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -22,4 +23,5 @@ export const MIGRATIONS: readonly Migration[] = [
   plainProposals,
   history,
   hashPrefix,
+  keyedLookups,
 ];

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { after, before, test } from 'node:test';
+import type postgres from 'postgres';
+import { toHex } from '../chain/encoding/hex.ts';
+import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
+import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { genesisText, send, testKey } from '../utility/test-support/fixtures.ts';
+import { LedgerNode } from '../utility/test-support/ledger-node.ts';
+import { startNode, type TestNode, wellPeers } from './test-node.ts';
+
+const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];
+/** The schema version of the last release without these indexes. */
+const RELEASED_MIGRATIONS = 10;
+/** Bytes that the SQL below derives from a number, as hex. */
+const hashOf = (n: number): string => createHash('sha256').update(String(n)).digest('hex');
+const addressOf = (n: number): string => hashOf(n).slice(0, 40);
+const NOBODY = 'f'.repeat(40);
+
+let server: TestServer;
+let sql: postgres.Sql;
+let node: TestNode;
+let releasedClaims: unknown;
+const claimsDigest = () =>
+  sql`select count(*), md5(string_agg(c::text, '' order by c::text)) from v_claims c`.then((rows) => [...rows]);
+
+/** Fills a database of the released schema, then migrates it. */
+before(async () => {
+  server = await testServer({ shared_preload_libraries: 'pg_stat_statements', autovacuum: 'off' });
+  const key = testKey(1);
+  await (await LedgerNode.start(server, 'sample', genesisText([key], []))).stop();
+  sql = connect(server.url);
+  await sql.unsafe('create schema potoroo; create extension pg_stat_statements');
+  for (const step of MIGRATIONS.slice(0, RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
+  const hash = (n: string) => `sha256((${n})::text::bytea)`;
+  const address = (n: string) => `substr(${hash(n)}, 1, 20)`;
+  await sql.unsafe(`
+    insert into param select * from sample.param;
+    insert into pool select * from sample.pool;
+    insert into block select n, ${hash('n')}, header, state_hash, parent_hash, proposer, n, null, 2, 0
+      from sample.block, generate_series(0, ${BLOCKS}) n;
+    insert into tx select n / 2, n % 2, ${hash('n')}, '', 1, 0, '', ${address('n % 1000')}, ${address('n % 999')},
+      'utility.MessageSend', '\\x${toHex(send(key, key.address, 1n, '1'))}' from generate_series(0, 2 * ${BLOCKS} + 1) n;
+    insert into account select ${address('n % 1000')}, n / 1000, n from generate_series(1, 20000) n;
+    insert into actor select case when n <= 4 then 4 when n <= 1000 then 1 else 2 end, ${address('n')}, n % 100, ${hash('n')},
+      '{0001}', 'host:1', 1, -1, -1, ${address('n')} from generate_series(1, ${ACTORS}) n;
+    -- Every tenth claim has a second row, from its proof. The last 6,000 are settled.
+    insert into state_value select 'claim', ${hash('n')}, version, repeat('x', 130)::bytea, json_build_object(
+      'servicer', encode(${address('1001 + n % 2000')}, 'hex'), 'application', encode(${address('5 + n % 996')}, 'hex'),
+      'service', '0001', 'session_height', n, 'root', repeat('a', 96), 'amount', '1000', 'proved', version = 1,
+      'settle_height', settle), settle
+      from generate_series(1, ${CLAIMS} + 6000) n, generate_series(0, (n % 10 = 0)::int) version,
+        lateral (select case when n <= ${CLAIMS} then ${BLOCKS} + 1 + n % 48 else 50 end) s (settle);
+    analyze`);
+  releasedClaims = await claimsDigest();
+  for (const step of MIGRATIONS.slice(RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
+  node = await startNode(wellPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
+});
+after(async () => {
+  await node.behaviour.stop();
+  await sql.end();
+  await server.stop();
+});
+
+/** A lookup descends a few indexes and reads its rows. Each large table has several hundred pages. */
+const LOOKUP = 100;
+/** A total needs one index probe, of at most four pages, for each item that it counts. */
+const counting = (items: number): number => LOOKUP + 4 * items;
+
+/** Route, request (null for GET), and the most database pages that it may touch. */
+const BUDGETS: readonly [string, object | null, number][] = [
+  ['height', null, LOOKUP],
+  ['tx_hashes?from=5000&to=5009', null, LOOKUP],
+  ['all_chain_params', null, LOOKUP],
+  ['param', { param_name: 'message_send_fee' }, LOOKUP],
+  ['unconfirmed_txs', {}, LOOKUP],
+  ['block', { height: 5_000 }, LOOKUP],
+  ['block', { hash: hashOf(5_000) }, LOOKUP],
+  ['blocks', { page: 200, per_page: 10 }, 2 * LOOKUP],
+  ['block_txs', { height: 5_000 }, LOOKUP],
+  ['tx', { hash: hashOf(5_000) }, LOOKUP],
+  // Counts the latest 10,000 at most.
+  ['txs', {}, 800],
+  ['account_txs', { address: addressOf(7) }, 4 * LOOKUP],
+  ['account_txs', { address: NOBODY }, LOOKUP],
+  ['account', { address: addressOf(7) }, LOOKUP],
+  ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
+  ['balances', { address: addressOf(7) }, LOOKUP],
+  ['supply', {}, 2 * counting(1_000)],
+  ['validator', { address: addressOf(1) }, LOOKUP],
+  ['app', { address: addressOf(500) }, LOOKUP],
+  ['servicer', { address: addressOf(5_000), height: 200 }, LOOKUP],
+  ['fisherman', { address: NOBODY }, LOOKUP],
+  ['validators', {}, LOOKUP],
+  ['fishermen', {}, LOOKUP],
+  ['apps', { sort: 'asc' }, counting(1_100)],
+  ['servicers', {}, counting(19_100)],
+  ['supported_chains', {}, 2 * counting(19_000)],
+  ['claims', { servicer: NOBODY }, LOOKUP],
+  ['claims', { servicer: addressOf(1_002) }, 2 * counting(12)],
+  ['claims', { servicer: addressOf(1_002), application: addressOf(6) }, 2 * counting(12)],
+  ['claims', { application: addressOf(6) }, 2 * counting(30)],
+  ['claims', { servicers: Array.from({ length: 1_000 }, (_, n) => addressOf(ACTORS + n)) }, 2 * counting(1_000)],
+  // Counting visits each row once. Only the claims of the first settlement height are probed and parsed.
+  ['claims', {}, 1.1 * CLAIMS + counting(550)],
+];
+
+async function pagesTouched(route: string, body: object | null): Promise<number> {
+  await sql`select pg_stat_statements_reset()`;
+  const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
+  assert.equal(answer.status, route === 'fisherman' ? 404 : 200, `${route}: ${answer.text}`);
+  const [row] = await sql`
+    select sum(shared_blks_hit + shared_blks_read)::int as pages from pg_stat_statements where query not like '%pg_stat_statements%'`;
+  return row!.pages;
+}
+
+test('every query route reads only what it answers with, among 20,000 actors and 24,000 open claims', async () => {
+  const { paths } = (await node.get('/v1/openapi.json')).body;
+  const routes = Object.keys(paths).flatMap((path) => /^\/v1\/query\/(.*)/.exec(path)?.[1] ?? []);
+  assert.deepEqual(new Set(BUDGETS.map(([route]) => route.split('?')[0])), new Set(routes), 'each route has a budget');
+  const excess: string[] = [];
+  for (const [route, body, budget] of BUDGETS) {
+    // The first request fills the catalog caches. From the sixth on, the server may switch to a generic plan.
+    await pagesTouched(route, body);
+    let pages = 0;
+    for (let run = 0; run < (budget > 10_000 ? 1 : 6); run++) pages = Math.max(pages, await pagesTouched(route, body));
+    if (pages > budget) excess.push(`${route} ${JSON.stringify(body).slice(0, 70)}: ${pages} pages, not ${budget}`);
+  }
+  assert.deepEqual(excess, []);
+});
+
+test('the indexed lookups answer as the released views did', async () => {
+  assert.deepEqual(await claimsDigest(), releasedClaims);
+  const claims = async (filter: object) => (await node.post('/v1/query/claims', filter)).body;
+  assert.equal((await claims({})).total_claims, CLAIMS);
+  assert.equal((await claims({ height: 49 })).total_claims, CLAIMS + 6_000);
+  const servicers = [addressOf(1_001), addressOf(1_002), `0x${addressOf(1_002).toUpperCase()}`];
+  const own = await claims({ servicers });
+  assert.deepEqual([own.total_claims, own.claims.filter(({ proved }: { proved: boolean }) => proved).length], [24, 12]);
+  assert.equal((await claims({ servicers: ['a,b'] })).code, 'HEX_INVALID');
+  for (const wrong of [{ servicers: [] }, { servicers, servicer: NOBODY }]) {
+    assert.equal((await claims(wrong)).code, 'INVALID_REQUEST');
+  }
+  await sql`insert into actor select actor_type, address, 100, public_key, chains, service_url, 0, -1, -1, output_address, 0, 0, true
+    from actor where actor_type = 1 and height = 7`;
+  for (const height of [50, 100]) {
+    const rows = await sql`select address from actors_at(${height}) where actor_type = 'application' order by address`;
+    const expected = rows.map(({ address }) => address);
+    for (const sort of ['asc', 'desc']) {
+      const { apps, total_apps } = (await node.post('/v1/query/apps', { height, sort, page: 2, per_page: 100 })).body;
+      const ordered = sort === 'asc' ? expected : expected.toReversed();
+      assert.deepEqual(
+        [total_apps, apps.map(({ address }: { address: string }) => address)],
+        [rows.length, ordered.slice(100, 200)],
+      );
+    }
+    assert.equal(
+      (await node.post('/v1/query/app', { address: addressOf(7), height })).status,
+      height < 100 ? 200 : 404,
+    );
+  }
+});
