@@ -20,6 +20,9 @@ export function testKey(number: number): TestKey {
   return { seed, publicKey, address: addressOf(publicKey) };
 }
 
+/** Where every committed transaction is: the first block that takes claims for the session of height 20. */
+const CLAIM_HEIGHT = 31;
+
 /** Sessions of ten blocks, served for one more. */
 const PARAMS: ReadonlyMap<string, string> = new Map([
   ...RELAY_PARAMS,
@@ -104,11 +107,14 @@ export class StandInNode {
   /** What a miner asks for. */
   #chainAnswer(path: string, body: string): object | undefined {
     if (path === '/v1/query/claims') return { claims: [], total_pages: 1 };
+    if (path === '/v1/query/servicer') return { staked_amount: this.stake };
     if (path === '/v1/query/block') return { block: { block_header: { network_id: 'test' } } };
     if (path.startsWith('/v1/query/tx_hashes')) return [{ block_hash: toHex(new Uint8Array(32)) }];
     if (path === '/v1/query/tx') {
       const { hash } = JSON.parse(body) as { hash: string };
-      return this.committed.has(hash) ? { hash } : { error: true, code: 'TX_NOT_FOUND', message: hash };
+      return this.committed.has(hash)
+        ? { hash, height: CLAIM_HEIGHT }
+        : { error: true, code: 'TX_NOT_FOUND', message: hash };
     }
     if (path !== '/v1/client/broadcast_tx_sync') return undefined;
     const { raw_hex_bytes } = JSON.parse(body) as { raw_hex_bytes: string };

@@ -1,10 +1,11 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { fromHex } from '../chain/encoding/hex.ts';
+import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
 import { drawnPosition, drawOf, needsProof } from '../chain/relays/claim-draw.ts';
-import { sharesOf, unitsValue } from '../chain/relays/payment.ts';
+import { fineOf, sharesOf, unitsValue } from '../chain/relays/payment.ts';
 import { type RelayRules, relayRules } from '../chain/relays/relay-rules.ts';
-import { type SessionWindows, sessionWindows } from '../chain/relays/windows.ts';
+import { type SessionWindows, sessionWindows, settlementOf } from '../chain/relays/windows.ts';
+import { claimKey } from '../chain/state/claim.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import type { Earning } from './core/earnings.ts';
@@ -43,6 +44,12 @@ interface Moment {
 }
 
 /**
+ * uPOKT in fines so far, by servicer and settlement height. The chain settles the claims of one block in the order of their keys, and
+ * a fine lowers the stake that later ones are checked against, so the claimer goes through them in the same order.
+ */
+type Fines = Map<string, bigint>;
+
+/**
  * Claims what the logs have, proves what is drawn, and sends both again until the state of the chain shows them: an answer of the
  * node is no promise. All that it knows besides the logs it can ask of the chain again.
  */
@@ -64,18 +71,18 @@ export class Claimer {
       const session = { height: work.place.sessionHeight, blocks: rules.blocksPerSession };
       const windows = sessionWindows(session, rules.offsets);
       // A block later than possible: the servicer may hear of blocks later than the miner.
-      return moment.height >= windows.claimOpen ? [{ work, windows }] : [];
+      return moment.height >= windows.claimOpen ? [{ work, windows, key: claimKey(work.place) }] : [];
     });
-    for (const servicer of new Set(due.map(({ work }) => work.earning.servicer))) {
-      const claims = await this.#parts.api.claims(servicer);
-      for (const { work, windows } of due.filter((one) => one.work.earning.servicer === servicer)) {
-        try {
-          await this.#advance(work, windows, { moment, rules, claim: claims.find((one) => isOn(one, work)) });
-        } catch (error) {
-          const { code, message } = toErrorRecord(error);
-          work.earning = { ...work.earning, reason: `${code}: ${message}` };
-          this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'a claim is held up');
-        }
+    const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
+    const claims = new Map(open.map((claim) => [seatOf(claim), claim]));
+    const fines: Fines = new Map();
+    for (const { work, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
+      try {
+        await this.#advance(work, windows, { moment, rules, fines, claim: claims.get(seatOf(work.earning)) });
+      } catch (error) {
+        const { code, message } = toErrorRecord(error);
+        work.earning = { ...work.earning, reason: `${code}: ${message}` };
+        this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'a claim is held up');
       }
     }
   }
@@ -83,11 +90,11 @@ export class Claimer {
   async #advance(
     work: Work,
     windows: SessionWindows,
-    { moment, rules, claim }: { moment: Moment; rules: RelayRules; claim: OpenClaim | undefined },
+    { moment, rules, fines, claim }: { moment: Moment; rules: RelayRules; fines: Fines; claim: OpenClaim | undefined },
   ): Promise<void> {
     if (claim !== undefined) return this.#claimed(work, windows, { claim, moment, rules });
     if (work.claimed > 0n) {
-      if (moment.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules);
+      if (moment.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
       return;
     }
     const worth = unitsValue(work.log.units, rules);
@@ -102,11 +109,23 @@ export class Claimer {
       return this.#send(await this.#claimOf(work, windows), work);
     }
     // It may have got through and been settled while this process was away.
-    if (!(await this.#parts.api.has((await this.#claimOf(work, windows)).hash))) {
-      return this.#lose(work, 'the claim was not in a block in time');
-    }
-    work.claimed = worth;
-    await this.#settle(work, windows, rules);
+    const { api } = this.#parts;
+    const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
+    if (claimedAt === null) return this.#lose(work, 'the claim was not in a block in time');
+    const settleHeight = settlementOf(claimedAt, windows);
+    // Still open: it was missed because the pages of claims shifted between two requests.
+    if (moment.height < settleHeight) return;
+    const { servicer, application } = work.earning;
+    const past = await api.pastClaims({ servicer, application }, claimedAt);
+    // The chain may have capped the amount.
+    work.claimed = past.find((one) => seatOf(one) === seatOf(work.earning))?.amount ?? worth;
+    work.earning = {
+      ...work.earning,
+      state: 'claimed',
+      upokt: String(work.claimed),
+      settle_height: String(settleHeight),
+    };
+    await this.#settle(work, windows, rules, fines);
   }
 
   async #claimed(
@@ -178,20 +197,48 @@ export class Claimer {
     this.#parts.log.warn({ kind, code, message, session: work.earning }, 'the node does not take a transaction');
   }
 
-  /** The claim has left the state: it is paid unless a proof was missing. */
-  async #settle(work: Work, windows: SessionWindows, rules: RelayRules): Promise<void> {
-    // What was drawn and proved while this process was away, it has not seen.
-    if (work.earning.state !== 'proved') {
-      const draw = await this.#drawOf(work, windows);
-      if (draw !== null && needsProof(work.claimed, draw, rules)) {
-        work.earning = { ...work.earning, proof_needed: true };
-        const { hash } = await this.#proofOf(work, windows, draw);
-        if (!(await this.#parts.api.has(hash))) return this.#lose(work, 'the proof was not in a block in time');
-      }
-    }
+  /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
+  async #settle(work: Work, windows: SessionWindows, rules: RelayRules, fines: Fines): Promise<void> {
+    const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, windows, rules, fines);
+    if (returned !== null) return this.#lose(work, returned);
     const paid = sharesOf(work.claimed).servicer;
     await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid) });
     this.#parts.metrics.settled.inc({ state: 'paid' }, Number(paid));
+  }
+
+  /** Why the chain returned the amount of a claim that was not seen as proved; null if the chain paid it. */
+  async #findReturnReason(
+    work: Work,
+    windows: SessionWindows,
+    rules: RelayRules,
+    fines: Fines,
+  ): Promise<string | null> {
+    const { api } = this.#parts;
+    const { servicer } = work.earning;
+    const height = BigInt(work.earning.settle_height ?? 0);
+    const block = `${servicer} ${height}`;
+    const fined = fines.get(block) ?? 0n;
+    const fine = fineOf(work.claimed, rules);
+    const draw = await this.#drawOf(work, windows);
+    if (draw !== null && needsProof(work.claimed, draw, rules)) {
+      work.earning = { ...work.earning, proof_needed: true };
+      // The proof may have been committed while this process was down.
+      if ((await api.heightOf((await this.#proofOf(work, windows, draw)).hash)) !== null) return null;
+      fines.set(block, fined + fine);
+      return 'the proof was not in a block in time';
+    }
+    const after = draw === null ? null : await api.stakeAt(servicer, height);
+    if (after === null) {
+      const reason =
+        'unconfirmed: the node started from a snapshot and does not have the blocks that settled this claim';
+      work.earning = { ...work.earning, reason };
+      return null;
+    }
+    if (after >= fine) return null;
+    // Fines for claims that were settled later in the block may have lowered the stake.
+    const before = (await api.stakeAt(servicer, height - 1n)) ?? after;
+    if (before - fined >= fine) return null;
+    return `the chain returned the amount to the application: the stake was below the possible fine of ${fine} uPOKT. Raise the stake`;
   }
 
   async #lose(work: Work, why: string): Promise<void> {
@@ -219,8 +266,7 @@ async function rootOf(work: Work): Promise<Uint8Array> {
   return work.root;
 }
 
-function isOn(claim: OpenClaim, { place, earning }: Work): boolean {
-  const { servicer, application, service } = earning;
-  const isSame = claim.servicer === servicer && claim.application === application && claim.service === service;
-  return isSame && claim.session_height === place.sessionHeight;
+/** Identifies a claim, whether the node or the earnings file describes it. */
+function seatOf({ servicer, application, service, session_height }: OpenClaim | Earning): string {
+  return `${servicer} ${application} ${service} ${session_height}`;
 }

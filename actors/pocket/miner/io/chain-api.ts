@@ -23,7 +23,11 @@ const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
 const hashesSchema = z.array(z.object({ block_hash: z.string() }));
 const submitSchema = z.object({ code: z.int(), message: z.string() });
+const txSchema = z.object({ height: z.int().transform(BigInt) });
+const stakeSchema = z.object({ staked_amount: z.string().transform(BigInt) });
+/** The node's limits for one request. */
 const PAGE = 1_000;
+const MAX_SERVICERS = 1_000;
 
 /** What the miner asks of its node. All of it throws as NodeApi. */
 export class ChainApi {
@@ -34,14 +38,46 @@ export class ChainApi {
     this.#api = api;
   }
 
-  /** @param servicer 40 hex digits */
-  async claims(servicer: string): Promise<OpenClaim[]> {
+  /**
+   * The open claims of these servicers, in one request per page if the node supports it.
+   * @param servicers hex addresses
+   */
+  async claims(servicers: readonly string[]): Promise<OpenClaim[]> {
+    let all: OpenClaim[] = [];
+    for (let at = 0; at < servicers.length; at += MAX_SERVICERS) {
+      all = all.concat(await this.#claimsOf(servicers.slice(at, at + MAX_SERVICERS)));
+    }
+    return all;
+  }
+
+  /** The claims that were open at a past height. Empty if the node cannot tell. */
+  async pastClaims(parties: { servicer: string; application: string }, height: bigint): Promise<OpenClaim[]> {
+    const claims = this.#pages({ ...parties, height: Number(height) });
+    return (await orNull(claims, 'INVALID_REQUEST', 'BLOCK_NOT_FOUND')) ?? [];
+  }
+
+  async #claimsOf(servicers: readonly string[]): Promise<OpenClaim[]> {
+    // Older nodes reject `servicers`. The node can be upgraded at any time, so its answer is not remembered.
+    const together = servicers.length > 1 ? await orNull(this.#pages({ servicers }), 'INVALID_REQUEST') : null;
+    if (together !== null) return together;
+    const each: OpenClaim[][] = [];
+    for (const servicer of servicers) each.push(await this.#pages({ servicer }));
+    return each.flat();
+  }
+
+  async #pages(filter: object): Promise<OpenClaim[]> {
     const all: OpenClaim[] = [];
     for (let page = 1; ; page++) {
-      const answer = await this.#api.ask('/v1/query/claims', { servicer, page, per_page: PAGE }, claimsSchema);
+      const answer = await this.#api.ask('/v1/query/claims', { ...filter, page, per_page: PAGE }, claimsSchema);
       all.push(...answer.claims);
       if (page >= answer.total_pages) return all;
     }
+  }
+
+  /** A servicer's stake in uPOKT after the block of a height. Null if the node does not have that state. */
+  async stakeAt(address: string, height: bigint): Promise<bigint | null> {
+    const answer = this.#api.ask('/v1/query/servicer', { address, height: Number(height) }, stakeSchema);
+    return (await orNull(answer, 'BLOCK_NOT_FOUND'))?.staked_amount ?? null;
   }
 
   async networkId(): Promise<string> {
@@ -55,15 +91,10 @@ export class ChainApi {
     return block === undefined ? null : fromHex(block.block_hash);
   }
 
-  /** True if a block has the transaction. */
-  async has(hash: Uint8Array): Promise<boolean> {
-    try {
-      await this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, z.object({}));
-      return true;
-    } catch (error) {
-      if (hasCode(error, 'TX_NOT_FOUND')) return false;
-      throw error;
-    }
+  /** The height of the block that contains a transaction. Null if there is none. */
+  async heightOf(hash: Uint8Array): Promise<bigint | null> {
+    const answer = this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, txSchema);
+    return (await orNull(answer, 'TX_NOT_FOUND'))?.height ?? null;
   }
 
   /** Null: accepted; else why not. */
@@ -71,5 +102,15 @@ export class ChainApi {
     const request = { raw_hex_bytes: toHex(transaction) };
     const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);
     return ACCEPTED.has(answer.code) ? null : answer;
+  }
+}
+
+/** Null if the node answers with one of these error codes. */
+async function orNull<T>(answer: Promise<T>, ...codes: string[]): Promise<T | null> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (codes.some((code) => hasCode(error, code))) return null;
+    throw error;
   }
 }

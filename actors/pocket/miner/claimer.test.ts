@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Registry } from 'prom-client';
+import type * as z from 'zod';
+import { NodeApi } from '../../../http/node-api.ts';
+import { recordsOf } from '../../../test/support/relay-records.ts';
+import { parseGenesis } from '../chain/state/parse-genesis.ts';
+import { silent, testServer } from '../persistence/testing/harness.ts';
+import { startNode, wellPeers } from '../rpc/test-node.ts';
+import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../utility/test-support/fixtures.ts';
+import { LedgerNode } from '../utility/test-support/ledger-node.ts';
+import { Claimer } from './claimer.ts';
+import type { Earning } from './core/earnings.ts';
+import { ChainApi } from './io/chain-api.ts';
+import { Logs } from './logs.ts';
+import { minerMetrics } from './metrics.ts';
+
+const BALANCE = 1_000_000n;
+const [validator, app, staked, understaked] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const servicers = [staked, understaked];
+/** Each claim is worth 252 uPOKT and capped at 200, its fine is 200,000,000, and one in a million is drawn for a proof. */
+const GENESIS = genesisText(
+  [validator],
+  servicers.map((key): [TestKey, bigint] => [key, BALANCE]),
+  {
+    relays_from_height: 0,
+    applications: [stakedEntry(app, 1_600n)],
+    servicers: [stakedEntry(staked, 200_000_000n), stakedEntry(understaked, 199_999_999n)],
+    params: {
+      ...SHORT_SESSIONS,
+      ...{ message_claim_fee: '0', app_minimum_stake: '1', proof_request_probability_ppm: '1' },
+      ...{ proof_requirement_threshold: '1000', proof_missing_penalty: '1000000000' },
+    },
+  },
+);
+
+/** Counts the requests for claims. For an older node it renames the new fields, so that the real node rejects them as unknown. */
+class CountingApi extends NodeApi {
+  claimRequests = 0;
+  isOlderNode = false;
+
+  override ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
+    if (path !== '/v1/query/claims') return super.ask(path, body, shape);
+    this.claimRequests++;
+    const renamed = JSON.parse(JSON.stringify(body).replace(/"(servicers|height)"/, '"unknown"'));
+    return super.ask(path, this.isOlderNode ? renamed : body, shape);
+  }
+}
+
+test('the earnings agree with what the chain paid, and all keys share one request', async (t) => {
+  const server = await testServer();
+  const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
+  const peers = wellPeers();
+  peers.utility.submit = async (body) => ({
+    results: await ledger.submit(...(body as { transactions: Uint8Array[] }).transactions),
+  });
+  const node = await startNode(peers, {}, server.url);
+  const apis: CountingApi[] = [];
+  t.after(async () => {
+    for (const api of apis) await api.close();
+    await node.behaviour.stop();
+    await ledger.stop();
+    await server.stop();
+  });
+  const { params } = parseGenesis(GENESIS);
+  const startMiner = async (name: string, isOlderNode: boolean) => {
+    const api = Object.assign(new CountingApi({ url: node.url, address_file: '' }), { isOlderNode });
+    apis.push(api);
+    const logs = await Logs.open(join(server.home, name), []);
+    for (const { address } of servicers) {
+      logs.append({
+        servicer: address,
+        application: app.address,
+        service: '0001',
+        sessionHeight: 0n,
+        records: recordsOf(3, 1),
+        units: 6n,
+      });
+    }
+    const settled = new Map<string, Earning>();
+    const claimer = new Claimer({
+      ...{ api: new ChainApi(api), logs, metrics: minerMetrics(new Registry()), log: silent, belowFee: true },
+      keys: new Map(servicers.map(({ hex, seed }) => [hex, seed])),
+      isServing: async () => false,
+      settled: async (earning) => void settled.set(earning.servicer, earning),
+    });
+    return { api, settled, follow: (height: bigint) => claimer.follow({ height, params }) };
+  };
+  // All three have the same logs, so they sign the same transactions. The last one is down until everything is settled.
+  const [current, older, away] = [
+    await startMiner('current', false),
+    await startMiner('older', true),
+    await startMiner('away', false),
+  ];
+  for (let height = 1n; height <= 22n; height++) {
+    await ledger.decide();
+    await current.follow(height);
+    await older.follow(height);
+  }
+  await away.follow(22n);
+  assert.equal(current.api.claimRequests, 12, 'one for each of the heights 11 to 22');
+
+  const balances = await Promise.all(servicers.map(({ hex }) => node.post('/v1/query/balance', { address: hex })));
+  assert.deepEqual(
+    balances.map(({ body }) => BigInt(body.balance) - BALANCE),
+    [158n, 0n],
+  );
+  for (const { settled } of [current, older, away]) {
+    const [paid, returned] = servicers.map(({ hex }) => settled.get(hex));
+    assert.deepEqual([paid?.state, paid?.upokt, returned?.state], ['paid', '158', 'lost']);
+    assert.match(returned!.reason, /returned the amount to the application/);
+  }
+});
