@@ -190,11 +190,17 @@ async function latestParams(tx: Transaction): Promise<ParamRow[]> {
     select distinct on (name) name, value, height from param order by name desc, height desc`;
 }
 
-/** Transactions that the state of `height` remembers: a bound one was committed at most a window ago. */
+/**
+ * Transactions that the state of `height` remembers. A bound one was committed at most a window ago, except for evidence: it
+ * has no signer, and is valid for the maximum evidence age.
+ */
 async function* windowRows(tx: Transaction, height: bigint, windowBlocks: bigint): AsyncGenerator<WindowEntry[]> {
   const from = height > windowBlocks ? height - windowBlocks : 0n;
   const batches = tx()<{ replay_key: Uint8Array; valid_until_height: bigint; bytes: Uint8Array }[]>`
     select replay_key, valid_until_height, bytes from tx where height >= ${from} and valid_until_height >= ${height}
+    union all
+    select replay_key, valid_until_height, bytes from tx
+    where signer = ''::bytea and height < ${from} and valid_until_height >= ${height}
     union all
     select replay_key, valid_until_height, bytes from tx where valid_until_height = 0
     union all

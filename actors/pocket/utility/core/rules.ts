@@ -97,8 +97,7 @@ export function ledgerRules(file: Genesis, relaysFrom: number | null = null): Le
   const genesis = { ...file, params: new Map([...file.params, ...relayParams]) };
   const stakedTypes = relays === null ? [VALIDATORS] : STAKED_TYPES;
   const txWindowBlocks = BigInt(genesis.txWindowBlocks);
-  // The replay window must remember evidence for as long as it may come.
-  const maxEvidenceAge = whole(genesis, 'validator_max_evidence_age_in_blocks', { max: txWindowBlocks });
+  const maxEvidenceAge = whole(genesis, 'validator_max_evidence_age_in_blocks');
   return {
     networkId: genesis.networkId,
     maxBlockBytes: genesis.maxBlockBytes,

@@ -303,7 +303,7 @@ test('who comes back was not punished for what another life did, and no evidence
 test('parameters that would let an offender leave in time, or that stop the chain, are refused', () => {
   const wrong: Record<string, string>[] = [
     { validator_unstaking_blocks: '3' },
-    { validator_max_evidence_age_in_blocks: '21', validator_unstaking_blocks: '30' },
+    { validator_max_evidence_age_in_blocks: '31', validator_unstaking_blocks: '30' },
     { validator_maximum_missed_blocks: '0' },
     { validator_minimum_stake: '0' },
     { missed_blocks_burn_percentage: '101' },

@@ -124,6 +124,9 @@ function windowAt(sql: Sql, { height, windowBlocks }: SnapshotRequest): AsyncIte
       select replay_key, bytes from tx
       where height between ${from} and ${height} and valid_until_height >= ${height}
       union all
+      -- Evidence has no signer, and may be valid for longer than the window.
+      select replay_key, bytes from tx where signer = ''::bytea and height < ${from} and valid_until_height >= ${height}
+      union all
       select replay_key, bytes from tx where height <= ${height} and valid_until_height = 0
       union all
       select replay_key, bytes from remembered where valid_until_height >= ${height} or valid_until_height = 0) w
