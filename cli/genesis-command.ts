@@ -4,8 +4,10 @@ import { plainHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../actors/pocket/chain/state/genesis.ts';
 import { parseGenesisOf } from '../config/genesis-file.ts';
 import { hasCode } from '../runtime/errors.ts';
-import { genesisValidator, hashOf, LEAST_STAKE_uPOKT } from './init/genesis.ts';
-import { print, printJson, usageError } from './terminal.ts';
+import { genesisValidator, hashOf } from './init/genesis.ts';
+import { NETWORK_PARAMS, RECOMMENDED_STAKE } from './init/network-params.ts';
+import { slashWarning } from './staking/slash-warning.ts';
+import { note, print, printJson, usageError } from './terminal.ts';
 
 interface Flags {
   chainId: string;
@@ -22,7 +24,7 @@ export function genesisCommand(): Command {
     .requiredOption('--chain-id <id>', 'name of the network, of which there must be no other')
     .requiredOption('--validator <key@host:port>', 'public key and address of a validator; once for each', collect)
     .requiredOption('--account <address=amount>', 'account and its uPOKT; once for each', collect)
-    .option('--stake <amount>', 'uPOKT that each validator has staked', LEAST_STAKE_uPOKT.toString())
+    .option('--stake <amount>', 'uPOKT that each validator has staked', RECOMMENDED_STAKE.toString())
     .option('--json', 'answer in JSON', false)
     .addHelpText(
       'after',
@@ -47,6 +49,7 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
     genesis_time: new Date().toISOString(),
     chain_id: chainId,
     relays_from_height: 0,
+    params: NETWORK_PARAMS,
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
@@ -62,13 +65,16 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
     }),
   };
   // Parsed and written again: checked, and with every default spelt out.
-  const text = genesisJson(parseGenesisOf(JSON.stringify(entries), file));
+  const genesis = parseGenesisOf(JSON.stringify(entries), file);
+  const text = genesisJson(genesis);
   try {
     writeFileSync(file, text, { flag: 'wx' });
   } catch (error) {
     if (hasCode(error, 'EEXIST')) throw usageError(`${file} is there already: a network keeps its genesis`);
     throw error;
   }
+  const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
+  if (warning !== null) note(warning);
   const made = { file, genesis_sha256: hashOf(text) };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);

@@ -1,57 +1,99 @@
 import assert from 'node:assert/strict';
-import { afterEach, beforeEach, test } from 'node:test';
-import { startNode, type TestNode, wellPeers } from '../actors/pocket/rpc/test-node.ts';
-import { hasCode } from '../runtime/errors.ts';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { startNode, wellPeers } from '../actors/pocket/rpc/test-node.ts';
+import { CodedError } from '../runtime/errors.ts';
+import { awaitCommit } from './await-commit.ts';
 import { NodeClient } from './node-client.ts';
 import { untilSynced } from './readiness.ts';
 
-let syncing: boolean;
-/** Questions that the node was asked about its state. */
-let asked: number;
-let node: TestNode;
-let client: NodeClient;
+const NO_WAIT = { start_ms: 0, syncing_ms: 0, wait: false };
 
-beforeEach(async () => {
-  syncing = true;
-  asked = 0;
+/** A client of the real HTTP API, whose consensus responds as given. */
+async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<NodeClient> {
   const peers = wellPeers();
-  const { state } = peers.consensus;
-  peers.consensus.state = async (body) => {
-    asked++;
-    const well = (await state(body)) as { sync: object };
-    return { ...well, syncing, sync: { ...well.sync, state: 'sync_mode', target: 340n } };
-  };
-  node = await startNode(peers);
-  client = new NodeClient(node.url);
-});
-afterEach(async () => {
-  client.close();
-  await node.behaviour.stop();
+  const original = peers.consensus.state;
+  peers.consensus.state = async (body) => state((await original(body)) as { sync: object });
+  const node = await startNode(peers);
+  const client = new NodeClient(node.url);
+  context.after(async () => {
+    client.close();
+    await node.behaviour.stop();
+  });
+  return client;
+}
+
+/** A client of a server that gives scripted responses: an error if it has a `code`, a dropped connection if undefined. */
+async function scripted(context: TestContext, respond: (path: string) => object | undefined): Promise<NodeClient> {
+  const server = createServer((request, response) => {
+    const body = respond(request.url!.split('?')[0]!);
+    if (body === undefined) request.socket.destroy();
+    else response.writeHead('code' in body ? 404 : 200).end(JSON.stringify(body));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const client = new NodeClient(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  context.after(() => {
+    client.close();
+    server.close();
+  });
+  return client;
+}
+
+test('a node that is syncing is refused, with advice', async (context) => {
+  const client = await nodeWith(context, (well) => ({
+    ...well,
+    syncing: true,
+    sync: { ...well.sync, state: 'sync_mode', target: 340n },
+  }));
+  await assert.rejects(untilSynced(client, NO_WAIT), {
+    code: 'NODE_SYNCING',
+    message: /of 340\. .*--node <url>, or repeat it with --wait/,
+  });
 });
 
-test('a node that lacks blocks is told nothing, and the user what to do', async () => {
-  await assert.rejects(
-    untilSynced(client, { start_ms: 0, syncing_ms: 0, wait: false }),
-    (error) =>
-      hasCode(error, 'NODE_SYNCING') && /of 340\. .*--node <url>, or repeat it with --wait/.test(String(error)),
-  );
+test('a node whose consensus does not respond is not taken to be in sync', async (context) => {
+  const client = await nodeWith(context, () => {
+    throw new CodedError('ACTOR_RESTARTED', 'restarted');
+  });
+  assert.match(await client.get('/v1/health'), /"syncing":true/);
+  await assert.rejects(untilSynced(client, NO_WAIT), {
+    code: 'NODE_SYNCING',
+    message: /not ready .*consensus: ACTOR_RESTARTED/,
+  });
 });
 
-test('a node that catches up is waited for', async () => {
-  const synced = untilSynced(client, { start_ms: 0, syncing_ms: 60_000, wait: true });
-  while (asked < 2) await new Promise((resolve) => setTimeout(resolve, 10));
-  syncing = false;
-  await synced;
+test('a node is waited for until it is ready, also across a restart of its API', async (context) => {
+  const behind = { ready: false, syncing: false, reasons: ['consensus: DEADLINE_EXCEEDED'], height: 0 };
+  const responses = [behind, undefined, { ...behind, ready: true }];
+  const client = await scripted(context, () => responses.shift());
+  await untilSynced(client, { start_ms: 0, syncing_ms: 60_000, wait: true });
+  assert.equal(responses.length, 0);
 });
 
-test('a node that does not answer is given the time to start, if it has any', async () => {
+test('a node that does not respond is given time to start', async () => {
   const nobody = new NodeClient('http://127.0.0.1:1');
   const begun = performance.now();
   for (const start_ms of [0, 600]) {
-    await assert.rejects(untilSynced(nobody, { start_ms, syncing_ms: 0, wait: false }), (error) =>
-      hasCode(error, 'NODE_UNREACHABLE'),
-    );
+    await assert.rejects(untilSynced(nobody, { ...NO_WAIT, start_ms }), { code: 'NODE_UNREACHABLE' });
   }
   assert.ok(performance.now() - begun >= 600);
   nobody.close();
+});
+
+test('a missing transaction is reported as expired only by a node that has all its blocks', async (context) => {
+  const block = { height: 1, block_hash: '', state_hash: '', timestamp_ms: 0, hashes: [] };
+  for (const [height, blocks, code, message] of [
+    [100, [block], 'TX_EXPIRED', /expired at height 100 .* safe to send again/],
+    [100, [], 'TX_NOT_COMMITTED', /unknown: .* does not have block 1/],
+    [99, [block], 'TX_NOT_COMMITTED', /unknown: .* no new block .* valid up to height 100/],
+  ] as const) {
+    const responses: Record<string, object> = {
+      '/v1/query/height': { height },
+      '/v1/query/tx': { code: 'TX_NOT_FOUND', message: '' },
+      '/v1/query/tx_hashes': blocks,
+    };
+    const client = await scripted(context, (path) => responses[path]);
+    await assert.rejects(awaitCommit(client, { hash: 'ab', firstHeight: 1, lastHeight: 100 }, 100), { code, message });
+  }
 });

@@ -4,58 +4,63 @@ import { CodedError, hasCode } from '../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 import { note } from './terminal.ts';
 
-const POLL_ms = 500;
-const NOTE_EVERY_ms = 5_000;
+const POLL_MS = 500;
+const NOTE_EVERY_MS = 5_000;
 
-const healthSchema = z.object({ syncing: z.boolean(), height: z.int() });
+const healthSchema = z.object({ ready: z.boolean(), reasons: z.array(z.string()), height: z.int() });
 const stateSchema = z.object({ sync: z.object({ state: z.string(), target: z.int() }) });
 
 export interface Patience {
-  /** How long it may give no answer at all. */
+  /** How long to wait for the node's first response. */
   readonly start_ms: number;
-  /** How long it may lack blocks. */
+  /** How long to wait for it to become ready. */
   readonly syncing_ms: number;
-  /** True: that counts from its latest block, so that it takes as long as it takes. */
+  /** If true, that time restarts with every new block, so a sync of any length is waited for. */
   readonly wait: boolean;
 }
 
 /**
- * Resolves when the node has the blocks that the network has: what one that lacks them is told may come too late.
- * @throws NODE_SYNCING, NODE_UNREACHABLE, and the other errors of nodes
+ * Waits until the node reports that it is ready. A transaction that is signed at the height of a node that is behind may
+ * already have expired.
+ * @throws NODE_SYNCING, NODE_UNREACHABLE, and the node's own errors
  */
 export async function untilSynced(client: NodeClient, { start_ms, syncing_ms, wait }: Patience): Promise<void> {
-  const begun = performance.now();
-  let moved = begun;
-  let noted = Number.NEGATIVE_INFINITY;
-  let height = -1;
+  let deadline = performance.now() + start_ms;
+  let notedAt = Number.NEGATIVE_INFINITY;
+  let height: number | null = null;
   for (;;) {
-    const now = performance.now();
     let progress: string;
     try {
       const health = await client.ask('/v1/health', null, healthSchema);
-      if (!health.syncing) return;
-      if (wait && health.height !== height) moved = now;
-      height = health.height;
-      progress = `${client.url} is still syncing, at height ${height}${await progressOf(client)}.`;
-      if (now - moved > syncing_ms) {
+      if (health.ready) return;
+      if (height === null || (wait && health.height > height)) {
+        deadline = performance.now() + syncing_ms;
+        height = health.height;
+      }
+      progress = await describeProgress(client, health);
+      if (performance.now() >= deadline) {
         const fix = `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`;
         throw new CodedError('NODE_SYNCING', `${progress} ${fix}`, { url: client.url, height });
       }
     } catch (error) {
-      if (!hasCode(error, 'NODE_UNREACHABLE') || now - begun >= start_ms) throw error;
-      progress = `no node answers at ${client.url} yet, is it started (potoroo start)?`;
+      const isAway = hasCode(error, 'NODE_UNREACHABLE') || hasCode(error, 'NODE_TIMEOUT');
+      if (!isAway || performance.now() >= deadline) throw error;
+      progress = `No response from ${client.url} yet. Is the node running (potoroo start)?`;
     }
-    if (now - noted > NOTE_EVERY_ms) {
+    if (performance.now() - notedAt > NOTE_EVERY_MS) {
       note(`${progress} Waiting …`);
-      noted = now;
+      notedAt = performance.now();
     }
-    await sleep(POLL_ms);
+    await sleep(POLL_MS);
   }
 }
 
-/** Empty while consensus itself is starting. */
-async function progressOf(client: NodeClient): Promise<string> {
-  const state = await client.ask('/v1/consensus/state', null, stateSchema).catch(() => null);
-  if (state === null) return '';
-  return state.sync.state === 'sync_mode' ? ` of ${state.sync.target}` : ', and finds no peer that has more';
+async function describeProgress(
+  client: NodeClient,
+  { reasons, height }: z.infer<typeof healthSchema>,
+): Promise<string> {
+  if (!reasons.includes('consensus: SYNCING')) return `${client.url} is not ready (${reasons.join('; ')}).`;
+  const sync = (await client.ask('/v1/consensus/state', null, stateSchema).catch(() => null))?.sync;
+  const target = sync?.state === 'sync_mode' ? ` of ${sync.target}` : ', and has not found a peer with more blocks';
+  return `${client.url} is still syncing, at height ${height}${sync === undefined ? '' : target}.`;
 }

@@ -48,7 +48,7 @@ function stakingCommand(kind: Kind): Command {
 Whoever operates ${a(kind)}, or gets its stake back, may give it orders. A change counts ${when}.
 
 Examples:
-  $ potoroo ${name} stake alice 15000000000${chains}${name === VALIDATOR.name ? '' : url} --wait
+  $ potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait
   $ potoroo ${name} list
 `,
     )
@@ -109,14 +109,14 @@ The key pays the stake and gets it back; the validator is the one of the home, w
 without --home or --operator, the key itself is the validator.
 
 Examples:
-  $ potoroo validator stake alice 15000000000 --wait
-  $ potoroo validator stake ./alice.json 15000000000 --home ./node --wait
-  $ potoroo validator stake ./node/validator.json 15000000000 node.example.org:42069 --wait
-  $ potoroo validator stake alice 15000000000 node.example.org:42069 --operator ${EXAMPLE_KEY}
+  $ potoroo validator stake alice 20000000000 --wait
+  $ potoroo validator stake ./alice.json 20000000000 --home ./node --wait
+  $ potoroo validator stake ./node/validator.json 20000000000 node.example.org:42069 --wait
+  $ potoroo validator stake alice 20000000000 node.example.org:42069 --operator ${EXAMPLE_KEY}
 `;
 
 function helpOf(kind: Kind): string {
-  const stake = `$ potoroo ${kind.name} stake alice 15000000000${examplesOf(kind).join('')}`;
+  const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
   return `
 The key pays the stake and gets it back; it is the ${kind.name} itself unless --operator names another.
 
@@ -192,7 +192,7 @@ function editCommand(kind: Kind): Command {
   if (hasChains) command.argument('<chains>', CHAINS);
   if (reached !== null) command.argument('<service-url>', `where ${reached} from now on: host:port`);
   return command
-    .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 16000000000${chains}${url} --wait\n`)
+    .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 25000000000${chains}${url} --wait\n`)
     .action(async (...given: unknown[]) => {
       const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
       const staked = parseAmount(amount!);

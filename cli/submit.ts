@@ -3,14 +3,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { feeParam, type Message } from '../actors/pocket/chain/transactions/messages.ts';
+import { ACTOR_VALIDATOR } from '../actors/pocket/chain/state/actor.ts';
+import {
+  feeParam,
+  type Message,
+  type MessageEditStake,
+  type MessageStake,
+} from '../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 import type { LoadedKey } from '../config/keystore.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
+import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';
 import { NodeClient } from './node-client.ts';
 import { nodeOf, openKey, type PlaceFlags, withKeysDirectory, withNode } from './places.ts';
 import { untilSynced } from './readiness.ts';
+import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
 /** A transaction is valid for so many blocks: a minute, within every sensible window. */
@@ -18,14 +26,12 @@ const VALID_BLOCKS = 100;
 /** Without an answer the same bytes are sent again; the node recognises them. */
 const SUBMIT_TRIES = 5;
 const SUBMIT_PAUSE_ms = 500;
-const WAIT_ms = 60_000;
 /** The node of a home may just have been started: time until its first answer, on a busy machine. */
 const START_ms = 60_000;
 /** A node that is a few blocks behind has them by then. */
 const CATCH_UP_ms = 10_000;
 /** A node that is far behind, and gets no further for so long, will not get there. */
 const STANDSTILL_ms = 60_000;
-const POLL_ms = 200;
 
 export interface SubmitFlags extends PlaceFlags {
   wait: boolean;
@@ -54,7 +60,7 @@ interface Made {
  * Signs a message with a key, submits it, and says what became of it and what it cost.
  * @param wanted the key, as for openKey
  * @param make the message and what is shown of it, from the key
- * @throws NODE_SYNCING, TX_REFUSED, TX_NOT_COMMITTED, and those of keys and nodes
+ * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and those of keys and nodes
  */
 export async function submitMessage(
   wanted: string,
@@ -69,24 +75,34 @@ export async function submitMessage(
     const start_ms = home === null ? 0 : START_ms;
     await untilSynced(client, { start_ms, syncing_ms: flags.wait ? STANDSTILL_ms : CATCH_UP_ms, wait: flags.wait });
     const { message, shown } = await make(key, client);
-    const fee = await feeOf(message, client);
+    const params = await chainParams(client);
+    const warning = stakesValidator(message) ? slashWarning(message.amount, params) : null;
+    if (warning !== null) note(warning);
+    const fee = BigInt(params.get(feeParam(message) ?? '') ?? 0);
     note(`the fee is ${fee} uPOKT`);
     const height = await latestHeight(client);
+    const lastHeight = height + Number(flags.validFor);
     const { bytes, hash } = signTransaction(
       {
         message,
         nonce: randomBytes(12).toString('hex'),
         networkId: flags.networkId ?? (await networkId(client)),
-        validUntilHeight: BigInt(height) + BigInt(flags.validFor),
+        validUntilHeight: BigInt(lastHeight),
       },
       key.seed,
     );
     await submit(client, toHex(bytes));
-    const committed = flags.wait ? await untilCommitted(client, toHex(hash)) : null;
+    const pending = { hash: toHex(hash), firstHeight: height + 1, lastHeight };
+    const committed = flags.wait ? await awaitCommit(client, pending) : null;
     show({ hash: toHex(hash), ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, flags.json);
   } finally {
     client.close();
   }
+}
+
+function stakesValidator(message: Message): message is MessageStake | MessageEditStake {
+  const setsStake = message.type === 'utility.MessageStake' || message.type === 'utility.MessageEditStake';
+  return setsStake && message.actorType === ACTOR_VALIDATOR;
 }
 
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string().min(1) }) }) });
@@ -105,12 +121,15 @@ async function networkId(client: NodeClient): Promise<string> {
 
 const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
 
-/** What the message costs at the latest height. */
-async function feeOf(message: Message, client: NodeClient): Promise<bigint> {
+/** The numeric chain parameters at the latest height. */
+async function chainParams(client: NodeClient): Promise<ReadonlyMap<string, string>> {
   const params = await client.ask('/v1/query/all_chain_params', null, paramsSchema);
-  return BigInt(params.find((one) => one.parameter_name === feeParam(message))?.parameter_value ?? 0);
+  const numeric = params.filter(({ parameter_value }) => /^\d{1,39}$/.test(parameter_value));
+  return new Map(numeric.map(({ parameter_name, parameter_value }) => [parameter_name, parameter_value]));
 }
 
+/** The result code of TX_EXPIRED. */
+const EXPIRED = 202;
 const submitSchema = z.object({ code: z.int(), message: z.string() });
 
 /** @throws TX_REFUSED, NODE_TIMEOUT, NODE_UNREACHABLE, NODE_ANSWER */
@@ -120,43 +139,14 @@ async function submit(client: NodeClient, raw_hex_bytes: string): Promise<void> 
       const answer = await client.ask('/v1/client/broadcast_tx_sync', { raw_hex_bytes }, submitSchema);
       // 35 and 95: a former try got through, although its answer did not.
       if (answer.code === 0 || answer.code === 35 || answer.code === 95) return;
-      throw new CodedError('TX_REFUSED', `code ${answer.code}, ${answer.message}`, answer);
+      // After a retry, an earlier attempt may have been committed.
+      const hint = answer.code === EXPIRED && tries === 1 ? ' It expired, and is safe to send again.' : '';
+      throw new CodedError('TX_REFUSED', `code ${answer.code}, ${answer.message}${hint}`, answer);
     } catch (error) {
-      if (!isRepeatable(error) || tries === SUBMIT_TRIES) throw error;
+      if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
       await sleep(SUBMIT_PAUSE_ms);
     }
   }
-}
-
-function isRepeatable(error: unknown): boolean {
-  const status = error instanceof CodedError ? ((error.data.status as number | undefined) ?? 0) : 0;
-  return status >= 500 || hasCode(error, 'NODE_TIMEOUT');
-}
-
-const amountSchema = z.object({ amount: z.string().regex(/^\d{1,39}$/) });
-const txSchema = z
-  .object({
-    height: z.int(),
-    result_code: z.int(),
-    error: z.string().optional(),
-    tx: z.object({ txMsg: z.object({ fee: amountSchema }) }),
-  })
-  .transform(({ tx, ...rest }) => ({ ...rest, fee: BigInt(tx.txMsg.fee.amount) }));
-type Committed = z.infer<typeof txSchema>;
-
-async function untilCommitted(client: NodeClient, hash: string): Promise<Committed> {
-  const until = performance.now() + WAIT_ms;
-  while (performance.now() < until) {
-    try {
-      return await client.ask('/v1/query/tx', { hash }, txSchema);
-    } catch (error) {
-      if (!hasCode(error, 'TX_NOT_FOUND') && !isRepeatable(error)) throw error;
-    }
-    await sleep(POLL_ms);
-  }
-  throw new CodedError('TX_NOT_COMMITTED', `${hash} is accepted, and not committed after ${WAIT_ms / 1_000} s`, {
-    hash,
-  });
 }
 
 function show(sent: { hash: string; fee: bigint; node: string }, committed: Committed | null, json: boolean): void {
