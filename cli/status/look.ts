@@ -8,7 +8,6 @@ import { AdminClient } from '../admin.ts';
 import { sumOf } from '../localnet/observe.ts';
 import { otherHost } from '../lock.ts';
 import { NodeClient } from '../node-client.ts';
-import { validatorOfHome } from '../staking/home.ts';
 
 /** A part that does not answer within this time is told as such. */
 const LOOK_TIMEOUT_ms = 3_000;
@@ -32,8 +31,6 @@ export const syncSchema = z.object({
   sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
 });
 
-const validatorSchema = z.object({ paused_height: z.int(), unstaking_height: z.int() });
-
 export type Health = z.infer<typeof healthSchema>;
 type Sync = z.infer<typeof syncSchema>['sync'];
 
@@ -54,8 +51,6 @@ export interface View {
   /** Why there is no health, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
-  /** Where its validator was paused; null: it is not, or there is none. */
-  readonly paused_height: number | null;
   readonly actors: readonly SeenActor[];
   readonly rss_bytes: number | null;
 }
@@ -66,13 +61,12 @@ export async function look(layout: HomeLayout): Promise<View> {
   const [pid, host] = holder === null ? [null, null] : [holder.pid, otherHost(holder)];
   const node = pid === null ? null : readNodeFile(layout);
   if (node === null) {
-    const unknown = { started_ms: null, health: null, sync: null, paused_height: null, rss_bytes: null };
+    const unknown = { started_ms: null, health: null, sync: null, rss_bytes: null };
     return { ...unknown, pid, host, silence: '', actors: [] };
   }
-  const [health, sync, paused_height, actors, metrics] = await Promise.all([
+  const [health, sync, actors, metrics] = await Promise.all([
     ask(node.rpc_url, '/v1/health', healthSchema),
     ask(node.rpc_url, '/v1/consensus/state', syncSchema),
-    pausedHeight(layout, node.rpc_url).catch(() => null),
     new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
     text(node.metrics_url, '/metrics').catch(() => ''),
   ]);
@@ -83,7 +77,6 @@ export async function look(layout: HomeLayout): Promise<View> {
     health: 'answer' in health ? health.answer : null,
     silence: 'answer' in health ? '' : health.silence,
     sync: 'answer' in sync ? sync.answer.sync : null,
-    paused_height,
     actors,
     rss_bytes: sumOf(metrics, 'process_resident_memory_bytes') || null,
   };
@@ -95,18 +88,6 @@ export function readNodeFile({ nodeFile }: HomeLayout): z.infer<typeof nodeFileS
   } catch {
     // It comes once the node is up.
     return null;
-  }
-}
-
-/** Fails where the key is with a remote signer, and where it is not staked. */
-async function pausedHeight({ home }: HomeLayout, url: string | null): Promise<number | null> {
-  const { address } = await validatorOfHome(home);
-  const client = new NodeClient(url ?? '', { timeout_ms: LOOK_TIMEOUT_ms });
-  try {
-    const found = await client.ask('/v1/query/validator', { address, height: 0 }, validatorSchema);
-    return found.paused_height >= 0 && found.unstaking_height < 0 ? found.paused_height : null;
-  } finally {
-    client.close();
   }
 }
 

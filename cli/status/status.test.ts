@@ -23,7 +23,6 @@ const WELL: View = {
   health: HEALTH,
   silence: '',
   sync: { target: 812, rate_blocks_per_s: 1, eta_s: 0 },
-  paused_height: null,
   actors: [],
   rss_bytes: 302e6,
 };
@@ -55,16 +54,16 @@ test('what is wrong is told with what to do', () => {
     'peers    3',
     'process  4711, up for 2.0 h, 302 MB; 2 restarts of actors, the last 5.0 s ago: rpc (ACTOR_STALLED)',
     'problem  persistence: 53100: its disk is full',
-    'to do    make room on the disk of the database: the node goes on by itself (docs/operate/troubleshooting.md#the-disk-is-full)',
+    'to do    free space on the database disk; the node resumes automatically (docs/operate/troubleshooting.md#the-disk-is-full)',
   ]);
 });
 
 test('a validator that is paused needs somebody, though its node is well', () => {
-  const paused = { health: { ...HEALTH, sync_state: 'synced' }, paused_height: 790 };
+  const paused = { health: { ...HEALTH, sync_state: 'synced', reasons: ['validator: PAUSED since height 790'] } };
   assert.deepEqual(verdict(paused), ['following', 1, 1]);
   assert.deepEqual(lines(paused).slice(-2), [
     'problem  validator: PAUSED since height 790',
-    'to do    end it with `potoroo validator unpause`: who pauses too long leaves (docs/operate/troubleshooting.md#it-is-paused)',
+    'to do    run `potoroo validator unpause` before the validator is unstaked (docs/operate/troubleshooting.md#the-validator-is-paused)',
   ]);
 });
 

@@ -77,13 +77,10 @@ function stateOf({ pid, started_ms, health }: View): NodeState {
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
-function problemsOf({ health, silence, paused_height }: View, state: NodeState): Problem[] {
+function problemsOf({ health, silence }: View, state: NodeState): Problem[] {
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
   if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...adviceOf(`rpc: ${silence}`) }];
-  const causes = causesOf(health?.reasons ?? []);
-  // While blocks are missing, the pause may be one that has ended since.
-  if (paused_height !== null && state === 'following') causes.push(`validator: PAUSED since height ${paused_height}`);
-  return causes.map((reason) => ({ reason, ...adviceOf(reason) }));
+  return causesOf(health?.reasons ?? []).map((reason) => ({ reason, ...adviceOf(reason) }));
 }
 
 function lastDeath(actors: readonly SeenActor[], now_ms: number): Verdict['last_death'] {

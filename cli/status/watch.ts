@@ -27,8 +27,7 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<View> {
   for (;;) {
     let view = await look(layout);
     yield view;
-    // A validator that is paused, or no longer, is one that the others have to do without.
-    for await (const event of follow(readNodeFile(layout)?.rpc_url ?? '', 'node,validators')) {
+    for await (const event of follow(readNodeFile(layout)?.rpc_url ?? '', 'node')) {
       const told = nodeEventSchema.safeParse(event);
       view = told.success ? toldBy(view, told.data) : await look(layout);
       yield view;

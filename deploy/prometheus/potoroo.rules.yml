@@ -1,4 +1,4 @@
-# Alerts for the operator of a node. `page` names what to do; docs/operate/monitoring.md tells how to load this file.
+# Alerts for node operators. `page` links to the fix. docs/operate/monitoring.md explains how to load this file.
 groups:
   - name: potoroo
     rules:
@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is unreachable"
           page: docs/operate/troubleshooting.md#it-does-not-run
 
       - alert: PotorooNoNewBlocks
@@ -25,7 +25,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} lacks {{ $value }} blocks, and does not catch up"
+          summary: "{{ $labels.instance }} is {{ $value }} blocks behind and is not catching up"
           page: docs/operate/troubleshooting.md#it-is-behind
 
       - alert: PotorooNoPeers
@@ -33,7 +33,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} is connected with nobody"
+          summary: "{{ $labels.instance }} has no peers"
           page: docs/operate/troubleshooting.md#no-peers
 
       - alert: PotorooSignsNothing
@@ -41,8 +41,38 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The validator of {{ $labels.instance }} signs nothing, and is missed"
+          summary: "The validator of {{ $labels.instance }} is not signing"
           page: docs/operate/troubleshooting.md#it-signs-nothing
+
+      # A node that is syncing replays old states, so the next three alerts wait until it has caught up.
+      - alert: PotorooValidatorMissingBlocks
+        expr: >-
+          (potoroo_validator_missed_blocks >= 20
+          or potoroo_validator_missed_blocks >= (potoroo_validator_missed_blocks_limit > 0) / 2)
+          unless on (instance) potoroo_consensus_syncing == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator of {{ $labels.instance }} has missed {{ $value }} blocks in a row: check its signer, peers and clock"
+          page: docs/operate/troubleshooting.md#the-validator-misses-blocks
+
+      - alert: PotorooValidatorPaused
+        expr: >-
+          potoroo_validator_status{status="paused"} == 1
+          unless on (instance) potoroo_consensus_syncing == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator of {{ $labels.instance }} is paused: unpause it before it is unstaked"
+          page: docs/operate/troubleshooting.md#the-validator-is-paused
+
+      - alert: PotorooValidatorUnstaking
+        expr: >-
+          potoroo_validator_status{status="unstaking"} == 1
+          unless on (instance) potoroo_consensus_syncing == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator of {{ $labels.instance }} is unstaking: potoroo status shows the cause"
+          page: docs/operate/troubleshooting.md#the-validator-is-unstaking
 
       - alert: PotorooKeyUsedTwice
         expr: increase(potoroo_consensus_own_key_abuses_total[10m]) > 0
@@ -55,14 +85,14 @@ groups:
         expr: sum by (instance) (increase(potoroo_consensus_proposals_rejected_total{reason="time_ahead"}[10m])) > 1
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} rejects proposals for their time: check its clock"
+          summary: "{{ $labels.instance }} rejects proposals with future timestamps: check its clock"
           page: docs/operate/troubleshooting.md#no-new-blocks
 
       - alert: PotorooActorRestarts
         expr: sum by (instance, actor) (increase(potoroo_actor_restarts_total{reason!="ORDERED"}[10m])) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.actor }} of {{ $labels.instance }} dies again and again"
+          summary: "{{ $labels.actor }} of {{ $labels.instance }} is restarting repeatedly"
           page: docs/operate/troubleshooting.md#a-part-restarts-again-and-again
 
       - alert: PotorooPartRests
@@ -70,7 +100,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The group {{ $labels.group }} of {{ $labels.instance }} died too often and rests"
+          summary: "The group {{ $labels.group }} of {{ $labels.instance }} crashed too often and is backing off"
           page: docs/operate/supervision.md
 
       - alert: PotorooSlowEventLoop
@@ -78,14 +108,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.actor }} of {{ $labels.instance }} is half a second late: votes are, too"
+          summary: "{{ $labels.actor }} of {{ $labels.instance }} has an event loop lag above 0.5 s, which delays votes"
           page: docs/operate/troubleshooting.md#a-part-does-not-answer
 
       - alert: PotorooDatabaseUnsteady
         expr: increase(potoroo_persistence_retries_total[10m]) > 5
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} loses the connection to its database again and again"
+          summary: "{{ $labels.instance }} keeps losing its database connection"
           page: docs/operate/troubleshooting.md#the-database-is-away
 
       - alert: PotorooSlowDisk
@@ -93,12 +123,12 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "A block takes {{ $labels.instance }} more than a second to write"
+          summary: "{{ $labels.instance }} takes more than 1 s to commit a block"
           page: docs/operate/deploy.md
 
       - alert: PotorooSubscribersCutOff
         expr: sum by (instance) (increase(potoroo_rpc_subscribers_ended_total{code="SUBSCRIBER_TOO_SLOW"}[10m])) > 20
         labels: { severity: warning }
         annotations:
-          summary: "Many clients of {{ $labels.instance }} do not read what they subscribe to"
+          summary: "Many clients of {{ $labels.instance }} were disconnected for reading too slowly"
           page: docs/operate/monitoring.md

@@ -3,7 +3,7 @@ rule_files:
   - potoroo.rules.yml
 evaluation_interval: 1m
 tests:
-  - name: a node that works alerts nobody
+  - name: a healthy node fires no alert
     interval: 1m
     input_series:
       - series: up{job="potoroo", instance="a"}
@@ -25,7 +25,7 @@ tests:
         eval_time: 30m
         exp_samples: [{ labels: "{}", value: 0 }]
 
-  - name: a node that is gone
+  - name: a node that is down
     interval: 1m
     input_series:
       - series: up{job="potoroo", instance="a"}
@@ -37,10 +37,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: potoroo, instance: a }
             exp_annotations:
-              summary: a does not answer
+              summary: a is unreachable
               page: docs/operate/troubleshooting.md#it-does-not-run
 
-  - name: a node that is cut off stands still, behind the others
+  - name: an isolated node stalls and falls behind
     interval: 1m
     input_series:
       - series: potoroo_persistence_height{instance="a", actor="persistence"}
@@ -57,7 +57,7 @@ tests:
           - { labels: '{alertname="PotorooNoNewBlocks"}', value: 1 }
           - { labels: '{alertname="PotorooNoPeers"}', value: 1 }
 
-  - name: an actor that dies again and again, and then rests
+  - name: an actor that crashes repeatedly, then backs off
     interval: 1m
     input_series:
       - series: potoroo_actor_restarts_total{instance="a", actor="rpc", reason="ACTOR_EXITED"}
@@ -70,7 +70,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, actor: rpc }
             exp_annotations:
-              summary: rpc of a dies again and again
+              summary: rpc of a is restarting repeatedly
               page: docs/operate/troubleshooting.md#a-part-restarts-again-and-again
       - { eval_time: 15m, alertname: PotorooPartRests }
       - eval_time: 25m
@@ -78,10 +78,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, group: api }
             exp_annotations:
-              summary: The group api of a died too often and rests
+              summary: The group api of a crashed too often and is backing off
               page: docs/operate/supervision.md
 
-  - name: a validator whose signer is away, and one whose key is used twice
+  - name: a validator whose signer is unavailable, and one whose key is used twice
     interval: 1m
     input_series:
       - series: potoroo_consensus_signs{instance="a", actor="consensus"}
@@ -95,7 +95,7 @@ tests:
           - { labels: '{alertname="PotorooSignsNothing", instance="a"}', value: 1 }
           - { labels: '{alertname="PotorooKeyUsedTwice", instance="b"}', value: 1 }
 
-  - name: a slow disk, a busy thread and an unsteady database
+  - name: a slow disk, a busy thread and an unstable database
     interval: 1m
     input_series:
       - series: potoroo_persistence_commit_seconds_bucket{instance="a", actor="persistence", le="1"}
@@ -121,3 +121,43 @@ tests:
           - { labels: '{alertname="PotorooDatabaseUnsteady"}', value: 1 }
           - { labels: '{alertname="PotorooProposalsFromTheFuture"}', value: 1 }
           - { labels: '{alertname="PotorooSubscribersCutOff"}', value: 1 }
+
+  - name: validators that miss blocks, are paused or are unstaking
+    interval: 1m
+    input_series:
+      - series: potoroo_validator_missed_blocks{instance="missing", actor="rpc"}
+        values: 25x10
+      - series: potoroo_validator_missed_blocks_limit{instance="missing", actor="rpc"}
+        values: 43200x10
+      - series: potoroo_validator_missed_blocks{instance="strict", actor="rpc"}
+        values: 3x10
+      - series: potoroo_validator_missed_blocks_limit{instance="strict", actor="rpc"}
+        values: 5x10
+      - series: potoroo_validator_missed_blocks{instance="healthy", actor="rpc"}
+        values: 3x10
+      - series: potoroo_validator_missed_blocks_limit{instance="healthy", actor="rpc"}
+        values: 43200x10
+      - series: potoroo_validator_missed_blocks{instance="follower", actor="rpc"}
+        values: 0x10
+      - series: potoroo_validator_missed_blocks_limit{instance="follower", actor="rpc"}
+        values: 0x10
+      - series: potoroo_validator_status{instance="healthy", actor="rpc", status="paused"}
+        values: 0x10
+      - series: potoroo_validator_status{instance="paused", actor="rpc", status="paused"}
+        values: 1x10
+      - series: potoroo_consensus_syncing{instance="paused", actor="consensus"}
+        values: 0x10
+      - series: potoroo_validator_status{instance="unstaking", actor="rpc", status="unstaking"}
+        values: 1x10
+      - series: potoroo_validator_status{instance="replaying", actor="rpc", status="paused"}
+        values: 1x10
+      - series: potoroo_consensus_syncing{instance="replaying", actor="consensus"}
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="PotorooValidatorMissingBlocks", instance="missing"}', value: 1 }
+          - { labels: '{alertname="PotorooValidatorMissingBlocks", instance="strict"}', value: 1 }
+          - { labels: '{alertname="PotorooValidatorPaused", instance="paused"}', value: 1 }
+          - { labels: '{alertname="PotorooValidatorUnstaking", instance="unstaking"}', value: 1 }

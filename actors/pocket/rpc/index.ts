@@ -7,6 +7,8 @@ import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
+import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
+import { queries } from './io/queries.ts';
 import { close, listen as serve } from './io/server.ts';
 import { rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
@@ -42,6 +44,11 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     supervisor: context.peer(mainProtocol),
   };
   const { app, hub } = await createApi(parts);
+  const readValidator = createValidatorReader(clock, queries(database));
+  const stopValidatorMetrics = exportValidatorMetrics(clock, metrics, async () => {
+    const { address } = (await parts.p2p.ask('peers', {})).self;
+    return address === '' ? undefined : readValidator(address);
+  });
   return {
     tell: {},
     ask: {},
@@ -55,6 +62,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     },
     ready: () => serve(app, parts),
     async stop() {
+      stopValidatorMetrics();
       await close(app, parts);
       await database.stop();
     },

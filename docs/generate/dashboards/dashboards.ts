@@ -1,20 +1,20 @@
 import { type Dashboard, gauge, p99, panel, rate } from './panels.ts';
 
-/** What operators look at, by the name of its file in deploy/grafana. */
+/** The dashboards, by file name in deploy/grafana. */
 export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
   network: {
     title: 'network',
     rows: {
       Chain: [
-        panel('Height', 'none', 'All nodes on one line; a flat one is cut off.', [
+        panel('Height', 'none', 'All nodes should overlap. A flat line is an isolated node.', [
           gauge('potoroo_persistence_height'),
           '{{instance}}',
         ]),
-        panel('Blocks a second', 'short', 'By how they came: vote, or sync for those that were missed.', [
+        panel('Blocks per second', 'short', 'By source: vote, or sync for missed blocks.', [
           rate('potoroo_consensus_blocks_total', 'how'),
           '{{instance}} {{how}}',
         ]),
-        panel('Transactions a second', 'short', 'In blocks that were proposed or executed.', [
+        panel('Transactions per second', 'short', 'In proposed or executed blocks.', [
           rate('potoroo_utility_block_transactions_sum'),
           '{{instance}}',
         ]),
@@ -22,37 +22,57 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           gauge('potoroo_consensus_round'),
           '{{instance}}',
         ]),
-        panel('Phases of a block, p99', 's', 'sign, propose, execute and commit_db are inside of the others.', [
+        panel('Block phases, p99', 's', 'sign, propose, execute and commit_db are included in the other phases.', [
           p99('potoroo_consensus_phase_seconds', 'phase'),
           '{{instance}} {{phase}}',
         ]),
-        panel('Views that were given up', 'short', 'Timeouts a second: the leader was silent, slow or unreachable.', [
+        panel('View timeouts', 'short', 'Per second. The leader was down, slow or unreachable.', [
           rate('potoroo_consensus_timeouts_total'),
           '{{instance}}',
         ]),
       ],
+      Validator: [
+        panel(
+          'Validator status',
+          'none',
+          'The current status of each validator: not_staked, active, paused or unstaking.',
+          ['potoroo_validator_status{instance=~"$node"} == 1', '{{instance}} {{status}}'],
+        ),
+        panel(
+          'Missed blocks in a row',
+          'none',
+          'At validator_maximum_missed_blocks the validator is slashed and paused.',
+          [gauge('potoroo_validator_missed_blocks'), '{{instance}}'],
+        ),
+        panel('Stake (uPOKT)', 'none', 'A drop is a slash. Below validator_minimum_stake the validator is unstaked.', [
+          gauge('potoroo_validator_stake_upokt'),
+          '{{instance}}',
+        ]),
+      ],
       Peers: [
-        panel('Connected peers', 'none', 'Without peers there are no blocks.', [
+        panel('Connected peers', 'none', 'A node without peers receives no blocks.', [
           gauge('potoroo_p2p_peers_connected'),
           '{{instance}}',
         ]),
-        panel('Connected validators', 'none', 'Below two thirds of them, this node included, nothing is decided.', [
-          gauge('potoroo_consensus_connected_validators'),
-          '{{instance}}',
-        ]),
+        panel(
+          'Connected validators',
+          'none',
+          'A commit needs more than two thirds of the validators, this node included.',
+          [gauge('potoroo_consensus_connected_validators'), '{{instance}}'],
+        ),
         panel('Traffic', 'Bps', 'Payload by protocol.', [
           rate('potoroo_p2p_bytes_total', 'protocol', 'direction'),
           '{{instance}} {{protocol}} {{direction}}',
         ]),
-        panel('Messages not passed on', 'short', 'A second, by what: a slow peer, or nobody was connected.', [
+        panel('Dropped messages', 'short', 'Per second, by type. A peer was slow, or none was connected.', [
           rate('potoroo_p2p_dropped_total', 'what'),
           '{{instance}} {{what}}',
         ]),
-        panel('Breaches of protocol', 'short', 'A second, by reason: a faulty or hostile peer.', [
+        panel('Protocol violations', 'short', 'Per second, by reason. Indicates a faulty or hostile peer.', [
           rate('potoroo_p2p_violations_total', 'reason'),
           '{{instance}} {{reason}}',
         ]),
-        panel('Blocks that are missing', 'none', 'What others have decided and this node lacks.', [
+        panel('Blocks behind', 'none', 'Committed blocks that this node has not fetched yet.', [
           'clamp_min(max by (instance) (potoroo_consensus_sync_target_height{instance=~"$node"}) - max by (instance) (potoroo_persistence_height{instance=~"$node"}), 0)',
           '{{instance}}',
         ]),
@@ -63,27 +83,27 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
     title: 'node and actors',
     rows: {
       Actors: [
-        panel('Restarts', 'none', 'In the last ten minutes, by the code of the death.', [
+        panel('Restarts', 'none', 'In the last ten minutes, by error code.', [
           'sum by (instance, actor, reason) (increase(potoroo_actor_restarts_total{instance=~"$node"}[10m]))',
           '{{instance}} {{actor}} {{reason}}',
         ]),
-        panel('Messages that wait', 'none', 'An actor that is behind with its work.', [
+        panel('Mailbox depth', 'none', 'A deep mailbox means that the actor cannot keep up.', [
           'sum by (instance, actor) (potoroo_actor_mailbox_depth{instance=~"$node"})',
           '{{instance}} {{actor}}',
         ]),
-        panel('Delay of event loops, p99', 's', 'Of consensus and signer it delays votes.', [
+        panel('Event loop lag, p99', 's', 'Lag in consensus or signer delays votes.', [
           'potoroo_thread_event_loop_lag_seconds{instance=~"$node", quantile="0.99"}',
           '{{instance}} {{actor}}',
         ]),
-        panel('Processor cores', 'short', 'In use by each thread.', [
+        panel('CPU cores', 'short', 'CPU usage per thread.', [
           'rate(potoroo_thread_cpu_seconds{instance=~"$node"}[$__rate_interval])',
           '{{instance}} {{actor}}',
         ]),
-        panel('Memory of threads', 'bytes', 'Heap in use and external memory.', [
+        panel('Thread memory', 'bytes', 'Heap in use and external memory.', [
           'sum by (instance, actor) (potoroo_thread_memory_bytes{instance=~"$node", kind!="heap_limit"})',
           '{{instance}} {{actor}}',
         ]),
-        panel('From actor to actor, p99', 's', 'From sending a message to the start of its handler.', [
+        panel('Actor message latency, p99', 's', 'From sending a message to the start of its handler.', [
           p99('potoroo_actor_hop_seconds', 'actor'),
           '{{instance}} {{actor}}',
         ]),
@@ -93,8 +113,11 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           gauge('process_resident_memory_bytes'),
           '{{instance}}',
         ]),
-        panel('Open files', 'none', 'What rises for hours is a leak.', [gauge('process_open_fds'), '{{instance}}']),
-        panel('Transactions in the mempool', 'none', 'It grows when blocks do not keep up.', [
+        panel('Open files', 'none', 'A rise over several hours indicates a leak.', [
+          gauge('process_open_fds'),
+          '{{instance}}',
+        ]),
+        panel('Transactions in the mempool', 'none', 'Grows when transactions arrive faster than they are committed.', [
           gauge('potoroo_mempool_transactions'),
           '{{instance}}',
         ]),
@@ -104,11 +127,11 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           rate('potoroo_rpc_requests_total', 'status'),
           '{{instance}} {{status}}',
         ]),
-        panel('Time of requests, p99', 's', 'By route.', [
+        panel('Request duration, p99', 's', 'By route.', [
           p99('potoroo_rpc_request_duration_seconds', 'route'),
           '{{instance}} {{route}}',
         ]),
-        panel('Subscribers', 'none', 'Clients that follow the node by /v1/subscribe.', [
+        panel('Subscribers', 'none', 'Clients connected to /v1/subscribe.', [
           gauge('potoroo_rpc_subscribers'),
           '{{instance}}',
         ]),
@@ -118,12 +141,12 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
   database: {
     title: 'database',
     rows: {
-      'What a block waits for': [
-        panel('Commit, p99', 's', 'One database transaction a block, disk included.', [
+      'Block latency': [
+        panel('Commit, p99', 's', 'One database transaction per block, including the disk flush.', [
           p99('potoroo_persistence_commit_seconds'),
           '{{instance}}',
         ]),
-        panel('Stage, p99', 's', 'Hashing the state of a proposal and making it durable: every vote waits for it.', [
+        panel('Stage, p99', 's', 'Hashing and persisting the state of a proposal. Every vote waits for this.', [
           p99('potoroo_persistence_stage_seconds'),
           '{{instance}}',
         ]),
@@ -131,40 +154,40 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           p99('potoroo_persistence_hash_seconds'),
           '{{instance}}',
         ]),
-        panel('Reading balances, p99', 's', '', [p99('potoroo_persistence_read_seconds'), '{{instance}}']),
-        panel('Journal, p99', 's', 'Until an accepted transaction is durable and its sender answered.', [
+        panel('Balance reads, p99', 's', '', [p99('potoroo_persistence_read_seconds'), '{{instance}}']),
+        panel('Journal, p99', 's', 'Time to persist an accepted transaction before the response is sent.', [
           p99('potoroo_persistence_journal_seconds'),
           '{{instance}}',
         ]),
-        panel('Work that was repeated', 'short', 'A second, because the connection was lost: an unsteady server.', [
+        panel('Database retries', 'short', 'Per second, after a lost connection. Indicates an unstable server.', [
           rate('potoroo_persistence_retries_total'),
           '{{instance}}',
         ]),
       ],
       State: [
-        panel('Accepted, not yet in a block', 'none', 'It grows if blocks do not keep up.', [
+        panel('Pending journaled transactions', 'none', 'Accepted by this node and not yet committed.', [
           gauge('potoroo_persistence_journal_transactions'),
           '{{instance}}',
         ]),
-        panel('Balances answered from memory', 'percentunit', '', [
+        panel('Balance cache hit rate', 'percentunit', '', [
           'sum by (instance) (rate(potoroo_persistence_cache_lookups_total{instance=~"$node", result="hit"}[$__rate_interval])) / sum by (instance) (rate(potoroo_persistence_cache_lookups_total{instance=~"$node"}[$__rate_interval]))',
           '{{instance}}',
         ]),
-        panel('Leaves of the state tries', 'none', 'What the state of the chain takes in memory.', [
+        panel('State trie leaves', 'none', 'Determines how much memory the chain state uses.', [
           gauge('potoroo_persistence_trie_leaves'),
           '{{instance}} {{tree}}',
         ]),
       ],
       Queries: [
-        panel('Queries of the API, p99', 's', 'By query, waiting for a connection included.', [
+        panel('API query duration, p99', 's', 'By query, including the wait for a connection.', [
           p99('potoroo_rpc_query_duration_seconds', 'query'),
           '{{instance}} {{query}}',
         ]),
-        panel('Queries that failed', 'short', 'A second, by code.', [
+        panel('Failed queries', 'short', 'Per second, by code.', [
           rate('potoroo_rpc_query_errors_total', 'code'),
           '{{instance}} {{code}}',
         ]),
-        panel('Snapshots that failed', 'short', 'Peers far behind miss them, this node does not.', [
+        panel('Failed snapshots', 'short', 'Affects peers that are far behind, not this node.', [
           rate('potoroo_persistence_snapshot_failures_total'),
           '{{instance}}',
         ]),
@@ -179,39 +202,39 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           rate('potoroo_servicer_relays_total', 'service', 'code'),
           '{{instance}} {{service}} {{code}}',
         ]),
-        panel('Stages of a batch, p99', 's', 'check, backend, record.', [
+        panel('Batch stages, p99', 's', 'check, backend, record.', [
           p99('potoroo_servicer_stage_duration_seconds', 'stage'),
           '{{instance}} {{stage}}',
         ]),
-        panel('Calls to backends', 'none', 'In work or waiting: what rises is a slow backend.', [
+        panel('Backend calls', 'none', 'In flight or queued. A rise indicates a slow backend.', [
           gauge('potoroo_servicer_backend_calls'),
           '{{instance}} {{service}}',
         ]),
       ],
       Earnings: [
-        panel('uPOKT an hour', 'none', 'claimed, then paid or lost.', [
+        panel('uPOKT per hour', 'none', 'claimed, then paid or lost.', [
           'sum by (instance, state) (increase(potoroo_miner_upokt_total{instance=~"$node"}[1h]))',
           '{{instance}} {{state}}',
         ]),
-        panel('Sessions that are not settled', 'none', 'Logs from which claims are made.', [
+        panel('Unsettled sessions', 'none', 'Relay logs that claims and proofs are built from.', [
           gauge('potoroo_miner_logs'),
           '{{instance}}',
         ]),
-        panel('Claims and proofs refused', 'short', 'A second, by the code of the node. They are sent again.', [
+        panel('Claims and proofs refused', 'short', 'Per second, by error code. They are resubmitted.', [
           rate('potoroo_miner_transactions_refused_total', 'code'),
           '{{instance}} {{code}}',
         ]),
       ],
       Gateway: [
-        panel('Requests of clients', 'reqps', 'By service and status.', [
+        panel('Client requests', 'reqps', 'By service and status.', [
           rate('potoroo_gateway_requests_total', 'service', 'status'),
           '{{instance}} {{service}} {{status}}',
         ]),
-        panel('Time of requests, p99', 's', 'All tries included.', [
+        panel('Request duration, p99', 's', 'Including retries.', [
           p99('potoroo_gateway_request_duration_seconds', 'service'),
           '{{instance}} {{service}}',
         ]),
-        panel('Tries that failed', 'short', 'A second, by reason: another servicer was asked.', [
+        panel('Failed attempts', 'short', 'Per second, by reason. The gateway retried with another servicer.', [
           rate('potoroo_gateway_failed_tries_total', 'reason'),
           '{{instance}} {{reason}}',
         ]),

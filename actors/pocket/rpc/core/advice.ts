@@ -1,4 +1,4 @@
-/** What an operator does about something that health names, and where the manual tells more. */
+/** The suggested fix for a health reason, and where the manual explains it. */
 export interface Advice {
   readonly todo: string;
   /** Page and section. */
@@ -7,27 +7,37 @@ export interface Advice {
 
 const PAGE = 'docs/operate/troubleshooting.md';
 
-/** By the reason as /v1/health gives it, `part: CODE …`; the first that fits counts. */
+/** Pattern of the reason (`part: CODE …`), fix, and section. The first match applies. */
 const ADVICE: readonly (readonly [RegExp, string, string])[] = [
-  [/^persistence: 53100/, 'make room on the disk of the database: the node goes on by itself', 'the-disk-is-full'],
-  [/^(database|persistence): /, 'see that PostgreSQL runs and writes: the node waits for it', 'the-database-is-away'],
+  [/^persistence: 53100/, 'free space on the database disk; the node resumes automatically', 'the-disk-is-full'],
+  [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-away'],
   [/^p2p: NO_PEERS_FOR/, 'check p2p.peers, the firewall, and the clock of this machine', 'no-peers'],
-  [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connection to them', 'no-new-blocks'],
-  [/^validator: PAUSED/, 'end it with `potoroo validator unpause`: who pauses too long leaves', 'it-is-paused'],
-  [/^consensus: NO_BLOCK_FOR/, 'see whether the other nodes have newer blocks', 'no-new-blocks'],
-  [/^consensus: SYNCING/, 'wait: it fetches the blocks that it lacks', 'it-is-behind'],
+  [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connections to them', 'no-new-blocks'],
+  [/^validator: PAUSED/, 'run `potoroo validator unpause` before the validator is unstaked', 'the-validator-is-paused'],
+  [
+    /^validator: MISSED_BLOCKS/,
+    'check the signer, peers, clock and CPU load; pause the validator for a long repair',
+    'the-validator-misses-blocks',
+  ],
+  [
+    /^validator: UNSTAKING/,
+    'wait until the stake is returned, then run `potoroo validator stake` to validate again',
+    'the-validator-is-unstaking',
+  ],
+  [/^consensus: NO_BLOCK_FOR/, 'check whether other nodes have newer blocks', 'no-new-blocks'],
+  [/^consensus: SYNCING/, 'wait until the node has caught up', 'it-is-behind'],
   [
     /^(signer|consensus: CONSENSUS_STARTING)/,
-    'ask `potoroo signer status`: nothing is signed until then',
+    'run `potoroo signer status` to see why nothing is signed',
     'it-signs-nothing',
   ],
-  [/: RESTING/, 'read `potoroo actor report`: it tries again by itself', 'a-part-restarts-again-and-again'],
+  [/: RESTING/, 'run `potoroo actor report`; the actor restarts automatically', 'a-part-restarts-again-and-again'],
   [
     /: (RESTARTING|STARTING|ENDED)/,
-    'wait a few seconds; then read `potoroo actor report`',
+    'wait a few seconds, then run `potoroo actor report`',
     'a-part-restarts-again-and-again',
   ],
-  [/./, 'wait a few seconds: the part is busy or restarts', 'a-part-does-not-answer'],
+  [/./, 'wait a few seconds; the actor is busy or restarting', 'a-part-does-not-answer'],
 ];
 
 /** Sections that advice leads to: the manual has each. */
@@ -49,7 +59,8 @@ export function causesOf(reasons: readonly string[]): string[] {
 
 /** Whoever mends the cause need not read of what follows from it: without peers there is no quorum, and without one no block. */
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
-  if (reason.startsWith('consensus: NO_BLOCK_FOR')) return reasons.length > 1;
+  if (reason.startsWith('consensus: NO_BLOCK_FOR'))
+    return reasons.some((one) => one !== reason && !one.startsWith('validator: '));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
 

@@ -47,7 +47,11 @@ export const healthAnswer = z
     height: integer('Latest committed height; -1 while the database is away.'),
     block_time: z.string().describe('Time of that block, RFC 3339; empty while the database is away.'),
     peers: z.int().describe('Connected peers; -1 while the network is restarting.'),
-    syncing: z.boolean().describe('True while missed blocks are being fetched.'),
+    syncing: z
+      .boolean()
+      .describe(
+        'False only if the node is known to be in sync. True while it fetches blocks, and while `sync_state` is `unknown`.',
+      ),
     sync_state: syncState,
   })
   .describe('State of the node.');

@@ -18,6 +18,7 @@ const WELL: Findings = {
   p2p: { answer: { peers: [{ connected: true }, { connected: false }] } },
   persistence: { fault: '' },
   supervisor: actors(),
+  validator: null,
 };
 
 function verdict(change: Partial<Findings>) {
@@ -126,6 +127,7 @@ test('every part that does not answer is a reason; without the supervisor the no
     reasons: ['supervisor: DEADLINE_EXCEEDED'],
   });
   const away = healthOf({
+    validator: null,
     database: { code: 'DATABASE_UNAVAILABLE' },
     consensus: { code: 'ACTOR_RESTARTED' },
     p2p: { code: 'MAILBOX_FULL' },
@@ -145,7 +147,30 @@ test('every part that does not answer is a reason; without the supervisor the no
     height: -1n,
     block_time: '',
     peers: -1,
-    syncing: false,
+    syncing: true,
     sync_state: 'unknown',
   });
+});
+
+test('a validator that misses blocks, is paused or is unstaking degrades a node that stays ready', () => {
+  const limits = { minimumStake: 100n, maxMissedBlocks: 500n, maxPauseBlocks: 50n, unstakingBlocks: 1_000n };
+  const active = { stake: 120n, missedBlocks: 3n, pausedHeight: -1n, unstakingHeight: -1n, limits };
+  assert.deepEqual(verdict({ validator: active }), { ready: true, degraded: false, reasons: [] });
+  for (const [change, reason] of [
+    [{ missedBlocks: 20n }, 'MISSED_BLOCKS 20 in a row: slashed and paused at 500'],
+    [{ limits: { ...limits, maxMissedBlocks: 5n } }, 'MISSED_BLOCKS 3 in a row: slashed and paused at 5'],
+    [{ pausedHeight: 7n }, 'PAUSED since height 7: unstaked after height 57'],
+    [
+      { unstakingHeight: 1_007n, stake: 99n },
+      'UNSTAKING until height 1007: slashed to 99 uPOKT, below the minimum of 100',
+    ],
+    [{ unstakingHeight: 1_058n, pausedHeight: 7n }, 'UNSTAKING until height 1058: paused for more than 50 blocks'],
+    [{ unstakingHeight: 1_057n, pausedHeight: 7n }, 'UNSTAKING until height 1057: requested by an unstake transaction'],
+  ] as const) {
+    const validator = { ...active, ...change };
+    assert.deepEqual(verdict({ validator }), { ready: true, degraded: true, reasons: [`validator: ${reason}`] });
+    assert.deepEqual(verdict({ validator, consensus: { code: 'ACTOR_RESTARTED' } }).reasons, [
+      'consensus: ACTOR_RESTARTED',
+    ]);
+  }
 });

@@ -1,6 +1,7 @@
 import type { ActorHealth } from '../../../../runtime/main-protocol.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { HealthAnswer } from './answers.ts';
+import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
 /** Without one of these the node does not follow the chain or cannot answer about it; without the others it can. */
 const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence', 'p2p', 'utility', 'consensus']);
@@ -29,11 +30,13 @@ export interface Findings {
   readonly p2p: Finding<{ readonly peers: readonly { readonly connected: boolean }[] }>;
   readonly persistence: { readonly fault: string };
   readonly supervisor: Finding<{ readonly actors: readonly ActorHealth[] }>;
+  /** The node's own validator; null if it is not staked, or not known yet. */
+  readonly validator: OwnValidator | null;
 }
 
-/** Consensus that does not answer says nothing against the node but that. */
+/** Assumed while consensus does not respond. The node may be behind, so it does not claim to be in sync. */
 const SILENT = {
-  syncing: false,
+  syncing: true,
   quorum: true,
   sync: { state: 'unknown' },
   signer: '',
@@ -42,7 +45,7 @@ const SILENT = {
 } as const;
 
 /** State of the node from what its parts say of themselves and the supervisor of all of them. */
-export function healthOf(findings: Findings): HealthAnswer {
+export function healthOf({ validator, ...findings }: Findings): HealthAnswer {
   const causes = new Map<string, string>();
   // The first cause of each part counts: it is the nearest to what is to be done.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -64,13 +67,16 @@ export function healthOf(findings: Findings): HealthAnswer {
   if (!consensus.quorum) add('validators', 'NO_QUORUM');
   // It follows the chain and answers; but a validator that signs nothing is paid nothing, and missed.
   if (consensus.signer !== '') add('signer', consensus.signer);
+  // While the node syncs, its state is history: a pause in it may have ended long ago.
+  const problem = validator === null || syncing ? null : validatorProblem(validator);
+  if (problem !== null) add('validator', problem);
   const reasons = [...causes].map(([part, cause]) => `${part}: ${cause}`);
   const latest = answered(findings.database);
   return {
     live: true,
     ready: !syncing && works,
     degraded: causes.size > 0,
-    reasons: syncing ? [...reasons, 'consensus: SYNCING'] : reasons,
+    reasons: syncing && consensus !== SILENT ? [...reasons, 'consensus: SYNCING'] : reasons,
     height: latest?.height ?? -1n,
     block_time: latest ? new Date(Number(latest.timestamp_ms)).toISOString() : '',
     peers: answered(findings.p2p)?.peers.filter((peer) => peer.connected).length ?? -1,

@@ -8,6 +8,8 @@ import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { HealthAnswer } from '../core/answers.ts';
 import { cached } from '../core/cached.ts';
 import { type Finding, healthOf } from '../core/health.ts';
+import type { OwnValidator } from '../core/validator-status.ts';
+import { createValidatorReader } from './own-validator.ts';
 import type { Queries } from './queries.ts';
 
 /** Health is asked by probes and load balancers, many times a second: how long one answer serves all of them. */
@@ -34,14 +36,33 @@ export interface NodeState {
 
 export function nodeState(parts: StateParts): NodeState {
   const { clock, consensus } = parts;
+  const validator = latestValidator(parts);
   return {
-    health: cached(clock, HEALTH_CACHE_MS, () => askHealth(parts)),
+    health: cached(clock, HEALTH_CACHE_MS, () => askHealth(parts, validator)),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };
 }
 
-/** Asks every part and the supervisor. */
-async function askHealth({ queries, consensus, p2p, persistence, supervisor }: StateParts): Promise<HealthAnswer> {
+type ValidatorLookup = (address: string) => Promise<OwnValidator | null>;
+
+/** Reads the node's own validator. If the read fails or is slow, the last result stands, so that a problem does not flicker. */
+function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
+  const read = createValidatorReader(clock, queries);
+  let latest: OwnValidator | null = null;
+  return (address) =>
+    new Promise((resolve) => {
+      const cancel = clock.after(HEALTH_TIMEOUT_MS, () => resolve(latest));
+      void finding(read(address)).then((found) => {
+        if ('answer' in found) latest = found.answer;
+        cancel();
+        resolve(latest);
+      });
+    });
+}
+
+/** Queries every component and the supervisor. */
+async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise<HealthAnswer> {
+  const { queries, consensus, p2p, persistence, supervisor } = parts;
   const options = { timeout_ms: HEALTH_TIMEOUT_MS };
   const asked = {
     database: finding(queries.latest()),
@@ -51,10 +72,14 @@ async function askHealth({ queries, consensus, p2p, persistence, supervisor }: S
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
     supervisor: finding(supervisor.ask('status', {}, options)),
   };
+  const [database, network] = [await asked.database, await asked.p2p];
+  // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
+  const address = 'answer' in database && 'answer' in network ? network.answer.self.address : '';
   return healthOf({
-    database: await asked.database,
+    database,
+    validator: address === '' ? null : await validator(address),
     consensus: await asked.consensus,
-    p2p: await asked.p2p,
+    p2p: network,
     persistence: await asked.persistence,
     supervisor: await asked.supervisor,
   });

@@ -1,0 +1,51 @@
+/** The node's own validator in the latest committed state. Heights are -1 where they do not apply. */
+export interface OwnValidator {
+  readonly stake: bigint;
+  /** Consecutive blocks without its signature. */
+  readonly missedBlocks: bigint;
+  readonly pausedHeight: bigint;
+  /** The height at which the stake is returned. */
+  readonly unstakingHeight: bigint;
+  readonly limits: ValidatorLimits;
+}
+
+/** The chain parameters that apply to it. */
+export interface ValidatorLimits {
+  readonly minimumStake: bigint;
+  readonly maxMissedBlocks: bigint;
+  readonly maxPauseBlocks: bigint;
+  readonly unstakingBlocks: bigint;
+}
+
+export const VALIDATOR_STATUSES = ['not_staked', 'active', 'paused', 'unstaking'] as const;
+
+/** A commit needs only two thirds of the votes, so a healthy validator is absent from a few blocks in a row now and then. */
+const TOLERATED_MISSED_BLOCKS = 20n;
+
+/** @param validator null if the node's key is not staked */
+export function validatorStatus(validator: OwnValidator | null): (typeof VALIDATOR_STATUSES)[number] {
+  if (validator === null) return 'not_staked';
+  if (validator.unstakingHeight >= 0n) return 'unstaking';
+  return validator.pausedHeight >= 0n ? 'paused' : 'active';
+}
+
+/** The health reason for a validator that needs attention, or null. */
+export function validatorProblem(validator: OwnValidator): string | null {
+  const { missedBlocks, pausedHeight, unstakingHeight, limits } = validator;
+  if (unstakingHeight >= 0n) return `UNSTAKING until height ${unstakingHeight}: ${unstakingCause(validator)}`;
+  if (pausedHeight >= 0n) {
+    return `PAUSED since height ${pausedHeight}: unstaked after height ${pausedHeight + limits.maxPauseBlocks}`;
+  }
+  const isMissing = missedBlocks >= TOLERATED_MISSED_BLOCKS || 2n * missedBlocks >= limits.maxMissedBlocks;
+  return isMissing ? `MISSED_BLOCKS ${missedBlocks} in a row: slashed and paused at ${limits.maxMissedBlocks}` : null;
+}
+
+/** The chain does not record the cause, but the two forced ones can be told from the state. */
+function unstakingCause({ stake, pausedHeight, unstakingHeight, limits }: OwnValidator): string {
+  if (stake < limits.minimumStake) return `slashed to ${stake} uPOKT, below the minimum of ${limits.minimumStake}`;
+  const startHeight = unstakingHeight - limits.unstakingBlocks;
+  const wasPausedTooLong = pausedHeight >= 0n && startHeight - pausedHeight > limits.maxPauseBlocks;
+  return wasPausedTooLong
+    ? `paused for more than ${limits.maxPauseBlocks} blocks`
+    : 'requested by an unstake transaction';
+}
