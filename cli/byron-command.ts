@@ -25,7 +25,7 @@ interface Flags {
 
 export function byronCommand(): Command {
   return new Command('byron')
-    .description('The Cardano network of the Byron era: run a network or a node, check blocks, follow a node')
+    .description('Run, follow and validate Byron-era Cardano networks')
     .addHelpText('after', '\nExample:\n  $ potoroo byron localnet\n')
     .addCommand(localnetCommand())
     .addCommand(startCommand())
@@ -35,24 +35,24 @@ export function byronCommand(): Command {
 
 function validateCommand(): Command {
   return new Command('validate')
-    .description('Check stored blocks by all rules of the Byron era, and show the ledger after them')
-    .argument('<blocks...>', 'files of stored blocks, which continue each other')
-    .requiredOption('--genesis <file>', 'genesis file of the network, as it is published')
-    .option('--from <state>', 'begin with a state that --save wrote, not with the genesis')
-    .option('--save <state>', 'write the state after the last block to this file')
-    .option('--json', 'answer in JSON', false)
+    .description('Validate stored blocks against the Byron ledger rules and summarize the resulting state')
+    .argument('<blocks...>', 'block files, in chain order')
+    .requiredOption('--genesis <file>', "the network's genesis file, as published")
+    .option('--from <state>', 'start from a ledger state written by --save instead of from genesis')
+    .option('--save <state>', 'write the final ledger state to this file')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-A file of stored blocks has them one behind the other, each as [0, boundary block] or [1, main block] in CBOR: a chunk of the
-immutable database of a Cardano node is one. Exit code 0 only if all of them are valid.
+A block file is a sequence of CBOR values, each [0, boundary block] or [1, main block]. The ImmutableDB chunks of a
+Cardano node have this format. The exit code is 0 only if every block is valid.
 
 Examples:
   $ potoroo byron validate 00000.chunk 00001.chunk --genesis mainnet-byron-genesis.json
   $ potoroo byron validate 00000.chunk --genesis mainnet-byron-genesis.json --save epoch-0.json
   $ potoroo byron validate 00001.chunk --genesis mainnet-byron-genesis.json --from epoch-0.json --json
 
-With --json a refused block is answered, too: {"valid":false,"code":...,"message":...,"object":...}; object counts from 1.
+With --json, an invalid block is reported as {"valid":false,"code":...,"message":...,"object":...}; object counts from 1.
 `,
     )
     .action(validate);

@@ -20,7 +20,7 @@ const SEVERITIES = {
 } as const;
 
 const file = (standard: string, meaning: string) =>
-  z.string().min(1).default(standard).describe(`${meaning}; relative to the home`);
+  z.string().min(1).default(standard).describe(`${meaning}. Relative to the node home`);
 const number = (standard: number, meaning: string) => z.int().min(0).max(65_535).default(standard).describe(meaning);
 const hash = z
   .string()
@@ -36,35 +36,40 @@ const byronConfigSchema = z.object({
     .string()
     .min(1)
     .optional()
-    .describe('Genesis of the network; relative to the home (default: genesis.json)'),
-  GenesisFile: z.string().min(1).optional().describe('The same, by its name of 2019'),
-  ByronGenesisHash: hash.describe('If given, the genesis must have this hash'),
+    .describe('Genesis file, relative to the node home (default: genesis.json)'),
+  GenesisFile: z.string().min(1).optional().describe('Older name of ByronGenesisFile'),
+  ByronGenesisHash: hash.describe('Expected hash of the genesis file, if set'),
   PBftSignatureThreshold: z
     .number()
     .gt(0)
     .max(1)
     .default(0.22)
     .describe(
-      'Part of the last k blocks that one genesis key may sign. With n keys at least 1/n + 1/k, or the chain stops',
+      'Fraction of the last k blocks that one genesis key may sign. With n keys it must be at least 1/n + 1/k, or the chain halts',
     ),
-  'LastKnownBlockVersion-Major': number(0, 'Version of the protocol that the blocks of this node declare'),
-  'LastKnownBlockVersion-Minor': number(0, 'As above'),
-  'LastKnownBlockVersion-Alt': z.int().min(0).max(255).default(0).describe('As above'),
+  'LastKnownBlockVersion-Major': number(0, 'Major protocol version that this node declares in its blocks'),
+  'LastKnownBlockVersion-Minor': number(0, 'Minor part of that protocol version'),
+  'LastKnownBlockVersion-Alt': z.int().min(0).max(255).default(0).describe('Alternative part of that protocol version'),
   ApplicationName: z
     .string()
     .regex(/^[ -~]{1,12}$/)
     .default('potoroo')
-    .describe('Name of the software in the blocks of this node, up to 12 characters of ASCII'),
-  ApplicationVersion: z.int().min(0).max(0xffff_ffff).default(1).describe('Its version there'),
+    .describe('Software name that this node declares in its blocks, up to 12 ASCII characters'),
+  ApplicationVersion: z
+    .int()
+    .min(0)
+    .max(0xffff_ffff)
+    .default(1)
+    .describe('Software version that this node declares in its blocks'),
   minSeverity: z
     .enum(Object.keys(SEVERITIES) as (keyof typeof SEVERITIES)[])
     .default('Info')
-    .describe('Least severity that is written to the log'),
+    .describe('Minimum severity to log'),
   hasPrometheus: z
     .tuple([z.string().min(1), z.int().min(0).max(65_535)])
     .default(['127.0.0.1', 12_798])
-    .describe('Address and port of /metrics; port 0 takes a free one'),
-  database: file('db', 'Folder of the chain'),
+    .describe('Host and port of /metrics. Port 0 picks a free port'),
+  database: file('db', 'Database directory'),
   log: section(logSchema.omit({ level: true })),
   supervision: section(supervisionSchema),
   network: section(
@@ -72,26 +77,26 @@ const byronConfigSchema = z.object({
       socket: z
         .string()
         .default('node.socket')
-        .describe('Unix socket for programs on this machine, wallets for example; relative to the home; empty: none'),
+        .describe('Unix socket for local clients such as wallets, relative to the node home. Empty disables it'),
       topology_file: z
         .string()
         .default('topology.json')
         .describe(
-          'File that names the peers, with localRoots and publicRoots or with Producers; relative to the home; empty: nobody is dialled',
+          'Topology file, with localRoots and publicRoots or with Producers, relative to the node home. If empty, no peers are dialled',
         ),
     }),
   ),
   forge: z
     .strictObject({
-      key_file: file('keys/delegate.json', 'Key that signs blocks, mode 0600'),
-      certificate_file: file('keys/certificate.json', 'Certificate by which a genesis key has named it'),
+      key_file: file('keys/delegate.json', 'Delegate key that signs blocks, mode 0600'),
+      certificate_file: file('keys/certificate.json', 'Delegation certificate from a genesis key to the delegate key'),
       record_file: file(
         'forge/record',
-        'The last slot that was signed for: keep it with the key, never copy it to a second node, never delete it',
+        'Record of the last signed slot. Keep it with the key, never copy it to a second node, and never delete it',
       ),
     })
     .optional()
-    .describe('Makes blocks; absent: this node only follows the chain'),
+    .describe('Enables block forging. Without this section the node only follows the chain'),
 });
 
 /** What the actors of a Byron node are started with. All paths are absolute. */
@@ -111,7 +116,7 @@ export interface ByronConfig {
 
 /** @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
 export function loadByronConfig({ home, metricsAddress }: HomeLayout): ByronConfig {
-  const file = loadFile(home, byronConfigSchema, 'make one as docs/byron/cluster.md tells');
+  const file = loadFile(home, byronConfigSchema, 'create one as described in docs/byron/cluster.md');
   const at = (path: string): string => (path === '' ? '' : resolve(home, path));
   const { network, log, forge, hasPrometheus } = file;
   const [host, port] = hasPrometheus;

@@ -2,9 +2,8 @@ const FIRST_ms = 250;
 const LONGEST_ms = 15_000;
 
 /**
- * How long to wait before the next attempt. It doubles up to the cap; half of it is random, so that nodes which
- * lost the same peer do not come back in one instant.
- * @param failures attempts in a row that failed
+ * Exponential backoff. Half of the delay is random, so nodes that lost the same peer do not all retry at once.
+ * @param failures consecutive failed attempts
  * @param fraction a random number in [0, 1)
  * @param longest_ms the cap
  */

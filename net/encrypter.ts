@@ -1,17 +1,17 @@
 import './promise-with-resolvers.ts';
 import { noise } from '@libp2p/noise';
 
-/** What this file changes in connections of noise: it is private there, hence the pinned version. */
+/** The private parts of a Noise connection that this file patches. They are why the version is pinned. */
 interface NoiseConnection {
   readonly decoder: { lengthDecoder(data: { readonly length: number; getUint16(at: number): number }): number };
 }
 
-/** No frame is longer: the decoder waits for more. */
+/** The maximum frame length. Returning it makes the decoder wait for more data. */
 const MAX_FRAME_BYTES = 65_535;
 
 /**
- * Noise that throws nothing where all is well. Behind each frame it looks for the next one, and by itself learns from an exception
- * that there is none: 16 µs for every message.
+ * Noise without exceptions on the fast path. The stock decoder detects the end of its buffer by catching an exception after
+ * every frame, which costs 16 µs per message.
  */
 export function encrypter(): ReturnType<typeof noise> {
   const make = noise();

@@ -1,8 +1,8 @@
 import { CodedError } from '../runtime/errors.ts';
 
 /**
- * What a stream is cut into: a 4-byte big-endian length (of what follows), one byte that says the kind, and the
- * payload. A frame is a unit of meaning; the stream may carry it in any number of pieces.
+ * A frame is a 4-byte big-endian length (of the rest), a type byte and the payload. The stream may deliver it in any number
+ * of chunks.
  */
 export const FRAME_HEADER_BYTES = 5;
 const LENGTH_BYTES = 4;
@@ -12,10 +12,10 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** First buffer of a frame that arrives in pieces: the usual size of a frame, so that it seldom grows. */
+/** Initial buffer for a frame that arrives in chunks: the usual frame size, so it rarely grows. */
 const FIRST_BUFFER_BYTES = 64 * 1024;
 
-/** Writes the header of a frame whose payload of `payloadBytes` the caller writes behind it. */
+/** Writes a frame header. The caller writes `payloadBytes` of payload after it. */
 export function writeFrameHeader(target: Uint8Array, kind: number, payloadBytes: number): void {
   new DataView(target.buffer, target.byteOffset).setUint32(0, payloadBytes + 1);
   target[LENGTH_BYTES] = kind;
@@ -29,11 +29,11 @@ export function encodeFrame(kind: number, payload: Uint8Array): Uint8Array {
 }
 
 /**
- * Puts frames together from the pieces of a stream. Besides a first buffer it holds at most twice the bytes that
- * arrived: an announced length alone reserves nothing.
+ * Reassembles frames from stream chunks. Beyond the initial buffer it holds at most twice the bytes received: an announced
+ * length alone allocates nothing.
  */
 export class FrameReader {
-  /** Largest payload accepted; small until a peer has shown who it is. */
+  /** Largest accepted payload. Keep it small until the peer is authenticated. */
   maxPayloadBytes: number;
   #buffer = new Uint8Array(0);
   #held = 0;
@@ -48,9 +48,9 @@ export class FrameReader {
   }
 
   /**
-   * Takes a piece and hands over the frames it completes, one after the other, so that what a frame changes
-   * (`maxPayloadBytes`) holds for the next. Payloads may be views of the piece.
-   * @throws FRAME_TOO_LARGE, FRAME_MALFORMED, and what `handle` throws: the reader is of no use afterwards
+   * Takes a chunk and passes each completed frame to `handle` in turn, so a change of `maxPayloadBytes` applies to the next
+   * frame. Payloads may be views of the chunk.
+   * @throws FRAME_TOO_LARGE, FRAME_MALFORMED, or whatever `handle` throws. The reader is unusable afterwards
    */
   push(piece: Uint8Array, handle: (frame: Frame) => void): void {
     let rest = piece;
@@ -69,14 +69,14 @@ export class FrameReader {
     }
   }
 
-  /** A frame that lies whole at the start of `bytes`. */
+  /** The complete frame at the start of `bytes`, if there is one. */
   #whole(bytes: Uint8Array): Frame | undefined {
     const size = this.#frameBytes(bytes, bytes.length);
     if (size === undefined || bytes.length < size) return undefined;
     return { kind: bytes[LENGTH_BYTES]!, payload: bytes.subarray(FRAME_HEADER_BYTES, size) };
   }
 
-  /** Copies what belongs to the present frame; answers what does not. */
+  /** Buffers the bytes of the current frame and returns the rest. */
   #keep(bytes: Uint8Array): Uint8Array {
     const known = this.#frameBytes(this.#buffer, this.#held);
     const wanted = (known ?? FRAME_HEADER_BYTES) - this.#held;

@@ -5,25 +5,25 @@ import { hasCode } from '../runtime/errors.ts';
 import { type Frame, FrameReader } from './frame.ts';
 
 /**
- * A frame that has begun must be complete within this time or have grown by so much, else the peer keeps us waiting on
- * purpose. A line of 2 Mbit/s that a dozen peers share is not too slow.
+ * A partial frame must complete, or grow by MIN_PROGRESS_BYTES, within this time. Otherwise the peer is stalling. A 2 Mbit/s
+ * link shared by a dozen peers is fast enough.
  */
 const FRAME_TIMEOUT_ms = 20_000;
 const MIN_PROGRESS_BYTES = 256 * 1024;
-/** Written at once; between two slices the stream may say stop. */
+/** Bytes per write. Backpressure is checked between slices. */
 const SLICE_BYTES = 64 * 1024;
 
-/** How a peer broke the framing; `frame_malformed` also stands for whatever `frame` threw. */
+/** A framing violation. `frame_malformed` also covers errors thrown by the `frame` handler. */
 export type FramingFault = 'frame_too_large' | 'frame_malformed' | 'frame_timeout';
 
 export interface FramedStreamEvents {
   /** May throw: the stream is then reset and the error reported to `broken`. */
   frame(frame: Frame): void;
-  /** There is room for a frame: after a write, and whenever the line is free again. */
+  /** A frame can be written: after a write, and whenever the stream drains. */
   writable(): void;
   /** The peer broke the framing, or `frame` threw. The stream is reset already. */
   broken(fault: FramingFault, error: unknown): void;
-  /** No more frames will come, whatever the reason; what is being written still leaves if the peer listens. Called once. */
+  /** No more frames will arrive. Pending writes are still sent if the peer reads them. Called once. */
   closed(): void;
 }
 
@@ -35,7 +35,7 @@ export class FramedStream {
   readonly #events: FramedStreamEvents;
   #unsent: Uint8Array[] = [];
   #cancelTimeout: (() => void) | undefined;
-  /** Bytes received, and how many it were when the present frame was last looked at. */
+  /** Bytes received in total, and at the last progress check. */
   #received = 0;
   #receivedThen = 0;
   #sent = 0;
@@ -53,7 +53,7 @@ export class FramedStream {
     stream.addEventListener('end', () => this.#end());
     stream.addEventListener('drain', () => this.#pump());
     stream.addEventListener('message', ({ data }) => this.#receive(data.subarray()));
-    // Later, so that the caller has this object when it hears of it.
+    // Deferred, so that the constructor returns before the callback runs.
     if (stream.status !== 'open') queueMicrotask(() => this.#end());
   }
 
@@ -66,23 +66,23 @@ export class FramedStream {
     return this.#unsent.length === 0 && this.#stream.writeStatus === 'writable' && !this.#stream.writableNeedsDrain;
   }
 
-  /** Bytes that came so far. */
+  /** Bytes received so far. */
   get received(): number {
     return this.#received;
   }
 
-  /** Bytes that the line has taken so far. */
+  /** Bytes written to the stream so far. */
   get sent(): number {
     return this.#sent;
   }
 
-  /** Sends a frame, whole or in pieces; what the stream does not take now follows as it drains. */
+  /** Sends a frame given as one or more buffers. What does not fit now is sent as the stream drains. */
   write(...frame: Uint8Array[]): void {
     this.#unsent = frame;
     this.#pump();
   }
 
-  /** Says that nothing more will be sent, once all is sent. */
+  /** Half-closes the stream after all data is sent. */
   finish(timeout_ms: number): void {
     this.#stream.close({ signal: AbortSignal.timeout(timeout_ms) }).catch((error: Error) => this.#stream.abort(error));
   }
@@ -120,7 +120,7 @@ export class FramedStream {
     }
   }
 
-  /** Starts the clock of a frame at its first byte; only many more bytes start it again. */
+  /** Starts the frame timeout at the first byte. Only substantial progress restarts it. */
   #watch(partial: boolean): void {
     if (!partial) {
       this.#cancelTimeout?.();

@@ -1,10 +1,10 @@
 import { CodedError } from '../runtime/errors.ts';
 
 /**
- * What libp2p failed to listen with, as an error that names the port.
- * @param listen the multiaddrs that were wanted
- * @param key of the configuration or command line that names them
- * @param announceKey of the addresses that others are told instead, if there is one
+ * Converts a libp2p listen failure into an error that names the port.
+ * @param listen the requested multiaddrs
+ * @param key the configuration key or option that sets them
+ * @param announceKey the key of the advertised addresses, if there is one
  * @returns PORT_BUSY or LISTEN_FAILED
  */
 export function listenError(listen: readonly string[], key: string, error: unknown, announceKey?: string): CodedError {
@@ -31,7 +31,7 @@ export function listenError(listen: readonly string[], key: string, error: unkno
       { cause: error },
     );
   }
-  // libp2p lists its failures, each with its stack, below advice about a setting that is not ours.
+  // libp2p lists each failure with its stack, below advice about a setting that Potoroo does not have.
   const reasons = [...text.matchAll(/^ +(\/\S+): (?:\w*Error: )?(.+)$/gm)].map(([, at, why]) => `${at}: ${why}`);
   return new CodedError(
     'LISTEN_FAILED',

@@ -2,7 +2,7 @@ import './promise-with-resolvers.ts';
 import type { StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 
-/** What this file changes in streams and connections of yamux: all of it is private there, hence the pinned version. */
+/** The private parts of yamux streams and connections that this file patches. They are why the version is pinned. */
 interface YamuxStream {
   state: number;
   recvWindow: number;
@@ -15,19 +15,15 @@ interface YamuxMuxer {
   _newStream(...options: unknown[]): YamuxStream;
 }
 
-/** A stream that both ends know: the other states are told to the peer with the next update. */
+/** The state of a stream that both ends know. Other states are signalled with the next window update. */
 const ESTABLISHED = 3;
 
 /**
- * Yamux for slow lines and for threads that go on.
- *
- * What a stream may have on the line grows where the line is faster than that: yamux measures this from one message to the
- * next, so that a few votes made room for 16 MB, and everything else waited behind a block for as long as that took. Here
- * half of the room must have been used first, which also saves an answer to each message.
- *
- * Yamux announces a new stream in a microtask, where nobody can catch what it throws if the connection closes at that
- * moment; the streams hear of the end of their connection by themselves.
- * @param maxStreams of one connection, in each direction
+ * Yamux with two patches. First, a receive window is updated, and may grow, only after half of it is used. Stock yamux
+ * measures throughput between consecutive messages, so a few votes grow the window to 16 MB and everything else then queues
+ * behind a block. Second, send errors are ignored. Yamux announces a new stream in a microtask, where an error from a
+ * closing connection cannot be caught; the streams see the close anyway.
+ * @param maxStreams per connection and direction
  */
 export function muxer(maxStreams: number): () => StreamMuxerFactory {
   const make = yamux({ maxInboundStreams: maxStreams, maxOutboundStreams: maxStreams });
@@ -54,7 +50,7 @@ function change(made: YamuxMuxer): void {
   };
   const getRTT = made.getRTT.bind(made);
   let shortest = Number.POSITIVE_INFINITY;
-  // A round trip behind a block says nothing of the line.
+  // A round trip that queued behind a block does not measure the link.
   made.getRTT = () => {
     const rtt = getRTT();
     if (rtt >= 0) shortest = Math.min(shortest, rtt);

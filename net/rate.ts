@@ -8,10 +8,7 @@ interface Bucket {
   at_ms: number;
 }
 
-/**
- * A token bucket for each key. The map is bounded: when it is full the key that was quiet longest is forgotten,
- * which gives it a full bucket.
- */
+/** A token bucket per key. When the map is full, the least recently used key is evicted and so gets a full bucket again. */
 export class RateLimiter {
   readonly #rate: Rate;
   readonly #maxKeys: number;

@@ -13,26 +13,26 @@ import type { StorageStart } from './storage/config.ts';
 
 export interface ByronNodeOptions extends Surroundings {
   readonly config: ByronConfig;
-  /** Settles when the node is not wanted any more: a start that waits for something ends then. */
+  /** Settles when shutdown is requested, which aborts a start that is still waiting. */
   readonly stopping: Promise<void>;
 }
 
-/** A Byron node that runs. */
+/** A running Byron node. */
 export interface ByronNode {
-  /** Settles when the node cannot go on, with the reason. */
+  /** Settles with the reason when the node fails permanently. */
   readonly failed: Promise<CodedError>;
   /** In start order. */
   status(): ActorStatus[];
-  /** Has one actor die; the supervisor replaces it. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
+  /** Kills one actor, which the supervisor then restarts. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
   kill(actor: string, by?: Fault): Promise<void>;
-  /** Resolves when the actor serves again. @throws ACTOR_UNKNOWN */
+  /** Restarts one actor and resolves when it is ready. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
-  /** Opens the log anew, with the level of this configuration, and has the network read its topology again. */
+  /** Reopens the log with this configuration's level and reloads the topology file. */
   reload(config: ByronConfig): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Starts a node of the Byron era. @throws the coded error of whatever could not start, SUPERVISOR_STOPPED */
+/** Starts a Byron node. @throws the coded error of the part that failed to start, or SUPERVISOR_STOPPED */
 export async function startByronNode(options: ByronNodeOptions): Promise<ByronNode> {
   const { config, stopping } = options;
   shareKernels();
@@ -62,11 +62,11 @@ function readGenesisText({ genesis_file: name, genesis_hash: expected }: ByronCo
   const { text, genesis } = readGenesisFile(name);
   const hash = toHex(genesis.hash);
   if (expected === undefined || hash === expected) return text;
-  const message = `${name} has the hash ${hash}, and ByronGenesisHash in config.json is ${expected}: one of them is of another network.`;
+  const message = `${name} has hash ${hash}, but ByronGenesisHash in config.json is ${expected}. One of them belongs to another network.`;
   throw new CodedError('BYRON_GENESIS', message, { file: name, hash, expected });
 }
 
-/** In start order. A node goes on although its metrics cannot. */
+/** In start order. A telemetry failure does not stop the node. */
 function groups(config: ByronConfig, genesis: string): GroupSpec[] {
   const { supervision, database, signatureShare, network, forge, telemetry } = config;
   const chain = [

@@ -15,16 +15,16 @@ interface Flags {
 
 export function followCommand(): Command {
   return new Command('follow')
-    .description('Print each new block of a node on this machine, over forks and restarts of the node')
-    .argument('<socket>', 'unix socket of the node')
-    .requiredOption('--genesis <file>', 'genesis file of the network, as it is published')
-    .option('--from <point>', 'the block to begin after: SLOT.HASH, or origin; without it, the last one', pointOf)
-    .option('--count <n>', 'end after so many blocks', countOf, Number.POSITIVE_INFINITY)
-    .option('--json', 'print a line of JSON for each event', false)
+    .description('Stream new blocks from a local node, across forks and node restarts')
+    .argument('<socket>', "the node's Unix socket")
+    .requiredOption('--genesis <file>', "the network's genesis file, as published")
+    .option('--from <point>', 'start after this block: SLOT.HASH or origin (default: the tip)', pointOf)
+    .option('--count <n>', 'exit after this many blocks', countOf, Number.POSITIVE_INFINITY)
+    .option('--json', 'print one JSON line per event', false)
     .addHelpText(
       'after',
       `
-Any Cardano node of this era will do. Your own wallet or explorer can begin as this command does: docs/byron/follow.md.
+Works with any Cardano node whose chain is in the Byron era. To write your own client, see docs/byron/follow.md.
 
 Examples:
   $ potoroo byron follow node.socket --genesis genesis.json
@@ -63,11 +63,11 @@ function show({ event, ...facts }: { readonly event: string; readonly [fact: str
 function pointOf(text: string): Point {
   if (text === 'origin') return { slot: 0n, hash: new Uint8Array() };
   const [, slot, hash] = /^(\d{1,18})\.([0-9a-f]{64})$/i.exec(text) ?? [];
-  if (!slot || !hash) throw new InvalidArgumentError('Write the slot and the hash of a block as SLOT.HASH, or origin.');
+  if (!slot || !hash) throw new InvalidArgumentError('Expected SLOT.HASH or origin.');
   return { slot: BigInt(slot), hash: new Uint8Array(Buffer.from(hash, 'hex')) };
 }
 
 function countOf(text: string): number {
-  if (!/^[1-9]\d{0,14}$/.test(text)) throw new InvalidArgumentError('Write a whole number from 1 on.');
+  if (!/^[1-9]\d{0,14}$/.test(text)) throw new InvalidArgumentError('Expected a positive integer.');
   return Number(text);
 }

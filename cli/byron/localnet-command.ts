@@ -22,19 +22,23 @@ interface Flags {
 
 export function localnetCommand(): Command {
   return new Command('localnet')
-    .description('Run a Byron network of its own on this machine, whose nodes take turns to make blocks')
-    .option('--nodes <n>', 'number of nodes of a new network (default: 3)', wholeNumber(1, MAX_NODES))
-    .option('--k <n>', 'blocks that can be taken back; an epoch has 10 k slots (default: 10)', wholeNumber(5, 2_160))
-    .option('--slot-ms <n>', 'length of a slot (default: 1000)', wholeNumber(200, 60_000))
-    .option('--slots <n>', 'end after so many slots, and check', wholeNumber(1, 1e9))
-    .option('--payments <n>', 'payments in each slot', wholeNumber(0, MAX_PAYMENTS), 1)
-    .option('--line', 'connect each node only with the next: what is given to the first goes through all', false)
-    .option('--dir <directory>', 'where the network lives; made on first use', DIRECTORY)
-    .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
+    .description('Run a private Byron network on this machine')
+    .option('--nodes <n>', 'number of nodes, for a new network (default: 3)', wholeNumber(1, MAX_NODES))
+    .option(
+      '--k <n>',
+      'security parameter: the maximum rollback in blocks; an epoch has 10k slots (default: 10)',
+      wholeNumber(5, 2_160),
+    )
+    .option('--slot-ms <n>', 'slot length in milliseconds (default: 1000)', wholeNumber(200, 60_000))
+    .option('--slots <n>', 'stop after this many slots and check the result', wholeNumber(1, 1e9))
+    .option('--payments <n>', 'transfers per slot', wholeNumber(0, MAX_PAYMENTS), 1)
+    .option('--line', 'connect the nodes in a line, so that transactions and blocks pass through all of them', false)
+    .option('--dir <directory>', 'network directory, created on first use', DIRECTORY)
+    .option('--json', 'print a JSON summary at the end and send all other output to standard error', false)
     .addHelpText(
       'after',
       `
-With --slots it ends with 0 only if all nodes have the same chain, each block is by the node whose turn it was, and every payment
+With --slots, the exit code is 0 only if all nodes have the same chain, each block was forged by its slot leader, and every transfer
 is in a block.
 
 Examples:
@@ -55,13 +59,13 @@ Examples:
 
 function payCommand(): Command {
   return new Command('pay')
-    .description('Have one account of the running network pay another: the transaction is made, signed and submitted')
-    .argument('<from>', 'number of the account that pays, from 1', wholeNumber(1, 1_000))
-    .argument('<to>', 'number of the account that is paid', wholeNumber(1, 1_000))
+    .description('Sign and submit a transfer between two accounts of the running network')
+    .argument('<from>', "sender's account number, starting at 1", wholeNumber(1, 1_000))
+    .argument('<to>', "recipient's account number", wholeNumber(1, 1_000))
     .argument('<lovelace>', 'amount', wholeNumber(1, 1e15))
-    .option('--node <n>', 'node that it is submitted to', wholeNumber(1, MAX_NODES), 1)
-    .option('--dir <directory>', 'where the network lives', DIRECTORY)
-    .option('--json', 'answer in JSON', false)
+    .option('--node <n>', 'node to submit the transaction to', wholeNumber(1, MAX_NODES), 1)
+    .option('--dir <directory>', 'network directory', DIRECTORY)
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo byron localnet pay 1 2 5000000 --node 3\n')
     .action(async (from: number, to: number, lovelace: number, _flags: unknown, self: Command) => {
       const { node, dir, json } = self.optsWithGlobals() as { node: number; dir: string; json: boolean };
@@ -77,16 +81,16 @@ function nodeCommand(): Command {
     .description('Stop, kill or start one node of the running network')
     .addHelpText('after', '\nExample:\n  $ potoroo byron localnet node kill 2\n');
   const actions = [
-    ['stop', 'Stop a node in order; it stays down', 'stopped'],
-    ['kill', 'Kill a node with SIGKILL, as a power cut would; it stays down', 'killed'],
-    ['start', 'Start a node that is down; waits until it is up', 'started'],
+    ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
+    ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
+    ['start', 'Start a stopped node and wait until it is up', 'started'],
   ] as const;
   for (const [action, description, done] of actions) {
     const inner = new Command(action)
       .description(description)
-      .argument('<number>', 'number of the node, from 1', wholeNumber(1, MAX_NODES))
-      .option('--dir <directory>', 'where the network lives', DIRECTORY)
-      .option('--json', 'answer in JSON', false)
+      .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_NODES))
+      .option('--dir <directory>', 'network directory', DIRECTORY)
+      .option('--json', 'print JSON', false)
       .addHelpText('after', `\nExample:\n  $ potoroo byron localnet node ${action} 2\n`)
       .action(async (node: number, _flags: unknown, self: Command) => {
         // `localnet` has the same two options, and takes those that stand before the sub-command.

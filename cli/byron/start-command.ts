@@ -5,9 +5,11 @@ import { byronNode } from './node-kind.ts';
 
 export function startCommand(): Command {
   return new Command('start')
-    .description('Run the Byron node of a home until it is interrupted')
-    .requiredOption('--home <directory>', 'with config.json, topology.json and genesis.json')
-    .addOption(new Option('--log-format <format>', 'text for people, or json lines').choices(['text', 'json']))
+    .description('Run a Byron node in the foreground')
+    .requiredOption('--home <directory>', 'node home, with config.json, topology.json and genesis.json')
+    .addOption(
+      new Option('--log-format <format>', 'log format: human-readable text or JSON lines').choices(['text', 'json']),
+    )
     .addHelpText('after', '\nExample:\n  $ potoroo byron start --home ./byron-localnet/node-1\n')
     .action(async ({ home, logFormat }: { home: string; logFormat?: 'text' | 'json' }) => {
       // The node's libraries take a while to load: the other commands do without them.

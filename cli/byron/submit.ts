@@ -20,8 +20,8 @@ export async function submitTransaction(socket: string, magic: number, bytes: Ui
     const answer = await channel.receive();
     if (answer.type !== 'rejected') return;
     const reason = toHex(answer.reason);
-    throw new CodedError('TX_REFUSED', `the node refused the transaction; its reason in CBOR is ${reason}`, { reason });
+    throw new CodedError('TX_REFUSED', `the node rejected the transaction; reason (CBOR): ${reason}`, { reason });
   } finally {
-    connection.close(new CodedError('PEER_CLOSED', 'this client is done'));
+    connection.close(new CodedError('PEER_CLOSED', 'the client closed the connection'));
   }
 }

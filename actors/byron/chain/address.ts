@@ -28,7 +28,7 @@ export function readAddress(reader: Reader): Address {
   reader.record(2);
   reader.tag(24n);
   const payload = reader.blob();
-  if (reader.small() !== crc32(payload)) throw reader.fault('an address with a right checksum', start);
+  if (reader.small() !== crc32(payload)) throw reader.fault('an address with a valid checksum', start);
   const inner = reader.inner(payload);
   inner.record(3);
   const root = inner.blob(ROOT_BYTES);
@@ -59,7 +59,7 @@ export function readAttributes(reader: Reader): Map<number, Uint8Array> {
   for (let left = reader.map(); left > 0; left--) {
     const start = reader.at;
     const key = reader.small(255);
-    if (reader.isStrict && key <= last) throw reader.fault('a key after the one before', start);
+    if (reader.isStrict && key <= last) throw reader.fault('attribute keys in ascending order', start);
     last = key;
     values.set(key, reader.blob());
   }

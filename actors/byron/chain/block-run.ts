@@ -15,7 +15,7 @@ export function* cutBlocks(run: Uint8Array, isLast: boolean): Generator<Uint8Arr
   while (reader.at < run.length && (isLast || run.length - reader.at >= STORED_BLOCK_BYTES)) {
     const block = reader.value();
     if (block.length > STORED_BLOCK_BYTES) {
-      const message = `An object of ${block.length} bytes is not a block: ${STORED_BLOCK_BYTES} is the most.`;
+      const message = `An object of ${block.length} bytes exceeds the block size limit of ${STORED_BLOCK_BYTES} bytes.`;
       throw new CodedError('BYRON_MALFORMED', message);
     }
     yield block;

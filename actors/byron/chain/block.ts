@@ -271,7 +271,7 @@ function readProof(reader: Reader) {
 function readSignature(reader: Reader): { delegate: Uint8Array; signature: Uint8Array } {
   reader.record(2);
   const start = reader.at;
-  if (reader.small() !== DELEGATED) throw reader.fault('a signature by a delegate (2)', start);
+  if (reader.small() !== DELEGATED) throw reader.fault('a delegate signature (type 2)', start);
   reader.record(2);
   reader.record(4);
   reader.skip();

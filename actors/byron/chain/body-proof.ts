@@ -64,7 +64,7 @@ export function readLotteryKind(reader: Reader): { kind: number; hasFirst: boole
   const length = reader.array();
   const kind = reader.small(CERTIFICATES_ONLY);
   const hasFirst = kind !== CERTIFICATES_ONLY;
-  if (length !== (hasFirst ? 3 : 2)) throw reader.fault('a part of the lottery', start);
+  if (length !== (hasFirst ? 3 : 2)) throw reader.fault('an SSC payload or proof', start);
   return { kind, hasFirst };
 }
 

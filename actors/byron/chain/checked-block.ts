@@ -98,15 +98,15 @@ function planOf(block: Block, batch: HashBatch): Plan {
     message: batch.share(bytes),
     proof,
   });
-  if (!isMain) return { header, claims: [claim('list of leaders', block.body, block.bodyHash)] };
+  if (!isMain) return { header, claims: [claim('slot leader list', block.body, block.bodyHash)] };
   const { transactions, proposal, proof, lottery } = block;
   for (const { bytes } of transactions) batch.add(bytes);
   if (proposal !== undefined) batch.add(proposal.bytes);
   const witnesses = transactions.length === 0 ? NO_WITNESSES : witnessList(transactions.map((one) => one.witnessBytes));
   const isSameKind = lottery.kind === proof.lottery.kind;
   const claims = [
-    claim('shares of the lottery', lottery.certificates, isSameKind ? proof.lottery.certificates : NONE),
-    ...(lottery.first ? [claim('shares of the lottery', lottery.first, proof.lottery.first ?? NONE)] : []),
+    claim('SSC shares', lottery.certificates, isSameKind ? proof.lottery.certificates : NONE),
+    ...(lottery.first ? [claim('SSC shares', lottery.first, proof.lottery.first ?? NONE)] : []),
     claim('witnesses', witnesses, proof.witnesses),
     claim('delegation certificates', block.certificateBytes, proof.certificates),
     claim('update', block.updateBytes, proof.update),
@@ -116,7 +116,7 @@ function planOf(block: Block, batch: HashBatch): Plan {
 }
 
 function unprovenTransactions({ proof, transactions }: MainBlock): string | undefined {
-  if (proof.transactions !== transactions.length) return 'number of transactions';
+  if (proof.transactions !== transactions.length) return 'transaction count';
   const root = merkleRoot(transactions.map(({ bytes }) => bytes));
   return equalBytes(proof.merkleRoot, root) ? undefined : 'transactions';
 }

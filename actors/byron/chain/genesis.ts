@@ -80,7 +80,7 @@ export function readGenesis(text: string): Genesis {
   const { softforkRule, txFeePolicy, ...plain } = file.blockVersionData;
   const balances = [...redeemable(file.avvmDistr, addressMagic), ...ordinary(file.nonAvvmBalances)];
   if (balances.reduce((sum, [, lovelace]) => sum + lovelace, 0n) > LOVELACE_MAX)
-    throw wrong(`the balances are more than ${LOVELACE_MAX} lovelace`);
+    throw wrong(`the balances exceed ${LOVELACE_MAX} lovelace`);
   const ids = digests(balances.map(([address]) => address));
   return {
     hash: digest(new TextEncoder().encode(canonical(json))),
@@ -147,7 +147,7 @@ function delegations(file: z.infer<typeof FILE>, magic: number): Map<string, Cer
     delegates.add(toHex(certificate.delegate));
     certificates.set(name, certificate);
   }
-  if (delegates.size !== certificates.size) throw wrong('heavyDelegation: one delegate serves two keys');
+  if (delegates.size !== certificates.size) throw wrong('heavyDelegation: two genesis keys have the same delegate');
   const keys = Object.keys(file.bootStakeholders);
   if (keys.length === 0 || keys.length !== certificates.size || keys.some((key) => !certificates.has(key)))
     throw wrong('heavyDelegation: it must have one certificate for each key of bootStakeholders');
@@ -161,5 +161,5 @@ function base64(text: string, length: number, place: string): Uint8Array {
 }
 
 function wrong(reason: string): CodedError {
-  return new CodedError('BYRON_GENESIS', `This is not the genesis of a Byron network: ${reason}.`);
+  return new CodedError('BYRON_GENESIS', `Invalid Byron genesis file: ${reason}.`);
 }

@@ -43,7 +43,7 @@ export class Reader {
   uint(max = 0xffff_ffff_ffff_ffffn): bigint {
     const start = this.at;
     const value = this.#argument(UINT);
-    if (value > max) throw this.fault(`a number of at most ${max}`, start);
+    if (value > max) throw this.fault(`a number no greater than ${max}`, start);
     return BigInt(value);
   }
 
@@ -51,7 +51,7 @@ export class Reader {
   small(max = 0xffff_ffff): number {
     const start = this.at;
     const value = this.#argument(UINT);
-    if (value > max) throw this.fault(`a number of at most ${max}`, start);
+    if (value > max) throw this.fault(`a number no greater than ${max}`, start);
     return Number(value);
   }
 
@@ -65,14 +65,14 @@ export class Reader {
       return utf8.decode(this.#string(TEXT));
     } catch (cause) {
       if (cause instanceof CodedError) throw cause;
-      throw this.fault('text in UTF-8', start);
+      throw this.fault('UTF-8 text', start);
     }
   }
 
   /** The head of an array with exactly `length` elements. */
   record(length: number): void {
     const start = this.at;
-    if (this.#argument(ARRAY) !== length) throw this.fault(`an array of ${length}`, start);
+    if (this.#argument(ARRAY) !== length) throw this.fault(`an array of length ${length}`, start);
   }
 
   /** The length of a definite array, which is at most what is left to read. */
@@ -126,7 +126,7 @@ export class Reader {
   }
 
   end(): void {
-    if (this.at !== this.bytes.length) throw this.fault('the end', this.at);
+    if (this.at !== this.bytes.length) throw this.fault('the end of the data', this.at);
   }
 
   /** The bytes of one value of any kind. */
@@ -155,13 +155,13 @@ export class Reader {
 
   fault(expected: string, at: number): CodedError {
     const message =
-      at < this.bytes.length ? `Byte ${at} does not begin ${expected}.` : `Cut off: ${expected} is missing.`;
+      at < this.bytes.length ? `Expected ${expected} at byte ${at}.` : `Truncated data: expected ${expected}.`;
     return new CodedError('BYRON_MALFORMED', message, { at });
   }
 
   #skip(depth: number): void {
     const start = this.at;
-    if (depth > DEPTH_MAX) throw this.fault(`something that is nested at most ${DEPTH_MAX} deep`, start);
+    if (depth > DEPTH_MAX) throw this.fault(`a value nested at most ${DEPTH_MAX} levels deep`, start);
     const first = this.bytes[start];
     if (first === undefined) throw this.fault('a value', start);
     const major = first >> 5;
@@ -180,7 +180,7 @@ export class Reader {
   #count(major: number): number {
     const start = this.at;
     const count = this.#argument(major);
-    if (count > this.bytes.length - this.at) throw this.fault('a list that fits the data', start);
+    if (count > this.bytes.length - this.at) throw this.fault('a list that fits in the remaining data', start);
     return Number(count);
   }
 
@@ -195,7 +195,7 @@ export class Reader {
 
   #pass(length: number, start: number): void {
     if (length > this.bytes.length - this.at)
-      throw this.fault('a string that ends with the data, which may be cut off', start);
+      throw this.fault('a string that fits in the remaining data, which may be truncated', start);
     this.at += length;
   }
 

@@ -75,7 +75,8 @@ function readWitness(reader: Reader): Witness {
   reader.record(2);
   const start = reader.at;
   const type = reader.small();
-  if (type !== 0 && type !== 2) throw reader.fault('a witness by key (0) or to redeem (2)', start);
+  if (type !== 0 && type !== 2)
+    throw reader.fault('a verification key witness (type 0) or a redeem witness (type 2)', start);
   return reader.embedded((inner) => {
     inner.record(2);
     return { type, key: inner.blob(type === 0 ? KEY_BYTES : ED25519_BYTES), signature: inner.blob(SIGNATURE_BYTES) };

@@ -54,15 +54,11 @@ export class Forge {
     const { last = present, isDamaged } = this.#record;
     const passed = isDamaged ? present : present - 1n;
     this.#last = last < passed ? passed : last;
-    if (isDamaged)
-      log.warn(
-        { path: config.record_file },
-        'the record of signed slots is damaged: none is signed for the present one',
-      );
+    if (isDamaged) log.warn({ path: config.record_file }, 'slot record is corrupt; skipping the current slot');
     if (last > present)
       log.warn(
         { last, present },
-        'a block was signed for a later slot: was the clock put back? None is made until then',
+        'a block was already signed for a later slot; forging is paused until then. Check whether the clock was set back',
       );
   }
 
@@ -131,8 +127,8 @@ export class Forge {
     const isAdopted = equalBytes(tip.point.hash, hash);
     this.#metrics[isAdopted ? 'adopted' : 'notAdopted'].inc();
     const facts = { slot, number: prospect.number, hash: toHex(hash), items: prospect.items.length };
-    if (isAdopted) log.info(facts, 'made a block');
-    else log.warn({ ...facts, refused }, 'made a block that is not the end of the chain');
+    if (isAdopted) log.info(facts, 'forged a block');
+    else log.warn({ ...facts, refused }, 'forged a block that was not adopted');
   }
 
   /** The slot is on the disk before there is a signature. */
@@ -161,6 +157,6 @@ export class Forge {
   #fail(slot: bigint, reason: string): void {
     this.#metrics.couldNotForge.inc();
     this.#metrics.cannotForge.inc();
-    this.#environment.log.warn({ slot, reason }, 'made no block although it was the turn of this node');
+    this.#environment.log.warn({ slot, reason }, 'slot leader could not forge a block');
   }
 }

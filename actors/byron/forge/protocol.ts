@@ -1,5 +1,8 @@
 import { defineProtocol } from '../../../runtime/protocol.ts';
 
-/** Makes blocks when it is its turn. Nobody tells it anything: it asks storage, and brings it what it made. */
+/**
+ * Forges a block when this node is the slot leader. It accepts no messages: it requests a template from storage and submits
+ * the block.
+ */
 export const forgeProtocol = defineProtocol('forge', {});
 export type ForgeProtocol = typeof forgeProtocol;

@@ -61,7 +61,7 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
       if (failures === 0) yield { type: 'lost', reason: (error as Error).message };
       await rest(systemClock, backoff_ms(failures, systemRandom.fraction(), LONGEST_REST_ms));
     } finally {
-      connection.close(new CodedError('PEER_CLOSED', 'this client is done'));
+      connection.close(new CodedError('PEER_CLOSED', 'the client closed the connection'));
     }
   }
 }
@@ -86,6 +86,7 @@ async function* follow(channel: Channel<ChainSyncMessage>, trail: Trail, k: numb
 async function tipOf(channel: Channel<ChainSyncMessage>): Promise<Point> {
   await channel.send({ type: 'find', points: [] });
   const answer = await channel.receive();
-  if (answer.type !== 'notFound') throw new CodedError('PEER_PROTOCOL', 'the node found a block that was not named');
+  if (answer.type !== 'notFound')
+    throw new CodedError('PEER_PROTOCOL', 'the node reported an intersection that was not requested');
   return answer.tip.point;
 }

@@ -1,15 +1,15 @@
 /** Why a connection with another node or with a local client ended, and what is wrong with a file of peers. */
 export const BYRON_NETWORK_ERRORS = {
-  PEER_PROTOCOL:
-    'The peer sent what does not belong there, or too much of it: the connection with it ends, nothing else.',
-  PEER_TIMEOUT: 'The peer did not say in time what it had to, or did not read what it was sent.',
-  PEER_CLOSED: 'The connection with the peer ended.',
-  PEER_REFUSED: 'The peer refuses this node, or the other way round: another network, or no common version.',
+  PEER_PROTOCOL: 'The peer violated a mini-protocol or exceeded a size limit. Only its connection is closed.',
+  PEER_TIMEOUT: 'The peer did not send a required message in time, or stopped reading.',
+  PEER_CLOSED: 'The connection to the peer was closed.',
+  PEER_REFUSED:
+    'The handshake was refused by one side: the network magic differs, or there is no common protocol version.',
   PEER_CHAIN:
-    'The peer has a chain that this node cannot follow: an invalid header or block, or a fork that is too old.',
+    "This node cannot follow the peer's chain: it has an invalid header or block, or forks more than k blocks back.",
   TOPOLOGY_INVALID:
-    'The topology file is neither of the form with Producers nor of the one with localRoots; the message names the place.',
-  SOCKET_BUSY: 'Another program listens on the unix socket for local clients: stop it, or name another path.',
-  SOCKET_UNUSABLE:
-    'The path of the unix socket cannot be used: it is too long, or something else than a socket is there.',
+    'The topology file matches neither the Producers format nor the localRoots format. The message names the field.',
+  SOCKET_BUSY:
+    "Another process is listening on the node's Unix socket. Stop it, or set network.socket to another path.",
+  SOCKET_UNUSABLE: 'The Unix socket path is too long, or is taken by a file that is not a socket.',
 } as const;

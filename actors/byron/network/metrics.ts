@@ -39,25 +39,25 @@ export class NetworkMetrics {
     });
     this.ended = new Counter({
       name: 'potoroo_byron_network_ended_total',
-      help: 'Connections that ended, by the code of the reason. PEER_PROTOCOL or PEER_CHAIN rising: a faulty or hostile peer',
+      help: 'Closed connections, by error code. A rise in PEER_PROTOCOL or PEER_CHAIN indicates a faulty or hostile peer',
       labelNames: ['with', 'reason'],
       registers,
     });
     new Gauge({
       name: 'potoroo_byron_network_peers',
-      help: 'Peers by phase. None hot for long: this node does not follow the network',
+      help: 'Peers by status. Without a hot peer this node does not follow the network',
       labelNames: ['phase'] as const,
       registers,
       collect() {
         for (const phase of PHASES) this.set({ phase }, gauges.peers(phase));
       },
     });
-    gauge(registry, 'potoroo_byron_network_inbound', 'Connections that other nodes made', gauges.inbound);
-    gauge(registry, 'potoroo_byron_network_clients', 'Programs on this machine that are connected', gauges.clients);
+    gauge(registry, 'potoroo_byron_network_inbound', 'Inbound node-to-node connections', gauges.inbound);
+    gauge(registry, 'potoroo_byron_network_clients', 'Connected local clients', gauges.clients);
     gauge(
       registry,
       'cardano_node_BlockFetchDecision_peers_connectedPeers_int',
-      'Peers whose chain is followed, under the name that Cardano nodes give it',
+      'Hot peers, under the metric name that cardano-node uses',
       () => gauges.peers('hot'),
     );
   }

@@ -1,19 +1,19 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
 
 export interface ByronPeer {
-  /** `host:port`; of a peer that connected by itself, where it came from. */
+  /** `host:port`. For an inbound peer, the source address of its connection. */
   address: string;
   /** cold, dialling, warm (connected) or hot (its chain is followed). */
   phase: string;
   inbound: boolean;
-  /** Of the last keep-alive; -1 before there was one. */
+  /** Round-trip time of the last keep-alive, or -1 before the first. */
   round_trip_ms: number;
 }
 
-/** Connections with other nodes and local clients. It begins by itself and is told nothing: what it needs it asks of storage. */
+/** Manages node-to-node and node-to-client connections. It runs on its own and requests what it needs from storage. */
 export const networkProtocol = defineProtocol('network', {
   ask: {
-    /** `listen`: where this node takes connections. */
+    /** `listen` is this node's listen address. */
     peers: question<object, { listen: string; peers: ByronPeer[] }>('bulk', 5_000, [], ['listen', 'peers']),
   },
   records: [['address', 'phase', 'inbound', 'round_trip_ms']],

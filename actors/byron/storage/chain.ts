@@ -26,24 +26,24 @@ import { VolatileFiles } from './io/volatile-files.ts';
 import type { Point, Refusal } from './protocol.ts';
 import { asTip } from './reader.ts';
 
-/** Blocks that are applied before other work gets a turn: some milliseconds. */
+/** Blocks applied before yielding to the event loop: a few milliseconds of work. */
 const BATCH = 512;
-/** So many final blocks after a state was written the next one may be: they are applied again in a tenth of a second. */
+/** Minimum number of immutable blocks between ledger snapshots. Replaying them takes a tenth of a second. */
 const SNAPSHOT_BLOCKS = 2_000;
-/** A state is written again after so many times of what the last one took: a large one must not slow down the rest. */
+/** Minimum time between snapshots, as a multiple of the last one's duration, so that large ones do not slow the node. */
 const SNAPSHOT_REST = 20;
 const PROGRESS_ms = 5_000;
-/** Blocks that were taken back and are remembered by name: more than the main network can take back at once. */
+/** Rolled-back blocks whose hashes are kept: more than the largest rollback on mainnet. */
 const FORKS_KEPT = 10_000;
 
 export interface ChainOptions {
   readonly folder: string;
   readonly genesis: Genesis;
-  /** Of the last k blocks that may be signed for one genesis key. */
+  /** The fraction of the last k blocks that one genesis key may sign. */
   readonly signatureShare: number;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Called when the chosen chain has changed, with the blocks that were taken back for that. */
+  /** Called when the selected chain changes, with the blocks that were rolled back. */
   readonly onChange?: (takenBack: readonly BranchBlock[]) => void;
   readonly blocksPerFile?: number;
 }
@@ -53,16 +53,16 @@ export interface Added {
   readonly refused: Refusal | null;
 }
 
-/** A block that broke a rule when it was to be applied. */
+/** A block that failed ledger validation. */
 interface Invalid {
   readonly hash: string;
   readonly error: CodedError;
 }
 
-/** What was looked at already, by hash: it need not be read again. */
+/** Already checked blocks by hash, which need not be read again. */
 type Known = ReadonlyMap<string, CheckedBlock>;
 
-/** The chain on the disk, and the ledger after it: takes blocks, and chooses the best chain that they make. */
+/** The ChainDB: stores blocks, runs chain selection, and keeps the ledger state at the tip. */
 export class Chain {
   readonly blocks: Blocks;
   readonly #options: ChainOptions;
@@ -70,11 +70,11 @@ export class Chain {
   readonly #snapshots: Snapshots;
   readonly #ledger: Ledger;
   readonly examiner: Examiner;
-  /** Of the blocks in the fragment. */
+  /** One for each block in the fragment. */
   readonly #undos: Undo[] = [];
-  /** Is written at the moment. */
+  /** The snapshot that is being written. */
   #snapshot: { readonly former: FormerState; readonly done: Promise<void> } | undefined;
-  /** Blocks that are added. */
+  /** The `add` in progress. */
   #work: Promise<unknown> | undefined;
   #isClosing = false;
   #finalSinceSnapshot = 0;
@@ -90,8 +90,8 @@ export class Chain {
   }
 
   /**
-   * Opens the database, or makes an empty one; repairs what is damaged and says so.
-   * @throws CodedError BYRON_DATABASE_…, or why a stored block is refused
+   * Opens or creates the database. Corruption is repaired and logged.
+   * @throws CodedError BYRON_DATABASE_…, or the reason why a stored block is invalid
    */
   static async open(options: ChainOptions): Promise<Chain> {
     const { genesis, log, signatureShare } = options;
@@ -111,7 +111,7 @@ export class Chain {
       const snapshots = new Snapshots(join(options.folder, 'ledger'), genesis);
       const state = snapshots.newest(
         ({ tip }) => tip !== undefined && immutable.find(tip.slot, tip.hash) !== undefined,
-        (path) => log.warn({ path }, 'a saved state is damaged or of another chain, and is removed'),
+        (path) => log.warn({ path }, 'removed a ledger snapshot that is corrupt or from another chain'),
       );
       const empty = {
         branches: new Branches(),
@@ -139,19 +139,19 @@ export class Chain {
     return this.#ledger.state;
   }
 
-  /** Whether one more block may be signed for a genesis key. */
+  /** Whether a genesis key may sign another block without exceeding the threshold. */
   hasShareLeft(signer: string): boolean {
     return this.#ledger.hasShareLeft(signer);
   }
 
-  /** What the next block would begin with in a slot. */
+  /** The state that a block in this slot would start from. */
   draft(slot: bigint): Draft {
     return this.#ledger.draft(slot);
   }
 
   /**
-   * Takes stored blocks, parents first, and chooses the chain anew. One call at a time.
-   * @throws CodedError BYRON_DATABASE_…: they may be added again
+   * Adds blocks, parents first, and runs chain selection. Calls must not overlap.
+   * @throws CodedError BYRON_DATABASE_…, after which the blocks may be added again
    */
   add(stored: readonly Uint8Array[]): Promise<Added> {
     const added = this.#add(stored);
@@ -173,7 +173,7 @@ export class Chain {
     return { added, refused: { index: fresh[index]!.index, code: invalid.error.code, message: invalid.error.message } };
   }
 
-  /** Breaks off what takes long, and writes what is left to be written. */
+  /** Aborts long-running work and flushes pending writes. */
   async close(): Promise<void> {
     this.#isClosing = true;
     await this.#work;
@@ -189,7 +189,7 @@ export class Chain {
     return 10n * BigInt(this.blocks.genesis.k);
   }
 
-  /** Applies the final blocks that the saved state does not know yet. */
+  /** Replays the immutable blocks after the snapshot. */
   async #replay(): Promise<void> {
     const { immutable } = this.blocks;
     const { clock, log } = this.#options;
@@ -205,17 +205,17 @@ export class Chain {
       this.#finalSinceSnapshot += batch.length;
       if (clock.monotonic_ms() - shown_ms < PROGRESS_ms) continue;
       shown_ms = clock.monotonic_ms();
-      log.info({ blocks, slot: this.tip?.slot, of: immutable.tip?.slot }, 'reading the chain');
+      log.info({ blocks, slot: this.tip?.slot, of: immutable.tip?.slot }, 'replaying the chain');
     }
   }
 
-  /** Finds the blocks that are not final, and chooses the chain that they make. */
+  /** Loads the VolatileDB and runs the initial chain selection. */
   async #collect(): Promise<void> {
     const { volatile, branches, immutable } = this.blocks;
     const { log } = this.#options;
     const oldest = immutable.tip?.slot ?? 0n;
     const cut = ({ path, bytes }: { path: string; bytes: number }): void =>
-      log.warn({ path, bytes }, 'a file of recent blocks is torn: cut after its last whole block');
+      log.warn({ path, bytes }, 'truncated a torn VolatileDB file after its last complete block');
     for (const { header, place } of volatile.blocks(cut)) {
       const block = branchBlock(header, hashOfHeader(header), this.#slots, place);
       if (block.slot < oldest || branches.get(block.hash) !== undefined) volatile.forget([place]);
@@ -225,10 +225,13 @@ export class Chain {
     volatile.collect();
     await this.#choose([baseOf(this.blocks)], new Map());
     this.examiner.begin();
-    log.info({ slot: this.tip?.slot, block: this.tip?.number, final: immutable.tip?.number }, 'the chain is open');
+    log.info(
+      { slot: this.tip?.slot, block: this.tip?.number, final: immutable.tip?.number },
+      'opened the chain database',
+    );
   }
 
-  /** Goes over to the best chain that these blocks are part of, if it is better. Returns the first block that was refused. */
+  /** Switches to the best chain through these blocks if it is preferred. Returns the first invalid block. */
   async #choose(from: Iterable<string>, known: Known): Promise<Invalid | undefined> {
     const starts = [...from];
     let refused: Invalid | undefined;
@@ -253,7 +256,7 @@ export class Chain {
     return undefined;
   }
 
-  /** Takes back what is not shared and applies the rest. After a refusal the better one of both chains stays. */
+  /** Rolls back to the intersection and applies the path. After an invalid block, the better of the two chains is kept. */
   async #follow(path: readonly BranchBlock[], known: Known): Promise<Invalid | undefined> {
     const { fragment, branches, volatile } = this.blocks;
     const former = this.tip;
@@ -267,7 +270,7 @@ export class Chain {
     for (let at = 0; at < path.length && invalid === undefined; at += BATCH) {
       if (this.#isClosing && at > 0 && isAhead()) break;
       invalid = this.#apply(path.slice(at, at + BATCH), known);
-      // Until then nobody may see the chain: it is one that is worse than before.
+      // Do not yield while the chain is worse than before: readers must not see it.
       if (!isAhead()) continue;
       if (isNews) for (const { hash } of takenBack) this.blocks.forks.set(hash, fork);
       this.#options.onChange?.(isNews ? takenBack : []);
@@ -294,7 +297,7 @@ export class Chain {
         this.blocks.fragment.push(block);
       } catch (error) {
         if (!(error instanceof CodedError && error.code in BYRON_ERRORS)) throw error;
-        this.#options.log.warn({ hash: toHex(hashOf(block.hash)), code: error.code }, `refused: ${error.message}`);
+        this.#options.log.warn({ hash: toHex(hashOf(block.hash)), code: error.code }, `rejected: ${error.message}`);
         return { hash: block.hash, error };
       }
     }
@@ -309,7 +312,7 @@ export class Chain {
     }
   }
 
-  /** Blocks are read again unless they came just now. */
+  /** Reads the blocks from disk unless they were just received. */
   #checked(path: readonly BranchBlock[], known: Known): CheckedBlock[] {
     const read = path.filter(({ hash }) => !known.has(hash));
     const blocks = read.map(({ place }) => decodeBlock(this.blocks.volatile.read(place)));
@@ -318,7 +321,10 @@ export class Chain {
     return path.map(({ hash }) => (known.get(hash) ?? found.get(hash)) as CheckedBlock);
   }
 
-  /** Blocks that k others follow are final. @throws CodedError BYRON_DATABASE_…: they stay where they are until the next time */
+  /**
+   * Moves blocks that are k deep to the ImmutableDB.
+   * @throws CodedError BYRON_DATABASE_…, in which case they are moved on the next call
+   */
   #settle(): void {
     const { fragment, immutable, branches, volatile, genesis } = this.blocks;
     const count = fragment.length - genesis.k;
@@ -338,7 +344,7 @@ export class Chain {
     }
     const gone = branches.forgetBefore(immutable.tip?.slot ?? 0n);
     if (volatile.forget(gone.map(({ place }) => place))) {
-      // They are in one place only from here on.
+      // From here on the ImmutableDB has the only copy.
       immutable.sync();
       volatile.collect();
     }
@@ -355,7 +361,10 @@ export class Chain {
     const done = this.#snapshots
       .write(former)
       .catch((error: unknown) =>
-        log.warn({ error: toErrorRecord(error) }, 'the state is not saved: the next start takes longer'),
+        log.warn(
+          { error: toErrorRecord(error) },
+          'could not save the ledger snapshot; the next start will take longer',
+        ),
       )
       .finally(() => {
         const end_ms = clock.monotonic_ms();
@@ -365,7 +374,7 @@ export class Chain {
     this.#snapshot = { former, done };
   }
 
-  /** Who makes blocks, or will, on this chain: the names of their keys. */
+  /** Key hashes of the current and scheduled delegates on this chain. */
   #makers(): string[] {
     const delegations = [this.#ledger.state.delegation, ...(this.#undos[0] ? [this.#undos[0].before.delegation] : [])];
     return delegations.flatMap(({ active, scheduled }) => [...active, ...scheduled].map(({ delegate }) => delegate));

@@ -135,7 +135,7 @@ export class Examiner {
   #checkParent({ previous }: Header): void {
     const name = latin1(previous);
     if (name === baseOf(this.#blocks) || this.#blocks.branches.get(name) !== undefined) return;
-    const message = 'The block before this one is not here, or is so old that the chain cannot be changed there.';
+    const message = 'The previous block is unknown, or is already in the immutable part of the chain.';
     throw new CodedError('BYRON_PREVIOUS', message);
   }
 
@@ -144,7 +144,7 @@ export class Examiner {
     const slot = this.#slotOf(header);
     const early_ms = slotStart_ms(this.#blocks.genesis, slot) - this.#clock.now();
     if (early_ms <= TOLERANCE_ms) return Math.max(0, early_ms);
-    const message = `Slot ${slot} begins in ${Math.ceil(early_ms / 1000)} s. Is the clock of this machine right?`;
+    const message = `Slot ${slot} begins in ${Math.ceil(early_ms / 1000)} s. Check this machine's clock.`;
     throw new CodedError('BYRON_FUTURE', message, { slot, early_ms });
   }
 
@@ -156,13 +156,16 @@ export class Examiner {
     if (delegate === undefined) return;
     const name = keyName(delegate);
     if (makers.has(name) || this.#heirs.get(name) !== undefined) return;
-    throw new CodedError('BYRON_DELEGATE', `${name} signed the block and is the delegate of no genesis key.`);
+    throw new CodedError(
+      'BYRON_DELEGATE',
+      `The block was signed by ${name}, which is not the delegate of a genesis key.`,
+    );
   }
 
   #checkRoom(): void {
     const most = Math.max(BRANCH_BLOCKS_MIN, BRANCH_BLOCKS_PER_K * this.#blocks.genesis.k) + this.#waiting;
     if (this.#besides <= most) return;
-    throw new CodedError('BYRON_BRANCHES_FULL', `There are more than ${most} blocks beside the chosen chain.`, {
+    throw new CodedError('BYRON_BRANCHES_FULL', `More than ${most} stored blocks are outside the selected chain.`, {
       most,
     });
   }
@@ -186,12 +189,12 @@ export class Examiner {
 }
 
 export function unknownPoint({ slot, hash }: Point): CodedError {
-  const message = `There is no block ${toHex(hash)} of slot ${slot} here. Intersect again.`;
+  const message = `Block ${toHex(hash)} at slot ${slot} is unknown. Find a new intersection.`;
   return new CodedError('BYRON_POINT_UNKNOWN', message, { slot });
 }
 
 function tooDeep(): CodedError {
-  const message = 'The block would take back more than k blocks of the chain, which is final.';
+  const message = 'Adopting the block would roll back more than k blocks, which are immutable.';
   return new CodedError('BYRON_FORK_TOO_DEEP', message);
 }
 

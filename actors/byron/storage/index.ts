@@ -10,7 +10,7 @@ import { prospectOf } from './prospect.ts';
 import { type StorageProtocol, storageProtocol } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 
-/** Items that wait for room in the mempool hold up no others. */
+/** Submissions that wait for mempool room must not block other requests. */
 const PARALLEL = 64;
 
 export default defineActor<StorageProtocol, StorageStart>({
@@ -60,7 +60,7 @@ export default defineActor<StorageProtocol, StorageStart>({
           try {
             return { ...noted(await chain.add(blocks)), tip: reader.tip() };
           } catch (error) {
-            // It may stand between two chains: the next life opens what is on the disk.
+            // The ledger may be halfway through a fork switch, so restart from what is on disk.
             if (hasCode(error, 'BYRON_DATABASE_IO')) context.fail(error);
             throw error;
           }

@@ -53,7 +53,7 @@ export class Intake {
   /** The chain has changed. @param takenBack stored blocks that are no longer in it, the oldest first */
   follow(draft: Draft, takenBack: readonly Uint8Array[]): void {
     const removed = this.mempool.renew(draft, takenBack.flatMap(itemsOf));
-    for (const { kind, id } of removed) this.#trace('left the mempool', kind, id);
+    for (const { kind, id } of removed) this.#trace('removed from the mempool', kind, id);
     this.#options.metrics.processed.inc(removed.length);
     this.#measure();
     for (const wake of this.#waiting) wake();
@@ -74,7 +74,7 @@ export class Intake {
       const left_ms = deadline_ms - this.#options.clock.monotonic_ms();
       if (wait && left_ms > 0) await this.#room(left_ms);
       else {
-        const message = `The mempool is full with ${this.mempool.count} items. Offer it again once blocks have made room.`;
+        const message = `The mempool is full (${this.mempool.count} items). Submit again after the next blocks.`;
         return this.#refuse(kind, id, new CodedError('BYRON_MEMPOOL_FULL', message), new Uint8Array());
       }
     }
@@ -102,13 +102,13 @@ export class Intake {
         publishedReason(item, error, { draft, magic, addressMagic, epoch }),
       );
     }
-    this.#trace('came to the mempool', item.kind, item.id);
+    this.#trace('added to the mempool', item.kind, item.id);
     return undefined;
   }
 
   #refuse(kind: number, id: Uint8Array, { code, message }: CodedError, reason: Uint8Array): Verdict {
     this.#options.metrics.refused.inc({ code });
-    this.#trace(`refused: ${code}`, kind, id);
+    this.#trace(`rejected: ${code}`, kind, id);
     return { id, code, message, reason };
   }
 

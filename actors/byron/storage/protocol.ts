@@ -1,6 +1,6 @@
 import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
 
-/** A place on a chain. A boundary block may share its slot with the block after it: points are compared by hash. */
+/** A position on a chain. A boundary block may share its slot with the next block, so points are compared by hash. */
 export interface Point {
   slot: bigint;
   /** Empty at the origin, before the first block. */
@@ -8,28 +8,28 @@ export interface Point {
 }
 export interface Tip {
   point: Point;
-  /** 0 at the origin, too. */
+  /** 0 at the origin. */
   blockNumber: bigint;
 }
 
-/** A header as it is sent: `kind` 0 is that of a boundary block, 1 of a main block; original bytes. */
+/** A header in its original bytes. `kind` is 0 for a boundary block and 1 for a main block. */
 export interface KindedHeader {
   kind: number;
   header: Uint8Array;
 }
-/** What a follower is told of a block. */
+/** A header as served to chain-sync clients. */
 export interface StoredHeader extends KindedHeader {
   point: Point;
-  /** Of the block as it is stored, [kind, block]. */
+  /** Size of the stored block, [kind, block]. */
   size: number;
 }
 export interface StoredBlock {
   point: Point;
-  /** [kind, block], as it came. */
+  /** [kind, block], in its original bytes. */
   bytes: Uint8Array;
 }
 
-/** What a mempool takes. `kind`: 0 transaction with its witnesses, 1 delegation certificate, 2 update proposal, 3 vote. */
+/** A mempool item. `kind`: 0 transaction with its witnesses, 1 delegation certificate, 2 update proposal, 3 vote. */
 export interface MempoolItem {
   kind: number;
   bytes: Uint8Array;
@@ -37,68 +37,72 @@ export interface MempoolItem {
 export interface MempoolEntry {
   kind: number;
   id: Uint8Array;
-  /** Of `bytes`. */
+  /** Length of `bytes`. */
   size: number;
-  /** Rises with every item that came. */
+  /** Increases with every item added. */
   ticket: bigint;
 }
-/** What became of an item. `code` is empty where it is accepted (or was there already). */
+/** The result of submitting an item. `code` is empty if it was accepted or already present. */
 export interface Verdict {
   id: Uint8Array;
   code: string;
   message: string;
-  /** The published CBOR of the rejection, [[0, …]] and all: what goes behind `2` in local-tx-submission. Empty where there is none. */
+  /** The complete CBOR rejection reason, [[0, …]], as local-tx-submission sends it after tag 2. Empty if there is none. */
   reason: Uint8Array;
 }
 
-/** What the block of a slot would be made of. */
+/** The template of the block for a slot. */
 export interface Prospect {
   /**
-   * `leader`: the delegate may make it. Else why not: `not_leader`; `empty`: there is no block yet that it could follow; `late`: the chain
-   * is past the slot; `window`: its genesis key has signed too many of the last k blocks.
+   * `leader` if the delegate may forge. Otherwise the reason: `not_leader`; `empty` (no block to extend yet); `late` (the
+   * chain is past the slot); `window` (its genesis key reached the signature threshold).
    */
   standing: string;
   previous: Uint8Array;
   number: bigint;
-  /** As many of the mempool as fit, in order. */
+  /** As many mempool items as fit, in order. */
   items: MempoolItem[];
 }
 
-/** The first of several that is not valid, and why. */
+/** The first invalid item of a batch, and the reason. */
 export interface Refusal {
   index: number;
-  /** BYRON_… of the chain's errors. */
+  /** A BYRON_… error code. */
   code: string;
   message: string;
 }
 
 /**
- * Holds the chain, chooses it, and holds the mempool. Questions about the chain keep no state: who follows remembers only the
- * point where it is. A point that storage has forgotten, or never had, is answered with BYRON_POINT_UNKNOWN: intersect again.
- * Answers have at most some 2 MB (one block may be larger): fewer than `limit` says nothing about the end of the chain.
+ * Stores the chain, runs chain selection and holds the mempool. Chain queries are stateless: a follower keeps only its
+ * current point. An unknown point fails with BYRON_POINT_UNKNOWN, and the caller must find a new intersection. Responses are
+ * limited to about 2 MB (a single block may be larger), so fewer than `limit` results do not imply the end of the chain.
  */
 export const storageProtocol = defineProtocol('storage', {
   ask: {
-    /** The first of the points that is on the chosen chain; null: none is. The origin always is. */
+    /** The first of the points that is on the selected chain, or null. The origin always is. */
     intersect: question<{ points: Point[] }, { point: Point | null; tip: Tip }>(
       'sync',
       5_000,
       ['points'],
       ['point', 'tip'],
     ),
-    /** The tip, and the last block that can no longer be taken back. */
+    /** The tip and the immutable tip. */
     tips: question<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
-    /** Points of the chosen chain, the newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, and the last final one, or the origin. */
+    /**
+     * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip or the
+     * origin.
+     */
     checkpoints: question<object, { points: Point[] }>('sync', 5_000, [], ['points']),
     /**
-     * What follows `after` on the chosen chain. If `after` is no longer on it, `rollback` is the latest point that both
-     * share, and the list goes on from there. @throws BYRON_POINT_UNKNOWN
+     * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and the
+     * list continues from there.
+     * @throws BYRON_POINT_UNKNOWN
      */
     headersAfter: question<
       { after: Point; limit: number },
       { rollback: Point | null; headers: StoredHeader[]; tip: Tip }
     >('sync', 5_000, ['after', 'limit'], ['rollback', 'headers', 'tip']),
-    /** The same with whole blocks. @throws BYRON_POINT_UNKNOWN */
+    /** Like `headersAfter`, with whole blocks. @throws BYRON_POINT_UNKNOWN */
     blocksAfter: question<{ after: Point; limit: number }, { rollback: Point | null; blocks: StoredBlock[]; tip: Tip }>(
       'sync',
       10_000,
@@ -106,26 +110,28 @@ export const storageProtocol = defineProtocol('storage', {
       ['rollback', 'blocks', 'tip'],
     ),
     /**
-     * The blocks from one point to another, both included, also on a branch that is not chosen. `blocks` is null where there is no
-     * such run; `isEnd`: the last one is `to`. Go on with `after`, the last point that an answer gave; null at the beginning.
+     * The blocks between two points, inclusive, on any fork. `blocks` is null if there is no such range, and `isEnd` is true
+     * if the last one is `to`. To page, pass the last returned point as `after`; start with null.
      */
     range: question<
       { from: Point; to: Point; after: Point | null; limit: number },
       { blocks: StoredBlock[] | null; isEnd: boolean }
     >('sync', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
     /**
-     * Headers that a peer offers behind `after`, a block that is stored here, on any branch: checked by all rules but
-     * signatures, which `add` checks. `wanted`: the body is not here yet, one for each header up to the refused one. `early_ms`: the
-     * last of them is of a slot that begins in so many ms; hold them back until then. (Later ones than the tolerance are refused.)
-     * Offer the next headers once the bodies of these were added. @throws BYRON_POINT_UNKNOWN
+     * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has one
+     * flag per header up to the rejected one: true if its body is missing. `early_ms` is the time until the last header's
+     * slot begins; hold it back until then. Headers beyond the allowed clock skew are rejected. Add the bodies before
+     * offering the next headers.
+     * @throws BYRON_POINT_UNKNOWN
      */
     wanted: question<
       { after: Point; headers: KindedHeader[] },
       { wanted: boolean[]; early_ms: number; refused: Refusal | null }
     >('sync', 10_000, ['after', 'headers'], ['wanted', 'early_ms', 'refused']),
     /**
-     * Takes blocks, [kind, block] each, parents first, and chooses the chain anew. Known ones are passed over. Those before a refused one
-     * are kept. `added`: how many are new. Send 1 to 8 MB at once while far behind (signatures are checked in batches), singly at the tip.
+     * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
+     * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures are
+     * verified in batches, and single blocks at the tip.
      */
     add: question<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Refusal | null }>(
       'consensus',
@@ -133,7 +139,7 @@ export const storageProtocol = defineProtocol('storage', {
       ['blocks'],
       ['tip', 'added', 'refused'],
     ),
-    /** For the maker of blocks. @param delegate name of its key, in hex */
+    /** Builds a block template for the forge. @param delegate hash of the delegate key, hex */
     prospect: question<{ slot: bigint; delegate: string }, Prospect>(
       'consensus',
       10_000,
@@ -141,8 +147,8 @@ export const storageProtocol = defineProtocol('storage', {
       ['standing', 'previous', 'number', 'items'],
     ),
     /**
-     * Offers items to the mempool, in order. Where it is full: with `wait` answers once there is room, at the latest after 20 s; then, or without
-     * `wait`, the code is BYRON_MEMPOOL_FULL, and they may be offered again.
+     * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
+     * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.
      */
     submit: question<{ items: MempoolItem[]; wait: boolean }, { verdicts: Verdict[] }>(
       'bulk',
@@ -150,16 +156,16 @@ export const storageProtocol = defineProtocol('storage', {
       ['items', 'wait'],
       ['verdicts'],
     ),
-    /** What came to the mempool after a ticket (0: all), in order of arrival. */
+    /** Mempool items added after a ticket (0 for all), in arrival order. */
     pendingAfter: question<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>(
       'sync',
       5_000,
       ['ticket', 'limit'],
       ['entries'],
     ),
-    /** Items of the mempool; null for those that are no longer there. */
+    /** Mempool items by id; null for those that were removed. */
     pendingItems: question<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>('sync', 5_000, ['ids'], ['items']),
-    /** How full the mempool is; `slot` is the one that it is valid for. */
+    /** Mempool usage. `slot` is the slot for which its contents are valid. */
     mempool: question<object, { slot: bigint; capacity: number; bytes: number; count: number }>(
       'sync',
       5_000,
@@ -168,9 +174,9 @@ export const storageProtocol = defineProtocol('storage', {
     ),
   },
   emit: {
-    /** The chosen chain changed; several changes may come as one. */
+    /** The selected chain changed. Several changes may be coalesced. */
     tip: message<{ tip: Tip }>('sync', ['tip']),
-    /** The mempool gained items, up to this ticket. */
+    /** Items were added to the mempool, up to this ticket. */
     pending: message<{ ticket: bigint }>('bulk', ['ticket']),
   },
   records: [

@@ -2,69 +2,72 @@ import * as z from 'zod';
 import type { Genesis } from '../chain/state/genesis.ts';
 import { faultOf } from './core/address.ts';
 
-const EXAMPLE = 'write for example /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
+const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
 
 const listenAddress = addressFor('listen');
 const address = addressFor('dial');
 
-/** The p2p part of the node's configuration. */
+/** The `p2p` section of the node's configuration. */
 export const p2pConfigSchema = z.strictObject({
   listen: z
     .array(listenAddress)
     .max(16)
     .default(['/ip4/127.0.0.1/tcp/42069'])
     .describe(
-      'Addresses to listen on; port 0 takes a free one. Validators on several machines write /ip4/0.0.0.0/tcp/42069',
+      'Multiaddrs to listen on. Port 0 picks a free port. Use /ip4/0.0.0.0/tcp/42069 to accept peers from other machines',
     ),
   announce: z
     .array(address)
     .max(16)
     .default([])
     .describe(
-      'Addresses at which other machines reach this node, where they are not those listened on: behind NAT or a proxy, or in a container',
+      'Multiaddrs to advertise instead of the listen addresses, for a node behind NAT or a proxy, or in a container',
     ),
   peers: z
     .array(address)
     .max(1_000)
     .default([])
     .describe(
-      'Addresses of some nodes of the network, dialled for as long as the node runs; they tell of the others. /p2p/<peer id> at the end pins the peer',
+      'Persistent peers. The node keeps dialling these multiaddrs and discovers other peers through them. Append /p2p/<peer id> to pin a peer',
     ),
-  key_file: z.string().min(1).describe('File of the node key (not the validator key); made on first start, mode 0600'),
+  key_file: z
+    .string()
+    .min(1)
+    .describe('Path of the node key (not the validator key). Created with mode 0600 on first start'),
   discover: z
     .boolean()
     .default(true)
-    .describe('Whether peers are asked for others, and told of them. false: this node dials configured peers only'),
+    .describe('Enable peer exchange. If false, the node dials only the configured peers and shares none'),
   peers_file: z
     .string()
     .default('')
-    .describe('File of the peers that were here, so that they are found again; empty: none is kept'),
+    .describe('Path of the address book, which keeps known peers across restarts. Empty disables it'),
   max_connections: z
     .int()
     .min(8)
     .max(10_000)
     .default(256)
     .describe(
-      'Connections in all. Where there are more, peers that have proven nothing leave first, then those that are no validators',
+      'Maximum number of connections. At the limit, unauthenticated peers are evicted first, then non-validators',
     ),
   max_observers: z
     .int()
     .min(0)
     .max(10_000)
     .default(32)
-    .describe(
-      'Peers that are no validators that may follow this node, half of max_connections at most; more are refused',
-    ),
+    .describe('Maximum number of non-validator peers, capped at half of max_connections. Further ones are refused'),
   certificate_ttl_ms: z
     .int()
     .min(60_000)
     .max(7 * 86_400_000)
     .default(3_600_000)
-    .describe('Life of the certificates that prove the key of this node to its peers; renewed at two thirds of it'),
+    .describe(
+      "Lifetime of the certificates that prove this node's validator key to peers. They are renewed after two thirds of it",
+    ),
 });
 export type P2pConfig = z.infer<typeof p2pConfigSchema>;
 
-/** What the actor is started with. */
+/** The actor's start parameters. */
 export interface P2pStart {
   p2p: P2pConfig;
   genesis: Genesis;

@@ -1,12 +1,13 @@
-/** Every code that p2p raises or sends to a peer. The reference in the docs is generated from this list. */
+/** Every error code that p2p throws or sends to a peer. The error reference is generated from this list. */
 export const P2P_ERRORS = {
-  PEER_UNREACHABLE: 'No connection to the peer, or it is too busy to answer: ask another one.',
-  PEER_PROTOCOL: 'The peer answered something that is not the protocol; it was counted against it.',
-  DEADLINE_EXCEEDED: 'The peer did not answer in time.',
-  LIST_MALFORMED: 'A list of messages or transactions of a peer is empty, truncated, or has an entry of a wrong size.',
+  PEER_UNREACHABLE: 'The peer is not connected or is too busy. Try another peer.',
+  PEER_PROTOCOL: "The peer's response violates the protocol. The peer was penalized.",
+  DEADLINE_EXCEEDED: 'The peer did not respond in time.',
+  LIST_MALFORMED:
+    'A peer sent a list of messages or transactions that is empty, is truncated, or has an entry of an invalid size.',
   HELLO_MALFORMED: 'The first frame of a consensus stream is not a handshake.',
-  HELLO_WRONG_VERSION: 'The peer speaks another version of the protocol: one of the two needs an upgrade.',
+  HELLO_WRONG_VERSION: 'The peer uses another p2p protocol version. Upgrade the older node.',
   HELLO_WRONG_NETWORK: 'The peer belongs to another network.',
-  HELLO_ADDRESS_FULL: 'The node has several connections already with peers that prove the same key.',
-  HELLO_OBSERVERS_FULL: 'The node has as many connections with peers that are no validators as it allows.',
+  HELLO_ADDRESS_FULL: 'The node has reached its limit of peers with the same validator key.',
+  HELLO_OBSERVERS_FULL: 'The node has reached its limit of non-validator peers (p2p.max_observers).',
 } as const;

@@ -10,7 +10,7 @@ import { p2pProtocol } from './protocol.ts';
 
 export default defineActor<typeof p2pProtocol, P2pStart>({
   protocol: p2pProtocol,
-  // Nothing is asked of utility: whether it is ready is all that matters here.
+  // p2p sends no requests to utility. It only checks whether utility is ready.
   uses: [signerProtocol, persistenceProtocol, utilityProtocol],
   listens: [persistenceProtocol],
   async start(context) {

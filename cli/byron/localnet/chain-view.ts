@@ -61,7 +61,7 @@ export class ChainView {
     const here = (): string => toHex(this.state.tip?.hash ?? new Uint8Array());
     while (here() !== hash) {
       const undo = this.#undos.pop();
-      if (undo === undefined) throw new Error('a node took back more than k blocks');
+      if (undo === undefined) throw new Error('a node rolled back more than k blocks');
       this.#ledger.undo(undo);
     }
   }

@@ -38,7 +38,7 @@ export function giveOrder(layout: LocalnetLayout, order: ByronOrder): Promise<un
   const absent = (): CodedError =>
     new CodedError(
       'LOCALNET_NOT_RUNNING',
-      `no Byron network runs in ${directory}: start it with \`potoroo byron localnet --dir ${directory}\``,
+      `no Byron network is running in ${directory}: start it with \`potoroo byron localnet --dir ${directory}\``,
       { directory },
     );
   const { control } = readStatus(layout);

@@ -40,10 +40,10 @@ export function readStatus({ directory, status: file }: LocalnetLayout): ByronLo
     return statusSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
     const [code, message] = hasCode(error, 'ENOENT')
-      ? ['LOCALNET_MISSING', `${directory} holds no local network: \`potoroo byron localnet --dir\` makes one`]
+      ? ['LOCALNET_MISSING', `${directory} has no local network: create one with \`potoroo byron localnet --dir\``]
       : [
           'LOCALNET_UNREADABLE',
-          `${file} is damaged or of another kind of network (${toErrorRecord(error).message}): name another --dir`,
+          `${file} is corrupt or belongs to another kind of network (${toErrorRecord(error).message}): use another --dir`,
         ];
     throw new CodedError(code as string, message as string, { directory });
   }

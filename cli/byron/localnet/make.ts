@@ -75,7 +75,7 @@ function existing(layout: LocalnetLayout, plan: NetworkPlan): ByronLocalnetStatu
   for (const [what, value] of Object.entries(is)) {
     const wanted = plan[what as keyof NetworkPlan];
     if (wanted === undefined || wanted === value) continue;
-    const message = `the network in ${layout.directory} has ${what.replace('_', '-')} ${value}, not ${wanted}: name another --dir for a new one`;
+    const message = `the network in ${layout.directory} has ${what.replace('_', '-')} ${value}, not ${wanted}: use another --dir to create a new network`;
     throw new CodedError('LOCALNET_MISMATCH', message, { directory: layout.directory });
   }
   return status;

@@ -97,7 +97,7 @@ export class ByronLocalnet {
   member(number: number): Member {
     const member = this.members[number - 1];
     if (member !== undefined) return member;
-    throw new CodedError('NODE_NUMBER', `there is no node ${number}: give a number from 1 to ${this.members.length}`);
+    throw new CodedError('NODE_NUMBER', `there is no node ${number}: use a number from 1 to ${this.members.length}`);
   }
 
   /** Makes a transaction and brings it to a node; returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
@@ -143,7 +143,7 @@ export class ByronLocalnet {
         this.payments.included(view.take(event), this.slot);
     } catch (error) {
       const { code, message } = toErrorRecord(error);
-      this.#note(`node ${node.number} is no longer followed: ${code}: ${message}`);
+      this.#note(`stopped following node ${node.number}: ${code}: ${message}`);
     }
   }
 

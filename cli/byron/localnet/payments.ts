@@ -75,7 +75,7 @@ export class Payments {
     const purse = purses.find(([key]) => !spent.has(key) && !this.#justSpent.has(key));
     if (purse === undefined) {
       const isSpending = purses.length > 0;
-      const advice = isSpending ? ' that is not being spent: wait for the next block' : ': pay less';
+      const advice = isSpending ? ' that is not being spent: wait for the next block' : ': use a smaller amount';
       const message = `account ${from} has no output of ${lovelace + FEE} lovelace${advice}`;
       throw new CodedError('BYRON_NO_MONEY', message, { from, isSpending });
     }
@@ -123,7 +123,7 @@ export class Payments {
   #account(number: number): Account {
     const account = this.#accounts[number - 1];
     if (account !== undefined) return account;
-    throw new CodedError('USAGE', `there is no account ${number}: give a number from 1 to ${this.#accounts.length}`);
+    throw new CodedError('USAGE', `there is no account ${number}: use a number from 1 to ${this.#accounts.length}`);
   }
 }
 

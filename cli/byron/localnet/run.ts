@@ -69,7 +69,9 @@ async function run(
   if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
   const program = `${thisProgram()} byron localnet`;
   const there = fromHere(directory) === 'byron-localnet' ? '' : ` --dir ${fromHere(directory)}`;
-  table.print(`They run. Ctrl-C stops them. In another terminal: ${program} pay 1 2 5000000${there}`);
+  table.print(
+    `The network is running. Press Ctrl-C to stop it. In another terminal, try: ${program} pay 1 2 5000000${there}`,
+  );
   const screen = new ByronScreen(table, network);
   const first = network.slot > 0n ? network.slot : 0n;
   const end = slots === undefined ? undefined : first + BigInt(slots);
@@ -121,7 +123,7 @@ async function payAround(
     const wish = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
     await network.pay(wish, member).catch((error: unknown) => {
       const { code, message } = toErrorRecord(error);
-      note(`no payment at node ${member.node.number}: ${code}: ${message}`);
+      note(`transfer through node ${member.node.number} failed: ${code}: ${message}`);
     });
   }
 }
@@ -152,9 +154,9 @@ function report(network: ByronLocalnet, { first, isInterrupted, json, print }: E
     payments_lost: payments.pending,
   };
   const broken = [
-    ...(agrees ? [] : ['the nodes have different last blocks']),
-    ...(usurped.length === 0 ? [] : [`blocks by others than those whose turn it was: slots ${usurped.join(', ')}`]),
-    ...(payments.pending === 0 ? [] : [`${payments.pending} payments are in no block`]),
+    ...(agrees ? [] : ['the nodes have different tips']),
+    ...(usurped.length === 0 ? [] : [`blocks not forged by the slot leader: slots ${usurped.join(', ')}`]),
+    ...(payments.pending === 0 ? [] : [`${payments.pending} transfers were not included in a block`]),
     ...(isInterrupted ? ['the run was interrupted before it was complete'] : []),
   ];
   for (const reason of broken) print(`GUARANTEE_BROKEN: ${reason}`);

@@ -37,8 +37,8 @@ export class ByronScreen {
     const { payments, genesis, running } = this.#network;
     const [first] = running;
     const leader = first && this.#makers.get(leaderAt(first.view.state.delegation, slot).delegate);
-    const place = `slot ${slot}  epoch ${slot / BigInt(10 * genesis.k)}  turn of node ${leader ?? '?'}`;
-    const paid = `payments ${payments.confirmed} in blocks, ${payments.pending} on the way`;
+    const place = `slot ${slot}  epoch ${slot / BigInt(10 * genesis.k)}  leader: node ${leader ?? '?'}`;
+    const paid = `transfers: ${payments.confirmed} confirmed, ${payments.pending} pending`;
     if (this.#table.live) {
       const rows = await Promise.all(
         this.#network.members.map((member, i) => this.#row(member, this.#clients[i] as NodeClient)),

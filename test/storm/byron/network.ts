@@ -112,7 +112,7 @@ function signedTwice(log: string): string[] {
   const made = new Set<number>();
   return readFileSync(log, 'utf8')
     .split('\n')
-    .filter((line) => line.includes('"made a block'))
+    .filter((line) => line.includes('"forged a block'))
     .flatMap((line) => {
       const { slot } = JSON.parse(line) as { slot: number };
       if (!made.has(slot)) {

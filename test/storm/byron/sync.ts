@@ -103,7 +103,7 @@ class Follower {
       .split('\n')
       .filter((line) => line.startsWith('{'));
     const entries = lines.map((line) => JSON.parse(line) as Record<string, string>);
-    const opened = entries.findIndex(({ msg }) => msg === 'the chain is open');
+    const opened = entries.findIndex(({ msg }) => msg === 'opened the chain database');
     const warnings = entries.slice(0, opened).filter(({ level }) => level === 'warn');
     return { blocks: Number(entries[opened]?.block ?? 0), repaired: warnings.map(({ msg }) => msg as string) };
   }

@@ -43,7 +43,8 @@ export function readMakerKeys(keyFile: string, certificateFile: string, magic: n
   const { seed, chainCode } = parse(keyFile, KEY);
   const delegate = join(publicKeyOf(seed), chainCode);
   const { omega, issuerPk, delegatePk, cert } = parse(certificateFile, CERTIFICATE);
-  if (!equalBytes(delegate, delegatePk)) throw wrong(certificateFile, `it names another key than that of ${keyFile}`);
+  if (!equalBytes(delegate, delegatePk))
+    throw wrong(certificateFile, `it names another key than the one in ${keyFile}`);
   const signature = new Uint8Array(Buffer.from(cert, 'hex'));
   if (!verify(issuerPk.subarray(0, ED25519_BYTES), certificateMessage(delegate, BigInt(omega), magic), signature))
     throw wrong(certificateFile, 'it is not signed by its issuer for this network');
@@ -70,5 +71,5 @@ function parse<T extends z.ZodType>(name: string, schema: T): z.output<T> {
 }
 
 function wrong(file: string, reason: string): CodedError {
-  return new CodedError('FORGE_KEY', `${file} cannot be used to make blocks: ${reason}.`, { file });
+  return new CodedError('FORGE_KEY', `Cannot forge blocks with ${file}: ${reason}.`, { file });
 }

@@ -41,7 +41,7 @@ export class SlotRecord {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       const attempt = takeFileLock(`${path}.lock`);
       if (!attempt.taken) {
-        const message = `Process ${attempt.holder ?? 'unknown'} makes blocks with the key of ${path}. Stop it first.`;
+        const message = `Process ${attempt.holder ?? 'unknown'} is already forging with the key of ${path}. Stop it first.`;
         throw new CodedError('FORGE_RECORD_LOCKED', message, { path, pid: attempt.holder });
       }
       const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
@@ -60,7 +60,7 @@ export class SlotRecord {
   /** Remembers a slot; only then may be signed for it. @throws CodedError FORGE_SLOT_SIGNED, FORGE_RECORD_IO */
   advance(slot: bigint): void {
     if (this.#last !== undefined && slot <= this.#last) {
-      const message = `A block was signed for slot ${this.#last}: none is signed for slot ${slot} any more.`;
+      const message = `Refusing to sign slot ${slot}: a block was already signed for slot ${this.#last}.`;
       throw new CodedError('FORGE_SLOT_SIGNED', message, { slot, last: this.#last });
     }
     const copy = (this.#copy + 1) % COPIES;
@@ -94,7 +94,7 @@ function guarded<T>(path: string, action: () => T): T {
     return action();
   } catch (error) {
     if (error instanceof CodedError) throw error;
-    const message = `${path} cannot be used (${toErrorRecord(error).message}): no block is signed. Check the disk and its free space.`;
+    const message = `Cannot use ${path} (${toErrorRecord(error).message}), so no block is signed. Check the disk and its free space.`;
     throw new CodedError('FORGE_RECORD_IO', message, { path }, { cause: error });
   }
 }

@@ -74,16 +74,20 @@ export function schedule(
 ): Delegation {
   const issuer = keyName(certificate.issuer);
   const refuse = (rule: DelegationRule, reason: string) =>
-    refusal('BYRON_DELEGATION', `The certificate of ${issuer} ${reason}.`, { rule, issuer, epoch: certificate.epoch });
+    refusal('BYRON_DELEGATION', `The delegation certificate of ${issuer} ${reason}.`, {
+      rule,
+      issuer,
+      epoch: certificate.epoch,
+    });
   if (!delegation.active.some((mandate) => mandate.issuer === issuer))
-    throw refuse('issuer', 'is not by a genesis key');
+    throw refuse('issuer', 'was not issued by a genesis key');
   if (certificate.epoch !== epoch && certificate.epoch !== epoch + 1n)
-    throw refuse('epoch', `is for epoch ${certificate.epoch}, not for this one or the next`);
+    throw refuse('epoch', `is for epoch ${certificate.epoch}, which is neither the current epoch nor the next`);
   if (delegation.issued.some((one) => one.epoch === certificate.epoch && one.issuer === issuer))
-    throw refuse('once_an_epoch', 'is its second one for the epoch');
+    throw refuse('once_an_epoch', "is the issuer's second certificate for the epoch");
   if (delegation.scheduled.some((mandate) => mandate.issuer === issuer && mandate.since === since))
-    throw refuse('once_a_slot', 'is its second one in the slot');
-  if (!isSigned) throw refuse('signature', 'is not signed by it');
+    throw refuse('once_a_slot', "is the issuer's second certificate in the slot");
+  if (!isSigned) throw refuse('signature', 'has an invalid signature');
   return {
     ...delegation,
     scheduled: [...delegation.scheduled, { issuer, delegate: keyName(certificate.delegate), since }],

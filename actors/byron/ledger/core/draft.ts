@@ -73,7 +73,7 @@ export class Draft {
   addProposal(proposal: Proposal, id: Uint8Array, isSigned: boolean): void {
     if (issuerOf(this.#delegation, keyName(proposal.proposer)) === undefined) {
       const rule: ProposalRule = 'proposer';
-      throw refusal('BYRON_PROPOSAL', 'The update proposal is not by the delegate of a genesis key.', { rule });
+      throw refusal('BYRON_PROPOSAL', 'The update proposal was not issued by the delegate of a genesis key.', { rule });
     }
     this.#updates = propose(this.#updates, proposal, id, this.#start, isSigned);
   }

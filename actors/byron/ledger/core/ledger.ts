@@ -12,7 +12,7 @@ import { adopt, firstUpdates, type Updates } from './updates.ts';
 
 const BOUNDARY_SIZE_MAX = 2_000_000n;
 
-/** What a ledger is, apart from its genesis. */
+/** The ledger state, excluding the genesis. */
 export interface LedgerState {
   /** `undefined` before the first block. */
   readonly tip: Tip | undefined;
@@ -22,25 +22,25 @@ export interface LedgerState {
   readonly signers: Signers;
 }
 
-/** What takes one block back. */
+/** The data needed to roll back one block. */
 export interface Undo {
-  /** Its outputs and signers change in place: they are those of the ledger now. */
+  /** Its UTxO set and signature window are mutated in place, so they are those of the current state. */
   readonly before: LedgerState;
   readonly outputs: FormerOutputs;
-  /** The genesis key that it was made for; a boundary block has none. */
+  /** The genesis key that the block was issued for. A boundary block has none. */
   readonly signer: string | undefined;
-  /** Whose block it drove out of the last k. */
+  /** The signer that this block pushed out of the window of the last k blocks. */
   readonly left: string | undefined;
 }
 
-/** The rules of the Byron era over one chain: a block is taken whole, or refused and nothing changed. */
+/** Applies the Byron ledger rules to one chain. A block is applied atomically: a rejected block changes nothing. */
 export class Ledger {
   readonly genesis: Genesis;
   readonly #k: bigint;
   readonly #share: number;
   #state: LedgerState;
 
-  /** @param share of the last k blocks that may be signed for one genesis key */
+  /** @param share the fraction of the last k blocks that one genesis key may sign */
   constructor(genesis: Genesis, state: LedgerState = firstState(genesis), share = SIGNATURE_SHARE) {
     this.genesis = genesis;
     this.#k = BigInt(genesis.k);
@@ -52,14 +52,14 @@ export class Ledger {
     return this.#state;
   }
 
-  /** All that is in unspent outputs. */
+  /** Total value of the UTxO set. */
   get lovelace(): bigint {
     let sum = 0n;
     for (const { lovelace } of this.#state.outputs.values()) sum += lovelace;
     return sum;
   }
 
-  /** Returns what takes the block back. @throws CodedError with the reason for which the block is refused */
+  /** Applies a block and returns its undo data. @throws CodedError with the reason for the rejection */
   apply(checked: CheckedBlock): Undo {
     const { block, hash } = checked;
     const isBoundary = block.kind === 'boundary';
@@ -76,24 +76,24 @@ export class Ledger {
     return { before, outputs: draft.outputs.commit(), signer, left };
   }
 
-  /** Takes back the last block, with what `apply` returned for it. */
+  /** Rolls back the last block, given the result of its `apply`. */
   undo({ before, outputs, signer, left }: Undo): void {
     restore(before.outputs, outputs);
     if (signer !== undefined) before.signers.remove(left);
     this.#state = before;
   }
 
-  /** What a block of a later slot would begin with. */
+  /** The state that a block in a later slot would start from. */
   draft(slot: bigint): Draft {
     return this.#draft(slot / (10n * this.#k), slot);
   }
 
-  /** Whether one more block may be signed for a genesis key now. */
+  /** Whether a genesis key may sign another block without exceeding the threshold. */
   hasShareLeft(signer: string): boolean {
     return this.#state.signers.countWith(signer) <= Math.floor(this.genesis.k * this.#share);
   }
 
-  /** Adopts updates and takes up certificates that are due: time alone does that. */
+  /** Ticks the ledger: adopts the updates and activates the delegations that are due. */
   #draft(epoch: bigint, slot: bigint): Draft {
     const slots = 10n * this.#k;
     const state = this.#state;
@@ -110,7 +110,7 @@ export class Ledger {
     });
   }
 
-  /** Returns the genesis key that the block was made for. */
+  /** Returns the genesis key that the block was issued for. */
   #applyMain(block: MainBlock, { ids, proposalId, unsigned }: CheckedBlock, draft: Draft): string {
     const signer = this.#signerOf(block, draft);
     checkSize('header', block.header.length, draft.parameters.maxHeaderSize);
@@ -124,29 +124,33 @@ export class Ledger {
     return signer;
   }
 
-  /** The genesis key on whose behalf the block was made. */
+  /** The genesis key whose delegate signed the block. */
   #signerOf(block: MainBlock, { delegation }: Draft): string {
     const delegate = keyName(block.delegate);
     const signer = issuerOf(delegation, delegate);
     if (signer === undefined)
-      throw refusal('BYRON_DELEGATE', `${delegate} signed the block and is the delegate of no genesis key.`, {
-        delegate,
-      });
+      throw refusal(
+        'BYRON_DELEGATE',
+        `The block was signed by ${delegate}, which is not the delegate of a genesis key.`,
+        {
+          delegate,
+        },
+      );
     if (this.hasShareLeft(signer)) return signer;
     const { k } = this.genesis;
     const count = this.#state.signers.countWith(signer);
-    const message = `${signer} signed ${count} of the last ${k} blocks, and may sign ${Math.floor(k * this.#share)}.`;
+    const message = `${signer} signed ${count} of the last ${k} blocks; the limit is ${Math.floor(k * this.#share)}.`;
     throw refusal('BYRON_WINDOW', message, { signer, count });
   }
 }
 
-/** What can be refused without a ledger. @throws CodedError BYRON_PROOF, BYRON_SIGNATURE */
+/** The checks that need no ledger state. @throws CodedError BYRON_PROOF, BYRON_SIGNATURE */
 export function checkAlone({ block, unproven, unsigned }: CheckedBlock): void {
   if (unproven !== undefined) {
-    const message = `The header commits to other bytes than the ${unproven} in the body.`;
+    const message = `The proof in the header does not match the ${unproven} in the body.`;
     throw refusal('BYRON_PROOF', message, { part: unproven });
   }
-  if (unsigned.has(block)) throw refusal('BYRON_SIGNATURE', 'The signature of the block is wrong.');
+  if (unsigned.has(block)) throw refusal('BYRON_SIGNATURE', 'The block signature is invalid.');
 }
 
 function firstState(genesis: Genesis): LedgerState {
@@ -161,5 +165,5 @@ function firstState(genesis: Genesis): LedgerState {
 
 function checkSize(what: string, size: number, most: bigint): void {
   if (BigInt(size) <= most) return;
-  throw refusal('BYRON_SIZE', `The ${what} has ${size} bytes, and may have ${most}.`, { size });
+  throw refusal('BYRON_SIZE', `The ${what} has ${size} bytes; the limit is ${most}.`, { size });
 }

@@ -17,7 +17,7 @@ const bytes = z
   .string()
   .regex(/^(?:[0-9a-f]{2})*$/)
   .transform((text) => new Uint8Array(Buffer.from(text, 'hex')));
-const hash = bytes.refine((value) => value.length === 32, 'not a hash of 32 bytes');
+const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
 const version = z.tuple([z.int(), z.int(), z.int()]);
 const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
 const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
@@ -70,11 +70,11 @@ export function loadState(text: string, genesis: Genesis): LedgerState {
   const result = FILE.safeParse(parse(text));
   if (!result.success) {
     const issue = result.error.issues[0];
-    throw refusal('BYRON_STATE', `This is not a state of this version: ${issue?.path.join('.')}: ${issue?.message}.`);
+    throw refusal('BYRON_STATE', `Invalid or unsupported ledger state: ${issue?.path.join('.')}: ${issue?.message}.`);
   }
   const { tip, delegation, updates, signers, outputs, genesis: of } = result.data;
   if (toHex(of) !== toHex(genesis.hash))
-    throw refusal('BYRON_STATE', `The state is of the network with genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
+    throw refusal('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
   return {
     tip,
     delegation,
@@ -98,6 +98,6 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw refusal('BYRON_STATE', 'The file of the state is not JSON; it may be cut off.');
+    throw refusal('BYRON_STATE', 'The ledger state file is not valid JSON. It may be truncated.');
   }
 }

@@ -27,35 +27,33 @@ interface Claim {
  */
 export function succeed(claim: Claim, isBoundary: boolean, tip: Tip | undefined, genesis: Genesis): bigint {
   const { magic, previous, number } = claim;
-  if (magic !== genesis.magic) throw refusal('BYRON_MAGIC', `The block is of network ${magic}, not ${genesis.magic}.`);
+  if (magic !== genesis.magic)
+    throw refusal('BYRON_MAGIC', `The block has protocol magic ${magic}; expected ${genesis.magic}.`);
   const expected = tip?.hash ?? genesis.hash;
   if (!equalBytes(previous, expected)) {
-    const message = `The block follows ${toHex(previous)}, and the last one is ${toHex(expected)}.`;
+    const message = `The block follows ${toHex(previous)}, but the tip is ${toHex(expected)}.`;
     throw refusal('BYRON_PREVIOUS', message, { previous: toHex(previous) });
   }
   const slots = 10n * BigInt(genesis.k);
   const slot = isBoundary ? boundarySlot(claim, tip, slots) : mainSlot(claim, tip, slots);
   const next = (tip?.number ?? 0n) + (isBoundary ? 0n : 1n);
   if (number !== next)
-    throw refusal('BYRON_BLOCK_NUMBER', `The block has number ${number}, and would be ${next}.`, { number });
+    throw refusal('BYRON_BLOCK_NUMBER', `The block number is ${number}; expected ${next}.`, { number });
   return slot;
 }
 
 function boundarySlot({ epoch }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   const slot = epoch * slots;
   if (tip === undefined ? epoch === 0n : slot > tip.slot) return slot;
-  throw refusal('BYRON_BOUNDARY', `The boundary block of epoch ${epoch} does not stand at its start.`, { epoch });
+  throw refusal('BYRON_BOUNDARY', `The boundary block of epoch ${epoch} is not at the start of that epoch.`, { epoch });
 }
 
 function mainSlot({ epoch, slotInEpoch = 0 }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   if (tip === undefined)
-    throw refusal(
-      'BYRON_BOUNDARY',
-      'The chain begins with a main block; the first one is the boundary block of epoch 0.',
-    );
+    throw refusal('BYRON_BOUNDARY', 'The chain begins with a main block; expected the boundary block of epoch 0.');
   const slot = epoch * slots + BigInt(slotInEpoch);
   const isLater = slot > tip.slot || (tip.isBoundary && slot === tip.slot);
   if (slotInEpoch < slots && isLater) return slot;
-  const message = `Slot ${slotInEpoch} of epoch ${epoch} does not come after slot ${tip.slot}, or is not one of ${slots}.`;
+  const message = `Slot ${slotInEpoch} of epoch ${epoch} is not after slot ${tip.slot}, or is outside the epoch's ${slots} slots.`;
   throw refusal('BYRON_SLOT', message, { epoch, slotInEpoch });
 }

@@ -38,7 +38,7 @@ export function applyTransaction(outputs: OutputChanges, transaction: Transactio
   checkAttributes(transaction, name, rules.addressMagic);
   for (const index of transaction.outputs.keys())
     if (outputs.get(outputKey(id, index)) !== undefined)
-      throw refusal('BYRON_TX_OUTPUT', `Output ${index} of ${name} exists already.`, { transaction: name, index });
+      throw refusal('BYRON_TX_OUTPUT', `Output ${index} of ${name} already exists.`, { transaction: name, index });
   move(outputs, transaction, id, keys);
 }
 
@@ -76,10 +76,14 @@ function checkWitnesses(
   for (const [i, witness] of witnesses.entries()) {
     const data = { transaction, witness: i };
     if (unsigned.has(witness))
-      throw refusal('BYRON_TX_SIGNATURE', `The signature of witness ${i} of ${transaction} is wrong.`, data);
+      throw refusal('BYRON_TX_SIGNATURE', `Witness ${i} of ${transaction} has an invalid signature.`, data);
     const { root, type } = addresses[i] as Address;
     if (witness.type !== type || !equalBytes(names[i] as Uint8Array, root))
-      throw refusal('BYRON_TX_KEY', `Witness ${i} of ${transaction} has not the key of the address.`, data);
+      throw refusal(
+        'BYRON_TX_KEY',
+        `The key of witness ${i} of ${transaction} does not match the address it spends from.`,
+        data,
+      );
   }
 }
 
@@ -92,7 +96,7 @@ function checkFee(
   { maxTxSize, summand, multiplier }: Parameters,
 ): void {
   if (BigInt(size) > maxTxSize)
-    throw refusal('BYRON_SIZE', `Transaction ${transaction} has ${size} bytes, and may have ${maxTxSize}.`, {
+    throw refusal('BYRON_SIZE', `Transaction ${transaction} has ${size} bytes; the limit is ${maxTxSize}.`, {
       transaction,
       size,
     });
@@ -102,13 +106,13 @@ function checkFee(
   for (const { lovelace } of outputs) out += lovelace;
   const data = { transaction, inputs: into, outputs: out };
   if (out > into || into > LOVELACE_MAX) {
-    const message = `Transaction ${transaction} spends ${into} lovelace and pays out ${out}.`;
+    const message = `Transaction ${transaction} has inputs of ${into} lovelace and outputs of ${out}.`;
     throw refusal('BYRON_TX_BALANCE', message, data);
   }
   const isFree = addresses.every(({ type }) => type === REDEEM_KEY);
   const least = isFree ? 0n : roundUp(summand) + roundUp(multiplier * BigInt(size));
   if (into - out < least) {
-    const message = `Transaction ${transaction} pays a fee of ${into - out} lovelace, and must pay ${least}.`;
+    const message = `Transaction ${transaction} pays a fee of ${into - out} lovelace; the minimum is ${least}.`;
     throw refusal('BYRON_TX_FEE', message, { ...data, least });
   }
 }
@@ -122,7 +126,7 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
   for (const [index, { address }] of outputs.entries()) {
     checkUnknown(address.unknownBytes, { transaction, index });
     if (address.magic === magic) continue;
-    const message = `Output ${index} of ${transaction} goes to network ${address.magic ?? 'main'}, not ${magic ?? 'main'}.`;
+    const message = `Output ${index} of ${transaction} pays to network ${address.magic ?? 'main'}; expected ${magic ?? 'main'}.`;
     throw refusal('BYRON_TX_MAGIC', message, { transaction, index });
   }
 }
@@ -130,6 +134,6 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
 /** @param place without an index: the attributes are those of the transaction itself */
 function checkUnknown(bytes: number, place: { transaction: string; index?: number }): void {
   if (bytes < UNKNOWN_BYTES_MAX) return;
-  const message = `Transaction ${place.transaction} has ${bytes} bytes of unknown attributes in one place.`;
+  const message = `Transaction ${place.transaction} has an attribute map with ${bytes} bytes of unknown attributes.`;
   throw refusal('BYRON_TX_ATTRIBUTES', message, place);
 }

@@ -79,7 +79,7 @@ export function propose(
   { slot, magic }: { readonly slot: bigint; readonly magic: number },
   isSigned: boolean,
 ): Updates {
-  if (!isSigned) throw refuse('signature', 'its signature is wrong');
+  if (!isSigned) throw refuse('signature', 'its signature is invalid');
   const protocol = protocolChange(updates, proposal);
   const application = applicationChange(updates, proposal);
   if (protocol === undefined && application === undefined && !EMPTY_PROPOSALS[magic]?.includes(slot))
@@ -93,13 +93,13 @@ function protocolChange(updates: Updates, { version, changes, bytes }: Proposal)
   const isSame = PARAMETERS.every((name) => changes[name] === undefined || changes[name] === old[name]);
   if (isSame && compareVersions(version, updates.version) === 0) return undefined;
   if (updates.proposals.some(({ protocol }) => protocol && compareVersions(protocol.version, version) === 0))
-    throw refuse('protocol_twice', `protocol version ${version.join('.')} is proposed already`);
+    throw refuse('protocol_twice', `protocol version ${version.join('.')} is already proposed`);
   const [major, minor] = updates.version;
   const isNext = (version[0] === major + 1 && version[1] === 0) || (version[0] === major && version[1] === minor + 1);
   if (!isNext)
     throw refuse('protocol', `protocol version ${version.join('.')} does not follow ${updates.version.join('.')}`);
   if (BigInt(bytes.length) > old.maxProposalSize)
-    throw refuse('size', `it has ${bytes.length} bytes, and may have ${old.maxProposalSize}`);
+    throw refuse('size', `it has ${bytes.length} bytes; the limit is ${old.maxProposalSize}`);
   const parameters = { ...old, ...changes };
   if (parameters.maxBlockSize > 2n * old.maxBlockSize) throw refuse('block_size', 'it more than doubles maxBlockSize');
   if (parameters.maxTxSize >= parameters.maxBlockSize)
@@ -114,11 +114,10 @@ function applicationChange(updates: Updates, proposal: Proposal): Pending['appli
   const old = Object.hasOwn(updates.applications, name) ? updates.applications[name] : undefined;
   if (version === old) return undefined;
   if (!systems.every((system) => SYSTEM.test(system)))
-    throw refuse('system_name', 'a system is not named by at most 10 letters of ASCII');
+    throw refuse('system_name', 'a system tag must be at most 10 ASCII characters');
   if (updates.proposals.some(({ application, confirmed }) => application?.name === name && confirmed === undefined))
-    throw refuse('application_twice', `a version of ${JSON.stringify(name)} is proposed already`);
-  if (!NAME.test(name))
-    throw refuse('application_name', 'the name of the application is not at most 12 letters of ASCII');
+    throw refuse('application_twice', `a version of ${JSON.stringify(name)} is already proposed`);
+  if (!NAME.test(name)) throw refuse('application_name', 'the application name must be at most 12 ASCII characters');
   if (old === undefined ? version > 1 : version !== old + 1)
     throw refuse('application', `version ${version} of ${JSON.stringify(name)} does not follow ${old ?? 'none'}`);
   return { name, version };
@@ -140,9 +139,9 @@ export function vote(
   const pending = updates.proposals.find((one) => one.id === id);
   const refuse = (rule: VoteRule, message: string) => refusal('BYRON_VOTE', message, { rule, voter, proposal: id });
   if (pending === undefined) throw refuse('proposal', `There is no proposal ${id} to vote on.`);
-  if (voter === undefined) throw refuse('voter', 'A vote is not by the delegate of a genesis key.');
-  if (pending.voters.includes(voter)) throw refuse('once', `${voter} voted on ${id} already.`);
-  if (!isSigned) throw refuse('signature', `The signature of the vote of ${voter} is wrong.`);
+  if (voter === undefined) throw refuse('voter', 'The vote was not cast by the delegate of a genesis key.');
+  if (pending.voters.includes(voter)) throw refuse('once', `${voter} already voted on ${id}.`);
+  if (!isSigned) throw refuse('signature', `The vote of ${voter} has an invalid signature.`);
   const voters = [...pending.voters, voter];
   const isConfirmed = pending.confirmed === undefined && voters.length >= threshold(updates, keys);
   const { application } = pending;
@@ -191,5 +190,5 @@ function compareVersions(a: Version, b: Version): number {
 }
 
 function refuse(rule: ProposalRule, reason: string): Error {
-  return refusal('BYRON_PROPOSAL', `The update proposal is refused: ${reason}.`, { rule });
+  return refusal('BYRON_PROPOSAL', `Invalid update proposal: ${reason}.`, { rule });
 }

@@ -1,13 +1,13 @@
 import { idOf, type PeerAddress } from './address.ts';
 
-/** How many peers are wanted: known, connected, and followed. */
+/** Target numbers of known, established and active peers. */
 export interface Targets {
   readonly known: number;
   readonly established: number;
   readonly active: number;
 }
 
-/** Peers of the operator's: so many of them are followed and connected, whatever else there is. */
+/** A group of local roots. Its hot and warm valencies are met regardless of the global targets. */
 export interface Group {
   readonly peers: readonly PeerAddress[];
   readonly hot: number;
@@ -16,46 +16,46 @@ export interface Group {
 }
 
 /**
- * cold: known only; dialling: being connected; warm: connected and alive; hot: its chain is followed, its blocks are fetched, and
- * it is offered transactions.
+ * cold: not connected. dialling: connecting. warm: connected, with keep-alive. hot: also running chain-sync, block-fetch and
+ * tx-submission.
  */
 export type Phase = 'cold' | 'dialling' | 'warm' | 'hot';
 
 interface Known {
   readonly address: PeerAddress;
   phase: Phase;
-  /** Others may be told of it. */
+  /** Whether it may be shared with other peers. */
   advertise: boolean;
-  /** A peer that connected by itself: where it can be dialled nobody knows. */
+  /** An inbound peer, whose listen address is unknown. */
   readonly isInbound: boolean;
-  /** It answered once. */
+  /** Whether a handshake with it has ever succeeded. */
   proven: boolean;
   failures: number;
-  /** Left alone until then. */
+  /** Earliest next dial. */
   rest_ms: number;
-  /** Of its phase. */
+  /** Start of the current phase. */
   since_ms: number;
 }
 
-/** `leave`: the connection ends in good order. */
+/** `heat` promotes a peer to hot. `leave` closes its connection gracefully. */
 export interface Action {
   readonly do: 'dial' | 'heat' | 'leave';
   readonly peer: PeerAddress;
 }
 
-/** Waits after failures double from the first to the last. */
+/** Bounds of the exponential backoff. */
 const FIRST_REST_ms = 5_000;
 const LONGEST_REST_ms = 160_000;
 const SPREAD_ms = 2_000;
 const FAILURES_MAX = 5;
-/** A connection that lasted so long makes up for earlier failures. */
+/** A connection that lasts this long resets the failure count. */
 const GOOD_ms = 120_000;
 const DIALS_AT_ONCE = 16;
-/** One in five peers is replaced by another after so long, or the first that were found would be the only ones ever. */
+/** Churn interval. A fifth of the hot peers are replaced, so the node does not keep its first peers forever. */
 const CHURN_ms = 3_300_000;
 const CHURNED_PART = 5;
 
-/** Decides which peers are dialled, followed and given up. It only decides: time and randomness are given to it. */
+/** The peer selection governor: decides which peers to dial, promote and drop. Time and randomness are parameters. */
 export class Governor {
   readonly #targets: Targets;
   readonly #firstRest_ms: number;
@@ -69,18 +69,18 @@ export class Governor {
     this.#churn_ms = now_ms + CHURN_ms;
   }
 
-  /** The operator's peers, as their names resolve now. */
+  /** Sets the local roots, as their names currently resolve. */
   setLocal(groups: readonly Group[], now_ms: number): void {
     this.#groups = groups;
     for (const { peers, advertise } of groups) for (const peer of peers) this.#add(peer, advertise, now_ms, true);
   }
 
-  /** Peers that others tell of. */
+  /** Adds public roots or peers from peer sharing. */
   learn(peers: readonly PeerAddress[], now_ms: number): void {
     for (const peer of peers) this.#add(peer, true, now_ms, false);
   }
 
-  /** A peer connected to this node, and can be followed on that connection. */
+  /** Adds an inbound duplex connection, over which the peer can be followed. */
   joined(peer: PeerAddress, now_ms: number): void {
     const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, rest_ms: 0 };
     this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', since_ms: now_ms });
@@ -94,13 +94,13 @@ export class Governor {
   }
 
   /**
-   * A dial failed, or a connection ended.
+   * Records a failed dial or a closed connection.
    * @param fraction random, in [0, 1)
-   * @param least_ms how long it is left alone at least
+   * @param least_ms minimum time before the next dial
    */
   ended(peer: PeerAddress, now_ms: number, fraction: number, least_ms = 0): void {
     const known = this.#known.get(idOf(peer));
-    // A cold one was left on purpose, and rests already.
+    // A cold peer was dropped deliberately and already has its backoff.
     if (!known || known.phase === 'cold') return;
     const wasGood = known.phase !== 'dialling' && now_ms - known.since_ms >= GOOD_ms;
     known.failures = wasGood ? 1 : known.failures + 1;
@@ -114,7 +114,7 @@ export class Governor {
     this.#enter(known, 'cold', now_ms);
   }
 
-  /** What is to be done now; it counts as done. @param random gives numbers in [0, 1) */
+  /** Returns the actions to take now, and records them as taken. @param random returns numbers in [0, 1) */
   decide(now_ms: number, random: () => number): readonly Action[] {
     const actions: Action[] = [];
     const act = (what: Action['do'], peers: readonly Known[], most: number): void => {
@@ -144,7 +144,7 @@ export class Governor {
     const up = this.list().filter(({ phase, isInbound }) => phase !== 'cold' && !isInbound).length;
     act('dial', rested(outbound, now_ms), Math.min(established - up, DIALS_AT_ONCE - this.count('dialling')));
     act('heat', inPhase(outbound, 'warm'), active - this.count('hot'));
-    // Whoever comes by itself never has more than half of the places.
+    // Inbound peers never get more than half of the hot slots.
     act(
       'heat',
       inPhase(inbound, 'warm'),
@@ -153,12 +153,12 @@ export class Governor {
     return actions;
   }
 
-  /** True while it would be good to hear of more peers. */
+  /** True while fewer peers are known than the target. */
   get isCurious(): boolean {
     return this.list().filter(({ isInbound }) => !isInbound).length < this.#targets.known;
   }
 
-  /** Peers that others may be told of: they answered this node. */
+  /** Peers that may be shared: only those that this node has connected to. */
   advertised(count: number, random: () => number): readonly PeerAddress[] {
     const good = [...this.#known.values()].filter((peer) => peer.advertise && peer.proven);
     return shuffled(good, random)
@@ -183,7 +183,7 @@ export class Governor {
   }
 
   #enter(known: Known, phase: Phase, now_ms: number): void {
-    // A connection is as old as its beginning, whatever is spoken on it.
+    // Promotion from warm to hot does not reset the age of a connection.
     if (phase === 'cold' || phase === 'dialling' || known.phase === 'dialling') known.since_ms = now_ms;
     known.phase = phase;
   }
@@ -198,7 +198,7 @@ function inPhase(peers: readonly Known[], phase: Phase): Known[] {
   return peers.filter((peer) => peer.phase === phase);
 }
 
-/** Those that may be dialled. */
+/** Cold peers whose backoff has expired. */
 function rested(peers: readonly Known[], now_ms: number): Known[] {
   return peers.filter(({ phase, rest_ms }) => phase === 'cold' && rest_ms <= now_ms);
 }

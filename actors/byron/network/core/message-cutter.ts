@@ -58,7 +58,7 @@ export class MessageCutter {
   #value(): boolean {
     const first = this.#bytes[this.#at] as number;
     if (first === BREAK) {
-      if (this.#open.at(-1) !== UNTIL_BREAK) throw peerFault('the end of a list that never began');
+      if (this.#open.at(-1) !== UNTIL_BREAK) throw peerFault('a CBOR break outside an indefinite-length item');
       this.#at++;
       this.#open.pop();
       this.#ended();
@@ -85,7 +85,7 @@ export class MessageCutter {
   }
 
   #begin(values: number): void {
-    if (this.#open.length === DEPTH_MAX) throw peerFault(`a message that is nested more than ${DEPTH_MAX} deep`);
+    if (this.#open.length === DEPTH_MAX) throw peerFault(`a message nested more than ${DEPTH_MAX} levels deep`);
     this.#open.push(values);
   }
 

@@ -1,40 +1,40 @@
 import type { Reader } from '../../chain/reader.ts';
 import { peerFault } from './fault.ts';
 
-/** Client is who opened the conversation. */
+/** The client is the initiator of a mini-protocol, and the server is the responder. */
 export type Role = 'client' | 'server';
 
 export interface Message {
   readonly type: string;
 }
 
-/** A moment of a conversation: one of the two speaks, with one of these messages, each of which leads to another state. */
+/** A mini-protocol state: which side has agency, and the state that each allowed message leads to. */
 export interface State<M extends Message> {
   readonly speaker: Role;
   readonly next: { readonly [type in M['type']]?: string };
-  /** Of a message in this state. */
+  /** Size limit of a message in this state. */
   readonly maxBytes: number;
-  /** How long the other side waits for it. */
+  /** How long the other side waits for the message. */
   readonly timeout_ms: number;
 }
 
-/** One of the conversations that share a connection, as data: what may be said when, and how it is written. */
+/** The definition of a mini-protocol: its state machine and its codec. */
 export interface MiniProtocol<M extends Message> {
   readonly name: string;
   readonly number: number;
   readonly first: string;
   readonly states: Readonly<Record<string, State<M>>>;
-  /** Bytes of a peer that may wait to be read: who sends more does not keep to the protocol. */
+  /** Ingress queue limit. Exceeding it is a protocol violation. */
   readonly queueBytes: number;
   encode(message: M): Uint8Array;
   decode(reader: Reader): M;
 }
 
-/** The end of a conversation. A new one may begin on the same connection. */
+/** The terminal state. The mini-protocol may then restart on the same connection. */
 export const DONE = 'done';
 export const FOREVER = Number.POSITIVE_INFINITY;
 
-/** Whose turn it is. A client may say things before it is its turn again: they count once it is. */
+/** Tracks agency. A client may pipeline messages, which take effect once it has agency again. */
 export class Conversation<M extends Message> {
   readonly #protocol: MiniProtocol<M>;
   readonly #role: Role;
@@ -51,13 +51,13 @@ export class Conversation<M extends Message> {
     return this.#state;
   }
 
-  /** What the peer may say now; `undefined` while it is not its turn. */
+  /** The state in which the peer sends next, or `undefined` while it has no agency. */
   get awaited(): State<M> | undefined {
     const state = this.#protocol.states[this.#state];
     return state && state.speaker !== this.#role ? state : undefined;
   }
 
-  /** Requests that were sent and not answered. */
+  /** Number of outstanding requests. */
   get unanswered(): number {
     return this.#ahead.length + (this.awaited ? 1 : 0);
   }
@@ -67,16 +67,17 @@ export class Conversation<M extends Message> {
     else this.#advance(type);
   }
 
-  /** @throws PEER_PROTOCOL if the peer may not say this now */
+  /** @throws PEER_PROTOCOL if the message is not allowed in the current state */
   received(type: M['type']): void {
-    if (!this.awaited) throw peerFault(`${this.#protocol.name} ${type} when it was not its turn`);
+    if (!this.awaited) throw peerFault(`${this.#protocol.name} message ${type} without having agency`);
     this.#advance(type);
     while (this.#ahead.length > 0 && !this.awaited) this.#advance(this.#ahead.shift() as M['type']);
   }
 
   #advance(type: M['type']): void {
     const next = this.#protocol.states[this.#state]?.next[type];
-    if (next === undefined) throw peerFault(`${this.#protocol.name} ${type}, which does not belong to ${this.#state}`);
+    if (next === undefined)
+      throw peerFault(`${this.#protocol.name} message ${type}, which is not allowed in state ${this.#state}`);
     this.#state = next === DONE ? this.#protocol.first : next;
   }
 }

@@ -60,5 +60,5 @@ function eraHistory({ slot_ms, k }: Calendar): Uint8Array {
 }
 
 function unknown(): Error {
-  return peerFault('a query that a node of this era does not know');
+  return peerFault('a query that the Byron era does not support');
 }

@@ -87,5 +87,5 @@ function checked<T>(schema: z.ZodType<T>, json: unknown): T {
 function invalid(reason: string): CodedError {
   const example =
     '{"localRoots": [{"accessPoints": [{"address": "203.0.113.7", "port": 3001}], "valency": 1}], "publicRoots": []}';
-  return new CodedError('TOPOLOGY_INVALID', `this is no topology file. ${reason}. Write for example ${example}`);
+  return new CodedError('TOPOLOGY_INVALID', `invalid topology file. ${reason}. Example: ${example}`);
 }

@@ -58,7 +58,7 @@ export class Clients {
       });
     });
     chmodSync(this.#path, MODE);
-    this.#server.on('error', (error) => this.#log.warn({ err: error }, 'a local client was not accepted'));
+    this.#server.on('error', (error) => this.#log.warn({ err: error }, 'could not accept a local client'));
   }
 
   stop(reason: Error): void {
@@ -91,20 +91,25 @@ export class Clients {
     const { code = 'INTERNAL_ERROR' } = reason as { code?: string };
     this.#shared.metrics.ended.inc({ with: 'client', reason: code });
     const level = code === 'PEER_CLOSED' ? 'debug' : 'info';
-    this.#log[level]({ code, reason: reason.message }, 'a local client is gone');
+    this.#log[level]({ code, reason: reason.message }, 'local client disconnected');
   }
 }
 
 /** Removes a socket that a killed node left. */
 async function makeRoom(path: string): Promise<void> {
   if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
-    throw unusable(path, `it has more than ${MAX_PATH_BYTES} bytes: name a shorter one, in /run or /tmp for example`);
+    throw unusable(
+      path,
+      `the path is longer than ${MAX_PATH_BYTES} bytes. Use a shorter one, for example in /run or /tmp`,
+    );
   }
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (!found) return;
-  if (!found.isSocket()) throw unusable(path, 'something else is there: move it away');
+  if (!found.isSocket()) throw unusable(path, 'the path exists and is not a socket. Move that file away');
   if (await isAnswering(path)) {
-    throw new CodedError('SOCKET_BUSY', `another program serves ${path}: stop it, or change network.socket`, { path });
+    throw new CodedError('SOCKET_BUSY', `another process is listening on ${path}. Stop it, or change network.socket`, {
+      path,
+    });
   }
   rmSync(path, { force: true });
 }

@@ -104,7 +104,7 @@ export class Network {
   }
 
   stop(): void {
-    const reason = new CodedError('PEER_CLOSED', 'this node stops');
+    const reason = new CodedError('PEER_CLOSED', 'the node is shutting down');
     this.#peers.stop(reason);
     this.#clients?.stop(reason);
   }

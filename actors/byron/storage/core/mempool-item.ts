@@ -46,7 +46,7 @@ function readItem(kind: number, reader: Reader, bytes: Uint8Array): Item {
   if (kind === 1) return { kind, bytes, id, certificate: readCertificate(reader) };
   if (kind === 2) return { kind, bytes, id, proposal: readProposal(reader) };
   if (kind === 3) return { kind, bytes, id, vote: readVote(reader) };
-  throw reader.fault('an item of a known kind (0 to 3)', 0);
+  throw reader.fault('a known mempool item type (0 to 3)', 0);
 }
 
 /** What is signed in it, with what carries the signature. */

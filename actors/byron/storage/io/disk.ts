@@ -16,13 +16,13 @@ export function diskError(path: string, error: unknown): unknown {
   if (hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT'))
     return new CodedError(
       'BYRON_DATABASE_FULL',
-      `${path} cannot be written: the disk is full. Nothing is lost; free some space, and the node goes on.`,
+      `Cannot write ${path}: the disk is full. No data is lost; the node continues once you free some space.`,
       { path },
       { cause: error },
     );
   return new CodedError(
     'BYRON_DATABASE_IO',
-    `${path} cannot be used (${message}). Check its owner, the disk and its mount.`,
+    `Cannot use ${path} (${message}). Check its owner, the disk and the mount.`,
     { path, reason: code },
     { cause: error },
   );
@@ -71,7 +71,7 @@ export class GrowingFile {
       let done = 0;
       while (done < size) {
         const read = readSync(this.#fd, bytes, done, size - done, offset + done);
-        if (read === 0) throw new Error(`it ends at byte ${offset + done}`);
+        if (read === 0) throw new Error(`unexpected end of file at byte ${offset + done}`);
         done += read;
       }
       return bytes;

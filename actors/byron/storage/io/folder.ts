@@ -63,7 +63,7 @@ async function lock(path: string): Promise<() => void> {
     if (look === LOCK_LOOKS)
       throw new CodedError(
         'BYRON_DATABASE_LOCKED',
-        `Process ${attempt.holder ?? 'unknown'} uses the database ${path}. Stop it first, or name another folder.`,
+        `Process ${attempt.holder ?? 'unknown'} is using the database ${path}. Stop it, or use another directory.`,
         { path, pid: attempt.holder },
       );
     await sleep(LOOK_ms);
@@ -80,12 +80,12 @@ function checkNetwork(path: string, { magic, hash }: Genesis, log: Logger): void
   if (isOther)
     throw new CodedError(
       'BYRON_DATABASE_FOREIGN',
-      `${path} holds the chain of ${network === magic.toString() ? 'another genesis' : `network ${network}`}, not of ${magic}. Name another folder, or the genesis that belongs to this one.`,
+      `${path} holds the chain of ${network === magic.toString() ? 'another genesis' : `network ${network}`}, not of ${magic}. Use another directory, or the genesis file that matches this one.`,
       { path, network },
     );
   if (found === magic.toString()) return;
   writeWhole(file, magic.toString());
-  if (found !== undefined) log.warn({ path: file }, 'the file that names the network is damaged: made anew');
+  if (found !== undefined) log.warn({ path: file }, 'rewrote a corrupt protocolMagicId file');
 }
 
 function firstHeader(path: string): Header | undefined {

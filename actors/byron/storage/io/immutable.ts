@@ -65,8 +65,7 @@ export class Immutable {
     let last: Chunk | undefined;
     let rest: string[] = [];
     const renewIndex = (isOver: boolean): void => {
-      if (last?.writeIndex(isOver))
-        log.warn({ path: last.path }, 'the index of final blocks is damaged or missing: made anew');
+      if (last?.writeIndex(isOver)) log.warn({ path: last.path }, 'rebuilt a corrupt or missing ImmutableDB index');
     };
     for (const [i, name] of names.entries()) {
       const path = join(folder, name);
@@ -74,7 +73,7 @@ export class Immutable {
       if (damagedBytes > 0)
         log.warn(
           { path: `${path}.chunk`, damagedBytes },
-          'a file of final blocks is damaged: cut before the first bad one',
+          'truncated a corrupt ImmutableDB chunk before its first invalid block',
         );
       if (chunk.index.count === 0 || !equalBytes(chunk.previous(), last?.lastHash() ?? genesis.hash)) {
         chunk.close();
@@ -222,6 +221,6 @@ function setAside(folder: string, names: readonly string[], adopt: ImmutableOpti
   if (kept > 0)
     log.warn(
       { kept, lost: names.length - kept },
-      'epochs behind the damage are kept until the blocks before them are fetched',
+      'keeping the chunks after the corruption until the missing blocks are fetched',
     );
 }

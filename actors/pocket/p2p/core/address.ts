@@ -2,15 +2,15 @@ import { CODE_P2P, type Component, type Multiaddr, multiaddr } from '@multiforma
 import { base58btc } from 'multiformats/bases/base58';
 import * as Digest from 'multiformats/hashes/digest';
 
-/** The smallest content of a peer id. */
+/** Minimum digest length of a peer id. */
 const HASH_BYTES = 32;
 /** Fits the longest DNS name, a port and a peer id. */
 const MAX_LENGTH = 512;
 const HOSTS = new Set(['ip4', 'ip6', 'dns', 'dns4', 'dns6']);
 
 /**
- * Why nobody can listen on, or dial, what the text says; undefined if they can. Only TCP is spoken.
- * @param use port 0 is for listening only: it takes a free one
+ * Returns why the address cannot be listened on or dialled, or undefined if it can. Only TCP is supported.
+ * @param use port 0 picks a free port, so it is valid only for listening
  */
 export function faultOf(text: string, use: 'listen' | 'dial'): string | undefined {
   // Peers choose their own addresses, which end up in logs, API responses and terminals.
@@ -23,29 +23,31 @@ export function faultOf(text: string, use: 'listen' | 'dial'): string | undefine
     components = address.getComponents().filter(({ name }) => name !== 'ip6zone');
     peerId = peerIdOf(multiaddr(address.bytes));
   } catch (error) {
-    return `this is no address (${(error as Error).message})`;
+    return `it is not a multiaddr (${(error as Error).message})`;
   }
   const [host, transport, ...rest] = components;
-  // Its DNS record has the rest.
+  // The DNS record supplies the transport and the port.
   const isIndirect = host?.name === 'dnsaddr' && use === 'dial';
   if (!isIndirect) {
-    if (host === undefined || !HOSTS.has(host.name)) return 'it does not begin with the address or name of a machine';
+    if (host === undefined || !HOSTS.has(host.name)) return 'it does not begin with an IP address or a host name';
     if (transport === undefined || transport.name === 'p2p') return 'it has no port';
     if (transport.name !== 'tcp')
-      return `nodes speak TCP, not ${[transport, ...rest].map(({ name }) => name).join('/')}`;
+      return `the transport must be TCP, not ${[transport, ...rest].map(({ name }) => name).join('/')}`;
     if (use === 'dial' && transport.value === '0') return 'port 0 cannot be dialled';
     const foreign = rest.find(({ name }) => name !== 'p2p');
-    if (foreign !== undefined) return `nodes speak plain TCP, without ${foreign.name}`;
+    if (foreign !== undefined) return `the transport must be plain TCP, without ${foreign.name}`;
   }
-  return peerId !== undefined && !isPeerId(peerId) ? `${peerId} is no peer id: it is cut off or mistyped` : undefined;
+  return peerId !== undefined && !isPeerId(peerId)
+    ? `${peerId} is not a peer id: it is truncated or mistyped`
+    : undefined;
 }
 
-/** The peer that the address pins, if it does. */
+/** The peer id that the address pins, if any. */
 export function peerIdOf(address: Multiaddr): string | undefined {
   return address.getComponents().findLast(({ code }) => code === CODE_P2P)?.value;
 }
 
-/** True for the base58 text of a multihash that is whole: a public key, or a hash of one. */
+/** True for a complete base58 multihash: a public key or the hash of one. */
 function isPeerId(text: string): boolean {
   try {
     return Digest.decode(base58btc.decode(`z${text}`)).size >= HASH_BYTES;

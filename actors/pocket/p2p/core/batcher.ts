@@ -1,8 +1,8 @@
 import { encodeList, LENGTH_BYTES, type ListLimits } from './list.ts';
 
-/** A gossiped message costs about the same whatever its size (FACTS: unbatched gossip takes four times the CPU). */
+/** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
-/** A transaction waits for company at most this long: a fifth of the usual time between blocks. */
+/** Maximum time a transaction waits for its batch to fill: a fifth of the usual block interval. */
 export const BATCH_DELAY_ms = 100;
 
 export interface Batch {
@@ -10,19 +10,19 @@ export interface Batch {
   readonly transactions: number;
 }
 
-/** What a batch may hold; the same limits are put on batches of peers. */
+/** Limits of a batch, sent or received. */
 export function batchLimits(maxTransactionBytes: number): ListLimits & { readonly maxBytes: number } {
   const maxBytes = Math.max(BATCH_BYTES, maxTransactionBytes + LENGTH_BYTES);
   return { maxItems: Math.floor(maxBytes / (LENGTH_BYTES + 1)), maxItemBytes: maxTransactionBytes, maxBytes };
 }
 
-/** Collects transactions into batches. It never holds more than one batch: a full one is handed over at once. */
+/** Collects transactions into batches. It holds at most one: a full batch is returned immediately. */
 export class Batcher {
   #waiting: Uint8Array[] = [];
   #bytes = 0;
   #since_ms = 0;
 
-  /** Adds a transaction; answers the batch that had no room for it, if there was one. */
+  /** Adds a transaction. Returns the previous batch if the transaction did not fit in it. */
   add(transaction: Uint8Array, now_ms: number): Batch | undefined {
     const bytes = LENGTH_BYTES + transaction.length;
     const full = this.#bytes + bytes > BATCH_BYTES ? this.take() : undefined;
@@ -32,7 +32,7 @@ export class Batcher {
     return full;
   }
 
-  /** When the waiting transactions are to be sent; undefined when none wait. */
+  /** When the current batch is due, or undefined if it is empty. */
   get due_ms(): number | undefined {
     return this.#waiting.length === 0 ? undefined : this.#since_ms + BATCH_DELAY_ms;
   }

@@ -298,15 +298,15 @@ describe('an address of the configuration', () => {
 
   it('that never can is refused with its fault', () => {
     for (const [address, fault] of [
-      ['203.0.113.7:42069', /no address/],
+      ['203.0.113.7:42069', /not a multiaddr/],
       ['/ip4/203.0.113.7', /no port/],
       [`/ip4/203.0.113.7/p2p/${key}`, /no port/],
       [`/p2p/${key}`, /does not begin with/],
       ['/ip4/203.0.113.7/tcp/0', /port 0/],
       ['/ip4/203.0.113.7/udp/42069/quic-v1', /TCP, not udp\/quic-v1/],
       ['/ip4/203.0.113.7/tcp/42069/ws', /without ws/],
-      [`/ip4/203.0.113.7/tcp/42069/p2p/${key.slice(0, 20)}`, /cut off/],
-      ['/ip4/203.0.113.7/tcp/42069/p2p/12D3KooWxxxx', /cut off/],
+      [`/ip4/203.0.113.7/tcp/42069/p2p/${key.slice(0, 20)}`, /truncated/],
+      ['/ip4/203.0.113.7/tcp/42069/p2p/12D3KooWxxxx', /truncated/],
     ] as const) {
       assert.match(faultOf(address, 'dial') ?? '', fault, address);
     }

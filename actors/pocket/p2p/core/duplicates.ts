@@ -6,14 +6,14 @@ export interface KnownConnection {
 }
 
 /**
- * Two connections opened within this time came from dialling each other at once: both ends see both. A dial of
- * a pair that has been connected for longer means that the dialler lost the old connection.
+ * Connections opened within this time of each other are a simultaneous dial, and both ends see both. A later dial means that
+ * the dialler has lost the old connection.
  */
 const SIMULTANEOUS_ms = 10_000;
 
 /**
- * Which of the connections to one peer stays. Both ends answer the same, from what both know: of two that were
- * dialled at once, the one dialled by the smaller peer id; else the newer.
+ * Chooses which connection to a peer to keep, so that both ends agree: after a simultaneous dial, the one dialled by the
+ * smaller peer id; otherwise the newer one.
  */
 export function connectionToKeep(self: string, peer: string, connections: readonly KnownConnection[]): string {
   const byAge = [...connections].sort((a, b) => a.opened_ms - b.opened_ms);

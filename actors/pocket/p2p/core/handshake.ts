@@ -3,16 +3,16 @@ import { decodeCertificate, verifyCertificate } from '../../chain/consensus/cert
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Offence } from './score.ts';
 
-/** Version of the protocols of this folder. Two nodes of different versions refuse each other. */
+/** Version of the p2p protocols. Nodes with different versions refuse each other. */
 export const P2P_VERSION = 1;
 
-/** A hello and a verdict fit: a certificate has at most 1 KB. */
+/** Fits a hello or a verdict: a certificate is at most 1 KB. */
 export const MAX_HANDSHAKE_BYTES = 4 * 1024;
 const MAX_NETWORK_ID_BYTES = 64;
 const MAX_CODE_BYTES = 64;
 const MAX_REASON_BYTES = 512;
 
-/** What a consensus stream opens with. The version comes first, and stays first in every version. */
+/** The first frame of a consensus stream. The version is the first field in every version. */
 export interface Hello {
   readonly version: number;
   readonly networkId: string;
@@ -20,7 +20,7 @@ export interface Hello {
   readonly certificate: Uint8Array;
 }
 
-/** The answer. A refused peer learns why, so that its operator can read it in the log. */
+/** The response to a hello. It gives the reason for a refusal, for the log of the refused node. */
 export interface Verdict {
   readonly accepted: boolean;
   /** Stable code of the refusal; empty when accepted. */
@@ -43,10 +43,14 @@ export function decodeHello(bytes: Uint8Array): Hello {
   if (bytes.length < 3) throw malformed();
   const version = new DataView(bytes.buffer, bytes.byteOffset).getUint16(0);
   if (version !== P2P_VERSION) {
-    throw new CodedError('HELLO_WRONG_VERSION', `this node speaks p2p version ${P2P_VERSION}, the peer ${version}`, {
-      ours: P2P_VERSION,
-      theirs: version,
-    });
+    throw new CodedError(
+      'HELLO_WRONG_VERSION',
+      `p2p version mismatch: this node has ${P2P_VERSION}, the peer has ${version}`,
+      {
+        ours: P2P_VERSION,
+        theirs: version,
+      },
+    );
   }
   const length = bytes[2]!;
   if (length === 0 || length > MAX_NETWORK_ID_BYTES || bytes.length < 3 + length) throw malformed();
@@ -65,7 +69,7 @@ export function encodeVerdict({ accepted, code, reason }: Verdict): Uint8Array {
   return bytes;
 }
 
-/** Codes and reasons are made printable: they go to a log. @throws HELLO_MALFORMED */
+/** Replaces non-printable characters, because code and reason are logged. @throws HELLO_MALFORMED */
 export function decodeVerdict(bytes: Uint8Array): Verdict {
   const length = bytes[1];
   if (length === undefined || bytes[0]! > 1 || length > MAX_CODE_BYTES || bytes.length < 2 + length) throw malformed();
@@ -74,31 +78,31 @@ export function decodeVerdict(bytes: Uint8Array): Verdict {
   return { accepted: bytes[0] === 1, code: ascii(code), reason: ascii(reason) };
 }
 
-/** What a hello is judged by. */
+/** The context in which a hello is validated. */
 export interface Judge {
   readonly networkId: string;
-  /** Text form of the peer id that libp2p has proven. */
+  /** The peer id that libp2p authenticated, as text. */
   readonly peerId: string;
   readonly now_ms: number;
   /** True for the hex address of a validator. */
   isValidator(address: string): boolean;
-  /** Whether one more peer of this hex address may stay. */
+  /** Whether there is room for another peer with this hex address. */
   roomFor(address: string): boolean;
-  /** Whether one more peer that is no validator may stay. */
+  /** Whether there is room for another non-validator. */
   readonly roomForObserver: boolean;
 }
 
 export type Judgement =
   | {
       readonly accepted: true;
-      /** Proven by the certificate, hex; empty without one. */
+      /** Address of the certificate's key, hex. Empty without a certificate. */
       readonly address: string;
       readonly certificate: Uint8Array;
       readonly expires_ms: number;
     }
   | { readonly accepted: false; readonly offence: Offence; readonly code: string; readonly reason: string };
 
-/** Decides whether the peer behind a hello may stay, and as whom. Never throws. */
+/** Decides whether to admit the peer, and under which address. Never throws. */
 export function judgeHello(payload: Uint8Array, judge: Judge): Judgement {
   try {
     return judgeDecoded(decodeHello(payload), judge);
@@ -110,17 +114,20 @@ export function judgeHello(payload: Uint8Array, judge: Judge): Judgement {
 
 function judgeDecoded({ networkId, certificate }: Hello, judge: Judge): Judgement {
   if (networkId !== judge.networkId) {
-    throw new CodedError('HELLO_WRONG_NETWORK', `this node is of network ${judge.networkId}, the peer of ${networkId}`);
+    throw new CodedError(
+      'HELLO_WRONG_NETWORK',
+      `network mismatch: this node is on ${judge.networkId}, the peer is on ${networkId}`,
+    );
   }
   const isShown = certificate.length > 0;
-  // Who is no validator may become one: its address is kept, and it need not come again.
+  // A non-validator's address is kept too, so it need not reconnect when it becomes a validator.
   const address = isShown ? toHex(verifyCertificate(certificate, judge)) : '';
   const expires_ms = isShown ? decodeCertificate(certificate).expires_ms : Number.POSITIVE_INFINITY;
   if (!judge.isValidator(address) && !judge.roomForObserver) {
-    throw new CodedError('HELLO_OBSERVERS_FULL', 'this node has no room for another peer that is no validator');
+    throw new CodedError('HELLO_OBSERVERS_FULL', 'this node has reached its limit of non-validator peers');
   }
   if (isShown && !judge.roomFor(address)) {
-    throw new CodedError('HELLO_ADDRESS_FULL', 'this node has no room for another peer with the same key');
+    throw new CodedError('HELLO_ADDRESS_FULL', 'this node has reached its limit of peers with the same validator key');
   }
   return { accepted: true, address, certificate, expires_ms };
 }

@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
 /**
- * A list of byte strings: each a 4-byte big-endian length and its bytes, nothing before, between or after. One
- * list has exactly one encoding, because lengths are of fixed width and empty entries are refused.
+ * A list of byte strings, each prefixed with its 4-byte big-endian length. The encoding is canonical because lengths have a
+ * fixed width and empty entries are invalid.
  */
 export const LENGTH_BYTES = 4;
 
@@ -16,7 +16,7 @@ export function listBytes(items: readonly Uint8Array[]): number {
   return items.reduce((sum, item) => sum + LENGTH_BYTES + item.length, 0);
 }
 
-/** Writes the list into `target` from `offset`; answers the offset behind it. */
+/** Writes the list into `target` at `offset` and returns the end offset. */
 export function writeList(items: readonly Uint8Array[], target: Uint8Array, offset: number): number {
   const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
   let at = offset;
@@ -53,7 +53,7 @@ export function decodeList(bytes: Uint8Array, limits: ListLimits): Uint8Array[] 
     items.push(bytes.subarray(at, at + length));
     at += length;
   }
-  if (items.length === 0) throw malformed('no entry');
+  if (items.length === 0) throw malformed('no entries');
   return items;
 }
 

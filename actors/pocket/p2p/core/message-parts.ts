@@ -2,13 +2,13 @@ import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../net/frame.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { FRAME_PART } from './frame-kinds.ts';
 
-/** A frame with a part is as large as one with many small messages. */
+/** A fragment frame is as large as a full frame of small messages. */
 const PART_BYTES = 64 * 1024 - FRAME_HEADER_BYTES - 1;
-/** The first byte of the payload: whether more is to come. */
+/** The first payload byte says whether more fragments follow. */
 const MORE = 1;
 const LAST = 0;
 
-/** The frame with the part of `message` that begins at `offset`; it ends the message if that is `next`. */
+/** Encodes the fragment of `message` that starts at `offset`. `next` is the offset of the following fragment. */
 export function partOf(message: Uint8Array, offset: number): { frame: Uint8Array; next: number } {
   const next = Math.min(offset + PART_BYTES, message.length);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + 1 + next - offset);
@@ -18,7 +18,7 @@ export function partOf(message: Uint8Array, offset: number): { frame: Uint8Array
   return { frame, next };
 }
 
-/** Puts the parts of large messages together again, one message at a time. */
+/** Reassembles fragmented messages, one at a time. */
 export class MessageParts {
   readonly #maxBytes: number;
   #parts: Uint8Array[] = [];
@@ -28,18 +28,18 @@ export class MessageParts {
     this.#maxBytes = maxBytes;
   }
 
-  /** Answers the message that this part completes. @throws FRAME_MALFORMED, FRAME_TOO_LARGE */
+  /** Returns the message that this fragment completes, if any. @throws FRAME_MALFORMED, FRAME_TOO_LARGE */
   add(payload: Uint8Array): Uint8Array | undefined {
     const mark = payload[0];
-    // All but the last are full: a million tiny ones would take a hundred times their bytes.
+    // Every fragment but the last must be full: tiny ones would take a hundred times their size in memory.
     if (payload.length < 2 || (mark === MORE ? payload.length !== 1 + PART_BYTES : mark !== LAST)) {
-      throw new CodedError('FRAME_MALFORMED', 'a peer sent a part of a message that is none');
+      throw new CodedError('FRAME_MALFORMED', 'a peer sent a malformed message fragment');
     }
     this.#bytes += payload.length - 1;
     if (this.#bytes > this.#maxBytes) {
-      throw new CodedError('FRAME_TOO_LARGE', `a peer sent more than ${this.#maxBytes} bytes of one message`);
+      throw new CodedError('FRAME_TOO_LARGE', `a peer sent a message larger than ${this.#maxBytes} bytes`);
     }
-    // The payload may be a view of much more.
+    // The payload may be a view of a much larger buffer.
     this.#parts.push(payload.slice(1));
     if (mark === MORE) return undefined;
     const message = new Uint8Array(this.#bytes);

@@ -4,17 +4,17 @@ import { LENGTH_BYTES, listBytes, writeList } from './list.ts';
 import { partOf } from './message-parts.ts';
 
 /**
- * Payload that a frame is filled up to. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so
- * many messages share one; libp2p cuts at the same size.
+ * Target payload size of a frame. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so many messages share a
+ * frame. libp2p splits writes at the same size.
  */
 export const FRAME_FILL_BYTES = 64 * 1024;
 
-/** Has a frame of its own: a proposal with a block. */
+/** True for a message that needs its own frame: a proposal with a block. */
 export function isLarge(message: Uint8Array): boolean {
   return message.length > FRAME_FILL_BYTES;
 }
 
-/** Messages of one frame; what is sent has over 100 bytes each, so that this limits only an attacker. */
+/** Messages per frame. Real messages have over 100 bytes each, so only an attacker reaches this limit. */
 export const MAX_FRAME_MESSAGES = 1_024;
 
 export interface OutboxLimits {
@@ -23,15 +23,15 @@ export interface OutboxLimits {
 }
 
 /**
- * Consensus messages that wait for one peer. When it is full the oldest go: a newer message of a validator
- * makes its older ones worthless, and the pacemaker repeats what still matters.
+ * The queue of consensus messages for one peer. When it is full the oldest are dropped: a validator's newer messages
+ * supersede its older ones, and the pacemaker resends what still matters.
  */
 export class Outbox {
   readonly #limits: OutboxLimits;
   #messages: Uint8Array[] = [];
-  /** The last large message, which is on the line until the frame behind it is taken. */
+  /** The last large message. It counts as in flight until the next frame is taken. */
   #leaving: Uint8Array | undefined;
-  /** How much of it was taken in parts. */
+  /** Bytes of it that were already taken as fragments. */
   #taken = 0;
   #wasPart = false;
   #first = 0;
@@ -49,7 +49,7 @@ export class Outbox {
     return this.#bytes;
   }
 
-  /** Adds a message; answers how many old ones it drove out. The same large one is not sent twice in a row. */
+  /** Adds a message and returns how many were dropped for it. The same large message is not queued twice in a row. */
   push(message: Uint8Array): number {
     if (isLarge(message) && (message === this.#leaving || this.#messages.includes(message, this.#first))) return 0;
     this.#messages.push(message);
@@ -63,9 +63,9 @@ export class Outbox {
   }
 
   /**
-   * Takes the next frame, in pieces: as many messages as fill it, or one larger message alone, which is not copied, because
-   * it waits for many peers. None when empty.
-   * @param inParts whether the peer takes large messages in parts: small ones then go between them instead of waiting
+   * Returns the next frame as a list of buffers, or an empty list. A frame holds as many messages as fit, or one large
+   * message, which is not copied because it is queued for many peers.
+   * @param inParts whether the peer accepts fragments, between which small messages are sent
    */
   nextFrame(inParts = false): Uint8Array[] {
     const isOnTheWay = this.#leaving !== undefined && this.#taken < this.#leaving.length;
@@ -104,12 +104,12 @@ export class Outbox {
     return [frame];
   }
 
-  /** The line broke: whoever got only a part of the last frame needs it again. */
+  /** The stream broke, so a partly sent message must be sent again. */
   interrupted(): void {
     this.#leaving = undefined;
   }
 
-  /** Empties it; answers how many messages were lost. */
+  /** Empties the queue and returns the number of dropped messages. */
   clear(): number {
     const lost = this.size;
     this.#messages = [];
@@ -122,7 +122,7 @@ export class Outbox {
     const message = this.#messages[this.#first]!;
     this.#first++;
     this.#bytes -= message.length;
-    // The array is cut in halves, not at each message, so that taking one is cheap and the taken ones are let go.
+    // Compact the array only when half of it is consumed: dequeuing stays cheap and sent messages are released.
     if (this.#first * 2 >= this.#messages.length) {
       this.#messages = this.#messages.slice(this.#first);
       this.#first = 0;
@@ -131,7 +131,7 @@ export class Outbox {
   }
 }
 
-/** What stands in a frame before its only message. */
+/** The bytes that precede the message in a single-message frame. */
 function headOf(message: Uint8Array): Uint8Array {
   const head = new Uint8Array(FRAME_HEADER_BYTES + LENGTH_BYTES);
   writeFrameHeader(head, FRAME_MESSAGES, LENGTH_BYTES + message.length);

@@ -1,22 +1,22 @@
-/** Of an offence that is a ban if it happens again within HALF_LIFE_ms: by then two thirds of the limit are one third. */
+/** The weight at which a violation leads to a ban if it is repeated within one half-life. */
 const TWICE = 67;
 
 /**
- * What a peer can do wrong, and how much each weighs. At BAN_SCORE it is shut out for a while; the score halves
- * every HALF_LIFE_ms, so an honest peer with a bad moment is soon clean. Zero: counted, but no proof of malice.
+ * Protocol violations and their weights. A peer is banned temporarily at BAN_SCORE. Scores halve every HALF_LIFE_ms, so an
+ * honest peer soon recovers. Weight 0 means counted, but no evidence of malice.
  */
 const OFFENCES = {
-  /** Bytes on the port that are no libp2p connection, or one given up half way. Before a peer id is known. */
+  /** A failed or abandoned libp2p handshake. The peer id is not known yet. */
   upgrade_failed: 0,
   /** More half-open connections from one host than allowed. */
   too_many_pending: 0,
   /** More connections than p2p.max_connections. */
   too_many_connections: 0,
-  /** More streams of one protocol than a peer has use for. */
+  /** More concurrent streams of one protocol than a peer needs. */
   too_many_streams: 10,
-  /** A connection whose peer never said who it is. */
+  /** The peer did not send a hello in time. */
   handshake_timeout: 0,
-  /** Another network or version: not its fault, but of no use. */
+  /** Another network or version: useless, but not malicious. */
   wrong_network: 0,
   wrong_version: 0,
   observers_full: 0,
@@ -25,27 +25,27 @@ const OFFENCES = {
   certificate_expired: 10,
   frame_malformed: TWICE,
   frame_too_large: TWICE,
-  /** A frame begun and not finished in time. */
+  /** A frame was not completed in time. */
   frame_timeout: 25,
   /** Consensus messages from a peer without a certificate. */
   message_unproven: TWICE,
-  /** Consensus messages from a peer that is no validator here: it may be one in a block that this node has not got yet. */
+  /** Consensus messages from a non-validator. It may be a validator at a height that this node has not reached. */
   message_observer: 0,
   consensus_rate: 1,
   gossip_malformed: 25,
-  /** Transactions that nobody who looked at them would pass on. */
+  /** Transactions that fail the stateless checks. */
   gossip_worthless: 25,
-  /** A relay in a flood: what it brings is dropped, but it need not be the source. */
+  /** Gossip above the rate limit. It is dropped, but the peer may only be forwarding it. */
   gossip_rate: 0,
-  /** A question for peers that is none, or an answer with a peer that does not prove itself. */
+  /** A malformed peer exchange request, or a response with an invalid entry. */
   peers_malformed: 25,
   sync_malformed: TWICE,
   sync_before_handshake: 10,
-  /** A sync stream without a request, or an answer that is not taken: it keeps a place from others. */
+  /** A sync stream without a request, or with an unread response. It blocks a slot. */
   sync_idle: 10,
-  /** A peer in a hurry to catch up; it is told to wait. */
+  /** Sync requests above the rate limit. The peer gets a busy response. */
   sync_rate: 0,
-  /** An answer that does not fit the request. */
+  /** A response that does not match the request. */
   sync_answer: 25,
   /** A block, certificate, header or snapshot that is provably false. */
   sync_lie: TWICE,
@@ -62,7 +62,7 @@ interface Entry {
   bannedUntil_ms: number;
 }
 
-/** Remembers the offences of peers, of at most `maxPeers`: the one that offended longest ago is forgotten. */
+/** Scores of at most `maxPeers` peers. The peer with the oldest last violation is evicted first. */
 export class Scores {
   readonly #maxPeers: number;
   readonly #entries = new Map<string, Entry>();
@@ -71,7 +71,7 @@ export class Scores {
     this.#maxPeers = maxPeers;
   }
 
-  /** Counts an offence; true if it brought a ban. */
+  /** Records a violation. Returns true if it caused a ban. */
   offend(peer: string, offence: Offence, now_ms: number): boolean {
     const weight = OFFENCES[offence];
     if (weight === 0) return false;

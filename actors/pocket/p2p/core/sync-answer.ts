@@ -1,12 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeSyncRequest, decodeSyncResponse, type SyncResponse } from '../../chain/blocks/sync.ts';
 
-/** First byte of an answer. */
+/** First byte of a reply. */
 const ANSWER_OK = 0;
-/** Too many requests; ask another peer, or later. */
+/** Too many requests: retry later or with another peer. */
 const ANSWER_BUSY = 1;
 
-/** Blocks and bytes that one answer carries; the request may ask for more and gets this. */
+/** Limits of one response. A request for more is truncated to these. */
 export const MAX_SERVED_BLOCKS = 64;
 export const MAX_SERVED_BYTES = 4 * 1024 * 1024;
 /** A request has about 50 bytes. */
@@ -21,20 +21,22 @@ export function encodeAnswer(response: Uint8Array | undefined): Uint8Array {
 }
 
 /**
- * The response in an answer, checked to be one to this request.
+ * Returns the response in a reply, after checking that it matches the request.
  * @throws PEER_UNREACHABLE (busy), PEER_PROTOCOL
  */
 export function decodeAnswer(request: Uint8Array, answer: Uint8Array): Uint8Array {
   if (answer[0] === ANSWER_BUSY && answer.length === 1) {
-    throw new CodedError('PEER_UNREACHABLE', 'the peer has too many requests in work; ask another one', { busy: true });
+    throw new CodedError('PEER_UNREACHABLE', 'the peer has too many requests in flight; try another peer', {
+      busy: true,
+    });
   }
-  if (answer[0] !== ANSWER_OK) throw new CodedError('PEER_PROTOCOL', 'the peer sent an answer of an unknown kind');
+  if (answer[0] !== ANSWER_OK) throw new CodedError('PEER_PROTOCOL', 'the peer sent a response of an unknown type');
   const response = answer.subarray(1);
   const asked = decodeSyncRequest(request);
   const got = decoded(response);
   const fits = got.kind === asked.kind;
   const tooMany = 'count' in asked && entries(got) > asked.count;
-  if (!fits || tooMany) throw new CodedError('PEER_PROTOCOL', 'the answer of the peer does not fit the request');
+  if (!fits || tooMany) throw new CodedError('PEER_PROTOCOL', "the peer's response does not match the request");
   return response;
 }
 

@@ -1,15 +1,16 @@
-/** A peer as a way to others. */
+/** A peer that can forward messages. */
 export interface Way {
-  /** Validators that it cannot hear from themselves, by address: it is not connected with them. */
+  /** Addresses of the validators that it is not connected to. */
   readonly wants: ReadonlySet<string>;
 }
 
-/** Peers that get a large message for somebody else. */
+/** Number of peers asked to forward a large message. */
 const MAX_WAYS = 3;
 
 /**
- * The peers to give a message to for a validator that is not connected with us: all, because who seems to be connected with it
- * may be lying, or pass nothing on. A large one has been said to everybody before, and goes to a few that are connected with it.
+ * Chooses the peers that forward a message to a validator this node is not connected to. A small message goes to all,
+ * because any one may lie about its connections or drop it. A large one was already broadcast, and goes to a few peers that
+ * are connected to the validator.
  */
 export function waysTo<W extends Way>(peers: readonly W[], address: string, isLarge: boolean): readonly W[] {
   return isLarge ? peers.filter(({ wants }) => !wants.has(address)).slice(0, MAX_WAYS) : peers;

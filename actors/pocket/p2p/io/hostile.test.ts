@@ -155,7 +155,7 @@ describe('peers that cannot be of this network', () => {
     assert.deepEqual(await verdict, {
       accepted: false,
       code: 'HELLO_WRONG_VERSION',
-      reason: 'this node speaks p2p version 1, the peer 7',
+      reason: 'p2p version mismatch: this node has 1, the peer has 7',
     });
   });
 

@@ -20,20 +20,20 @@ const NEGOTIATION_TIMEOUT_ms = 10_000;
 const ADDRESS_TIMEOUT_MS = 6_000;
 /** Addresses tried in one dial. A /dnsaddr name resolves to several, and libp2p tries them in turn. */
 const MAX_ADDRESSES_PER_DIAL = 25;
-/** How often a peer is asked whether it is there, and how long it has to answer. */
+/** Ping interval, and the time a peer has to respond. */
 const PING_ms = 10_000;
 export const PATIENCE_ms = 20_000;
 /** All validators of a localnet dial from one address within one second, and again after a restart. */
 const DIALS_PER_HOST_AND_SECOND = 256;
-/** Connections beyond the limits that the gate and the network keep, by closing others: this is the limit behind them. */
+/** Headroom above the limits that the gater and the connection manager enforce by eviction. This is the hard limit. */
 const SPARE_CONNECTIONS = 4 * MAX_PENDING;
-/** Streams of one connection, in all protocols: consensus, gossip, sync, identify and pings need a dozen. */
+/** Streams per connection. Consensus, gossip, sync, identify and pings together need about a dozen. */
 const MAX_STREAMS = 64;
-/** Gossip that may wait for one slow peer before its stream is reset. */
+/** Gossip buffered for one slow peer before its stream is reset. */
 export const GOSSIP_BUFFER_BYTES = 4 * 1024 * 1024;
-/** What gossipsub sends at once. Some nodes answer a question for several batches with all of them in one. */
+/** Largest gossipsub message. Some nodes answer a request for several batches with a single message. */
 const MAX_GOSSIP_BYTES = 4 * 1024 * 1024;
-/** A message that comes again within this time is known. Longer than any path through the network. */
+/** Deduplication window: longer than any path through the network. */
 const GOSSIP_SEEN_ms = 60_000;
 
 export interface HostOptions {
@@ -71,7 +71,7 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
     connectionEncrypters: [encrypter()],
     streamMuxers: [muxer(MAX_STREAMS)],
     connectionGater: gate,
-    // A ping waits behind what is on the line already, such as blocks that a peer fetches.
+    // A ping queues behind data already in flight, such as blocks that a peer is fetching.
     connectionMonitor: { pingInterval: PING_ms, pingTimeout: { minTimeout: PATIENCE_ms, maxTimeout: PATIENCE_ms } },
     connectionManager: {
       maxConnections: config.max_connections + SPARE_CONNECTIONS,
@@ -84,11 +84,11 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
       dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * ADDRESS_TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
       outboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
-      // The dialer of this folder reconnects; two of them would fight.
+      // Reconnecting is the dialer's job. A second mechanism would compete with it.
       reconnectRetries: 0,
     },
     services: {
-      // The network starts it, once a peer is admitted: gossip follows it.
+      // Identify runs only after a peer is admitted, because it starts gossip.
       identify: identify({ runOnConnectionOpen: false, timeout: PATIENCE_ms }),
       pubsub: gossipsub({
         globalSignaturePolicy: StrictNoSign,
@@ -100,7 +100,7 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
         doPX: false,
         allowedTopics: [topic],
         seenTTL: GOSSIP_SEEN_ms,
-        // To tell everybody of each batch that one has it would cost more than the copies that it saves.
+        // IDONTWANT messages for every batch would cost more than the duplicates they prevent.
         idontwantMinDataSize: Number.POSITIVE_INFINITY,
         maxInboundDataLength: MAX_GOSSIP_BYTES,
         maxOutboundBufferSize: GOSSIP_BUFFER_BYTES,

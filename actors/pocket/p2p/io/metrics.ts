@@ -42,46 +42,46 @@ export class P2pMetrics {
     });
     this.dropped = new Counter({
       name: 'potoroo_p2p_dropped_total',
-      help: 'Messages that were not passed on: the queue of a slow peer was full, nobody was connected, or utility was behind.',
+      help: "Dropped messages: a slow peer's queue was full, no peer was connected, or utility was not ready.",
       labelNames: ['what'],
       registers,
     });
     this.dials = new Counter({
       name: 'potoroo_p2p_dials_total',
-      help: 'Dials of configured and learned peers. Failures that go on mean a wrong address or a peer that is down.',
+      help: 'Dials of configured and discovered peers. Persistent failures indicate a wrong address or a peer that is down.',
       labelNames: ['outcome'],
       registers,
     });
     this.handshakes = new Counter({
       name: 'potoroo_p2p_handshakes_total',
-      help: 'Handshakes of consensus streams: direction in is a peer judged by this node, out this node judged by a peer.',
+      help: 'Consensus stream handshakes. Direction in: this node validated a peer. Direction out: a peer validated this node.',
       labelNames: ['direction', 'outcome'],
       registers,
     });
     this.relayed = new Counter({
       name: 'potoroo_p2p_relayed_total',
-      help: 'Consensus messages passed on to validators that are not connected with their authors.',
+      help: 'Consensus messages forwarded to validators that are not connected to the author.',
       registers,
     });
     this.duplicates = new Counter({
       name: 'potoroo_p2p_duplicate_connections_total',
-      help: 'Second connections to one peer that were closed: two nodes dialled each other at once.',
+      help: 'Duplicate connections closed after two nodes dialled each other at the same time.',
       registers,
     });
     this.gossipRepairs = new Counter({
       name: 'potoroo_p2p_gossip_repairs_total',
-      help: 'Connections closed because gossip on them had stopped. Rising: a peer too slow for the transactions.',
+      help: 'Connections closed because gossip on them had stopped. A rise indicates a peer too slow for the transaction rate.',
       registers,
     });
     this.violations = new Counter({
       name: 'potoroo_p2p_violations_total',
-      help: 'Breaches of protocol by peers, by reason. Rising: a faulty or hostile peer.',
+      help: 'Protocol violations by peers, by reason. A rise indicates a faulty or hostile peer.',
       labelNames: ['reason'],
       registers,
     });
     this.bans = new Counter({
       name: 'potoroo_p2p_bans_total',
-      help: 'Peers shut out for a minute after repeated breaches of protocol.',
+      help: 'One-minute bans for repeated protocol violations.',
       registers,
     });
     this.sync = new Counter({
@@ -94,22 +94,22 @@ export class P2pMetrics {
     gauge(
       registry,
       'potoroo_p2p_connections',
-      'Open connections. More than peers for long: duplicates are not resolved.',
+      'Open connections. Staying above the peer count means that duplicates are not being closed.',
       gauges.connections,
     );
     gauge(
       registry,
       'potoroo_p2p_gossip_peers',
-      'Peers that take transactions. Below the connected peers for long: gossip does not reach everyone.',
+      'Peers subscribed to transaction gossip. Staying below the peer count means that gossip does not reach every peer.',
       gauges.gossipPeers,
     );
     gauge(
       registry,
       'potoroo_p2p_validators_proven',
-      'Validators, besides this node, with a proven consensus stream in both directions. Below the quorum less one: no blocks.',
+      'Other validators with an authenticated consensus stream in both directions. Blocks need at least a quorum minus one.',
       gauges.validators,
     );
-    gauge(registry, 'potoroo_p2p_queued_messages', 'Consensus messages that wait for slow peers.', gauges.queued);
+    gauge(registry, 'potoroo_p2p_queued_messages', 'Consensus messages queued for slow peers.', gauges.queued);
   }
 
   moved(protocol: ProtocolName, direction: Direction, bytes: number, messages: number): void {

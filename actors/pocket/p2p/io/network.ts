@@ -34,9 +34,9 @@ import { Offences } from './offences.ts';
 import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
 import { SyncServer } from './sync/server.ts';
 
-/** After a refusal the connection lives on for as long as its reason needs to reach the peer. */
+/** Time that a refused connection stays open, so that the reason reaches the peer. */
 const REFUSAL_LINGER_ms = 500;
-/** Peers whose rates are remembered. */
+/** Maximum number of peers with rate limiter state. */
 const MAX_REMEMBERED = 1_024;
 const MAX_CONSENSUS_STREAMS = 4;
 const MAX_SYNC_STREAMS = 16;
@@ -55,17 +55,17 @@ export interface NetworkOptions {
 
 export interface NetworkEvents {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
-  /** @param peerId of the peer that answers for them: whoever listens passes on what is worth it. Null: they are passed on already */
+  /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
   transactions(transactions: Uint8Array[], peerId: string | null): void;
-  /** False while nobody takes transactions. */
+  /** False while utility cannot accept transactions. */
   transactionsWanted(): boolean;
   /** @param addresses of all peers with a proven address, 20 bytes each */
   connected(validators: number, addresses: Uint8Array[]): void;
-  /** Validators whose messages peers want to have passed on. */
+  /** Validators whose messages peers want forwarded. */
   wanted(addresses: Uint8Array[]): void;
 }
 
-/** This node among its peers: puts the parts of this folder together, and hands to each what is its own. */
+/** Wires the p2p components together and routes each call to the responsible one. */
 export class Network {
   readonly #options: NetworkOptions;
   readonly #events: NetworkEvents;
@@ -116,9 +116,9 @@ export class Network {
     return network;
   }
 
-  /** Fetches this node's certificate and the validators, and dials. */
+  /** Requests this node's certificate and the validator set, and starts dialling. */
   start(): void {
-    // Who listened to the life before this one still counts on its peers.
+    // Listeners still hold the peer list of the previous instance of this actor.
     this.#consensus.sayConnected(true);
     this.#validators.start();
     this.#certificates.start();
@@ -146,7 +146,7 @@ export class Network {
     return this.#host.getMultiaddrs().map(String);
   }
 
-  /** Validators besides this node with which messages go both ways. */
+  /** Other validators with consensus streams in both directions. */
   get provenValidators(): number {
     return this.#consensus.provenValidators;
   }
@@ -156,7 +156,7 @@ export class Network {
     return this.#host.getConnections().length;
   }
 
-  /** Peers that take transactions. */
+  /** Peers subscribed to transaction gossip. */
   get gossipPeers(): number {
     return this.#gossip.peers;
   }
@@ -169,24 +169,24 @@ export class Network {
     this.#consensus.send(to, message);
   }
 
-  /** Passes on what a validator said to those who cannot hear it from itself; not to who brought it. */
+  /** Forwards a message to the peers that are not connected to its author, except `from`. */
   relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
     this.#consensus.relay(author, from, message);
   }
 
-  /** A block is committed: it may have made or unmade validators. @param validators null: the same as before */
+  /** Reports a committed block. @param validators the new validator set, or null if it is unchanged */
   committed(height: bigint, validators: readonly Validator[] | null): void {
     this.#validators.committed(height, validators);
   }
 
-  /** The peer of that address has served what is provably false. */
+  /** Penalizes the peer with this address for serving provably false data. */
   accuse(address: Uint8Array, reason: string): void {
     for (const { peerId } of this.#sessions.ofAddress(address)) {
       this.#offences.count(peerId, 'sync_lie', new Error(reason));
     }
   }
 
-  /** What the peer brought as transactions is none, whatever the state. */
+  /** Penalizes a peer for gossiping transactions that fail the stateless checks. */
   worthless(peerId: string): void {
     this.#offences.count(peerId, 'gossip_worthless');
   }
@@ -200,7 +200,7 @@ export class Network {
     const connection = this.#sessions.ofAddress(to).find(({ current }) => current !== undefined)?.current;
     if (connection === undefined) {
       const address = toHex(to);
-      throw new CodedError('PEER_UNREACHABLE', `peer ${address} is not connected; ask another one`, { address });
+      throw new CodedError('PEER_UNREACHABLE', `peer ${address} is not connected; try another peer`, { address });
     }
     return this.#syncClient.request(connection, request, patience_ms);
   }
@@ -223,7 +223,7 @@ export class Network {
     };
   }
 
-  /** An actor was replaced: a listener has to be told again who is connected, and the chain may have gone on unheard. */
+  /** Another actor restarted. It needs the peer list again, and this one may have missed commits. */
   rebound(): void {
     this.#consensus.sayConnected(true);
     this.#validators.start();
@@ -364,7 +364,7 @@ export class Network {
     if (this.#admitted(stream, connection) !== undefined) this.#discovery.serve(stream, connection);
   }
 
-  /** The peer of a stream for which one must have shown who one is; without that the stream ends. */
+  /** Returns the session of an admitted peer. Resets the stream of any other peer. */
   #admitted(stream: Stream, connection: Connection): Session | undefined {
     const peerId = connection.remotePeer.toString();
     const session = this.#sessions.get(peerId);

@@ -3,20 +3,20 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { type Offence, Scores } from '../core/score.ts';
 import type { P2pMetrics } from './metrics.ts';
 
-/** Peers whose offences and refusals are remembered. */
+/** Maximum number of peers whose violations and refusals are tracked. */
 const MAX_REMEMBERED = 1_024;
 
-/** Counts what peers do wrong, and shuts out those who repeat it. */
+/** Counts protocol violations and bans peers that repeat them. */
 export class Offences {
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #metrics: P2pMetrics;
   readonly #banned: (peer: string) => void;
   readonly #scores = new Scores(MAX_REMEMBERED);
-  /** Refusals that are in the log already. */
+  /** Refusals that were already logged. */
   readonly #logged = new Set<string>();
 
-  /** @param banned is told of a peer that is shut out from now on */
+  /** @param banned called when a peer is banned */
   constructor(clock: Clock, log: Logger, metrics: P2pMetrics, banned: (peer: string) => void) {
     this.#clock = clock;
     this.#log = log;
@@ -27,10 +27,10 @@ export class Offences {
   /** @param peer a peer id, or a host whose peer id is not known yet */
   count(peer: string, offence: Offence, error?: unknown): void {
     this.#metrics.violations.inc({ reason: offence });
-    this.#log.debug({ peer, offence, reason: (error as Error | undefined)?.message }, 'breach of protocol');
+    this.#log.debug({ peer, offence, reason: (error as Error | undefined)?.message }, 'protocol violation');
     if (!this.#scores.offend(peer, offence, this.#clock.monotonic_ms())) return;
     this.#metrics.bans.inc();
-    this.#log.warn({ peer, offence }, 'peer shut out for a minute: repeated breaches of protocol');
+    this.#log.warn({ peer, offence }, 'banned peer for one minute after repeated protocol violations');
     this.#banned(peer);
   }
 
@@ -38,7 +38,7 @@ export class Offences {
     return this.#scores.banned(peer, this.#clock.monotonic_ms());
   }
 
-  /** A refused peer comes again and again; its operator reads of it once. */
+  /** Logs a refusal only once, because a refused peer keeps reconnecting. */
   logRefusal(text: string, refusal: { peerId: string; code: string; reason: string }): void {
     const key = `${text} ${refusal.peerId} ${refusal.code}`;
     if (this.#logged.has(key)) return;

@@ -62,6 +62,6 @@ export const blockFetch: MiniProtocol<BlockFetchMessage> = {
     if (length === 1 && tag === 3) return { type: 'none' };
     if (length === 2 && tag === 4) return { type: 'block', bytes: readBlock(reader) };
     if (length === 1 && tag === 5) return { type: 'end' };
-    throw reader.fault('a message of block-fetch', start);
+    throw reader.fault('a block-fetch message', start);
   },
 };

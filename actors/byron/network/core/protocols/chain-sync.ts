@@ -73,7 +73,7 @@ const codec = {
     if (length === 3 && tag === 5) return { type: 'found', point: readPoint(reader), tip: readTip(reader) };
     if (length === 2 && tag === 6) return { type: 'notFound', tip: readTip(reader) };
     if (length === 1 && tag === 7) return { type: 'done' };
-    throw reader.fault('a message of chain-sync', start);
+    throw reader.fault('a chain-sync message', start);
   },
 };
 

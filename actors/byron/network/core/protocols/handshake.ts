@@ -75,7 +75,7 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
     if (tag === 1 && length === 3) return { type: 'accept', version: reader.small(), data: reader.value() };
     if (tag === 2 && length === 2) return { type: 'refuse', ...readRefusal(reader) };
     if (tag === 3 && length === 2) return { type: 'versions', table: readTable(reader) };
-    throw reader.fault('a message of the handshake', start);
+    throw reader.fault('a handshake message', start);
   },
 };
 
@@ -116,7 +116,7 @@ export function accepted(network: Network, own: Offer, version: number, data: Ui
 export function refusalText(refusal: Refusal): string {
   const reason =
     refusal.reason === 'versions'
-      ? `it speaks versions ${refusal.versions.map((version) => version & ~CLIENT_BIT).join(', ')}`
+      ? `supported versions: ${refusal.versions.map((version) => version & ~CLIENT_BIT).join(', ')}`
       : refusal.text;
   return reason.slice(0, MAX_REASON_LENGTH).replace(/[^ -~]/g, '?');
 }
@@ -200,7 +200,7 @@ function readRefusal(reader: Reader): Refusal {
   const length = reader.array();
   const tag = reader.small();
   if (tag === 0 && length === 2) return { reason: 'versions', versions: readList(reader, () => reader.small()) };
-  if (tag > 2 || length !== 3) throw reader.fault('a reason of a refusal', start);
+  if (tag > 2 || length !== 3) throw reader.fault('a refusal reason', start);
   return { reason: tag === 1 ? 'undecodable' : 'refused', version: reader.small(), text: reader.text() };
 }
 

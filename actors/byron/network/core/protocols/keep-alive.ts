@@ -24,6 +24,6 @@ export const keepAlive: MiniProtocol<KeepAliveMessage> = {
     const tag = reader.small();
     if (length === 2 && tag < 2) return { type: tag === 0 ? 'ping' : 'pong', cookie: reader.small(0xffff) };
     if (length === 1 && tag === 2) return { type: 'done' };
-    throw reader.fault('a message of keep-alive', start);
+    throw reader.fault('a keep-alive message', start);
   },
 };

@@ -39,6 +39,6 @@ export const localSubmission: MiniProtocol<LocalSubmissionMessage> = {
     if (length === 1 && tag === 1) return { type: 'accepted' };
     if (length === 2 && tag === 2) return { type: 'rejected', reason: reader.value() };
     if (length === 1 && tag === 3) return { type: 'done' };
-    throw reader.fault('a message of local tx-submission', start);
+    throw reader.fault('a local tx-submission message', start);
   },
 };

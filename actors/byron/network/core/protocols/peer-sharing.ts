@@ -37,7 +37,7 @@ export const peerSharing: MiniProtocol<PeerSharingMessage> = {
     if (length === 2 && tag === 0) return { type: 'ask', count: reader.small(255) };
     if (length === 2 && tag === 1) return { type: 'peers', peers: readList(reader, () => readAddress(reader)) };
     if (length === 1 && tag === 2) return { type: 'done' };
-    throw reader.fault('a message of peer-sharing', start);
+    throw reader.fault('a peer-sharing message', start);
   },
 };
 
@@ -61,7 +61,7 @@ function readAddress(reader: Reader): PeerAddress {
     const host = [0, 8, 16, 24].map((shift) => (word >>> shift) & 0xff).join('.');
     return { host, port: reader.small(0xffff) };
   }
-  if (tag !== 1 || length !== 6) throw reader.fault('the address of a peer', start);
+  if (tag !== 1 || length !== 6) throw reader.fault('a peer address', start);
   const words = Array.from({ length: 4 }, () => reader.small());
   const groups = words.flatMap((word) => [word >>> 16, word & 0xffff]);
   // In the short form, in which the system names its own addresses.

@@ -25,7 +25,7 @@ export function readPoint(reader: Reader): Point {
   if (length === 0) return ORIGIN;
   const point = length === 2 && { slot: reader.uint(), hash: reader.blob() };
   // A hash of another length is that of no block; none at all would be the origin.
-  if (!point || isOrigin(point)) throw reader.fault('a point of a chain', start);
+  if (!point || isOrigin(point)) throw reader.fault('a chain point', start);
   return point;
 }
 

@@ -61,7 +61,7 @@ export const stateQuery: MiniProtocol<StateQueryMessage> = {
       if (tag === 3) return { type: 'query', content: reader.value() };
       if (tag === 4) return { type: 'result', content: reader.value() };
     }
-    throw reader.fault('a message of local state-query', start);
+    throw reader.fault('a local state-query message', start);
   },
 };
 

@@ -72,7 +72,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
       if (tag === 8) return { type: 'hasIt', has: reader.flag() };
       if (tag === 10) return { type: 'sizesAre', sizes: readSizes(reader) };
     }
-    throw reader.fault('a message of local tx-monitor', start);
+    throw reader.fault('a local tx-monitor message', start);
   },
 };
 

@@ -70,7 +70,7 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
     if (length === 2 && tag === 3) return { type: 'items', items: readList(reader, () => reader.value()) };
     if (length === 1 && tag === 4) return { type: 'done' };
     if (length === 1 && tag === 6) return { type: 'init' };
-    throw reader.fault('a message of tx-submission', start);
+    throw reader.fault('a tx-submission message', start);
   },
 };
 

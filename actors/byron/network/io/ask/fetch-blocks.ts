@@ -56,10 +56,10 @@ async function findMissing(followed: Followed, shared: Shared): Promise<readonly
     .ask('wanted', { after: candidate.after, headers: offered })
     .catch((error: Error) => {
       if (!hasCode(error, 'BYRON_POINT_UNKNOWN')) throw error;
-      throw chainFault('it left its chain before the last block that both had', FORGOTTEN_REST_ms);
+      throw chainFault("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_ms);
     });
   if (refused && refused.code !== 'BYRON_FORK_TOO_DEEP')
-    throw chainFault(`it has an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+    throw chainFault(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
   const first = wanted.indexOf(true);
   const known = first < 0 ? wanted.length : first;
   const last = headers[known - 1];
@@ -80,7 +80,7 @@ async function leaveStray(followed: Followed, { clock }: Shared): Promise<readon
   const end_ms = clock.monotonic_ms() + STRAY_ms;
   while (candidate.headers[0] === stray && !followed.isStopping) {
     const left_ms = end_ms - clock.monotonic_ms();
-    if (left_ms <= 0) throw chainFault('its chain left the one of this node more than k blocks ago', STRAY_ms);
+    if (left_ms <= 0) throw chainFault("the peer's chain forks more than k blocks back", STRAY_ms);
     await changed(news, news.count, clock, left_ms);
   }
   return [];
@@ -126,18 +126,18 @@ async function receiveRange(
     const message = await channel.receive();
     if (message.type !== 'block') break;
     const header = range[blocks.length];
-    if (!header || !hasHeader(message.bytes, header)) throw peerFault('a block that it was not asked for');
+    if (!header || !hasHeader(message.bytes, header)) throw peerFault('a block that was not requested');
     blocks.push(message.bytes);
     claims.progressed(channel, clock.monotonic_ms());
   }
-  if (blocks.length < range.length) throw peerFault(`${blocks.length} blocks of a range of ${range.length}`);
+  if (blocks.length < range.length) throw peerFault(`only ${blocks.length} of the ${range.length} requested blocks`);
   return blocks;
 }
 
 async function store(blocks: Uint8Array[], { storage, metrics }: Shared): Promise<void> {
   const { refused } = await storage.ask('add', { blocks });
   metrics.blocks.inc({ direction: 'in' }, refused?.index ?? blocks.length);
-  if (refused) throw chainFault(`it has an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+  if (refused) throw chainFault(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
 }
 
 const first = (range: readonly OfferedHeader[]): OfferedHeader => range[0] as OfferedHeader;

@@ -35,7 +35,7 @@ export async function findIntersection(channel: Channel<ChainSyncMessage>, { sto
     const last = point && (await find([point]));
     if (last?.type === 'found') return last.point;
   }
-  throw chainFault('its chain has no block in common with the last k of this node', NO_INTERSECTION_REST_ms);
+  throw chainFault("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_ms);
 }
 
 /** One peer that is followed, for the two who do it: one has its headers, the other fetches their blocks. */

@@ -16,7 +16,8 @@ export async function keepAsking(
     const start_ms = clock.monotonic_ms();
     await channel.send({ type: 'ping', cookie });
     const answer = await channel.receive();
-    if (answer.type !== 'pong' || answer.cookie !== cookie) throw peerFault('the answer to another keep-alive');
+    if (answer.type !== 'pong' || answer.cookie !== cookie)
+      throw peerFault('a keep-alive response with the wrong cookie');
     measured(clock.monotonic_ms() - start_ms);
     await rest(clock, INTERVAL_ms);
   }

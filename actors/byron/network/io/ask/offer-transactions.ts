@@ -24,7 +24,7 @@ export async function offerTransactions(
     if (message.type === 'request') {
       const ids = message.ids.map((id) => decodeId(id).id);
       const isOffered = (id: Uint8Array): boolean => offered.some((one) => equalBytes(one.id, id));
-      if (!ids.every(isOffered)) throw peerFault('a request for a transaction that it was not offered');
+      if (!ids.every(isOffered)) throw peerFault('a request for a transaction that was not offered');
       const { items } = await storage.ask('pendingItems', { ids });
       const present = items.filter((item): item is MempoolItem => item !== null);
       metrics.transactions.inc({ direction: 'out' }, present.length);
@@ -49,7 +49,9 @@ function acknowledge(
   const isRight =
     type === 'waitForIds' ? rest.length === 0 && wanted > 0 : rest.length > 0 && acknowledged + wanted > 0;
   if (acknowledged > offered.length || rest.length + wanted > UNACKNOWLEDGED_MAX || !isRight) {
-    throw peerFault(`a request for ${wanted} ids, ${acknowledged} acknowledged, with ${offered.length} on the way`);
+    throw peerFault(
+      `a request for ${wanted} ids that acknowledges ${acknowledged}, with ${offered.length} outstanding`,
+    );
   }
   return rest;
 }

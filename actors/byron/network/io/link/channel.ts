@@ -48,7 +48,7 @@ export class Channel<M extends Message> {
    */
   async receive(most_ms = FOREVER): Promise<M> {
     const awaited = this.#conversation.awaited;
-    if (!awaited) throw new TypeError(`${this.#protocol.name}: it is not the turn of the peer`);
+    if (!awaited) throw new TypeError(`${this.#protocol.name}: the peer does not have agency`);
     const patience_ms = Math.min(most_ms, awaited.timeout_ms);
     const deadline_ms = this.#clock.monotonic_ms() + patience_ms;
     for (;;) {
@@ -76,9 +76,9 @@ export class Channel<M extends Message> {
   /** @throws PEER_PROTOCOL */
   push(payload: Uint8Array): void {
     const { name, queueBytes } = this.#protocol;
-    if (this.#role === 'client' && !this.#conversation.awaited) throw peerFault(`${name} data that nobody asked for`);
+    if (this.#role === 'client' && !this.#conversation.awaited) throw peerFault(`unsolicited ${name} data`);
     if (this.#cutter.waitingBytes + payload.length > queueBytes) {
-      throw peerFault(`more than ${queueBytes} bytes of ${name} before they were read`);
+      throw peerFault(`more than ${queueBytes} bytes of unread ${name} data`);
     }
     this.#cutter.push(payload);
     this.#wake();
@@ -105,6 +105,6 @@ export class Channel<M extends Message> {
 
   #late(patience_ms: number): CodedError {
     const { name } = this.#protocol;
-    return new CodedError('PEER_TIMEOUT', `no answer of ${name} in ${Math.round(patience_ms / 1_000)} s`);
+    return new CodedError('PEER_TIMEOUT', `no ${name} message within ${Math.round(patience_ms / 1_000)} s`);
   }
 }

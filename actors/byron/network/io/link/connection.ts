@@ -65,7 +65,7 @@ export class Connection {
     socket.on('data', (piece: Uint8Array) => this.#read(piece));
     socket.on('drain', () => this.#drained());
     socket.on('error', (error) => this.close(lost(error.message)));
-    socket.on('close', () => this.close(lost('the peer closed it')));
+    socket.on('close', () => this.close(lost('closed by the peer')));
   }
 
   get isOpen(): boolean {
@@ -106,7 +106,7 @@ export class Connection {
   close(reason: Error): void {
     if (this.#reason) return;
     // Only what the peer sent is read here.
-    const fault = hasCode(reason, 'BYRON_MALFORMED') ? peerFault(`what cannot be read. ${reason.message}`) : reason;
+    const fault = hasCode(reason, 'BYRON_MALFORMED') ? peerFault(`an undecodable message. ${reason.message}`) : reason;
     this.#reason = this.#lastWords ?? fault;
     this.#cancelFrame?.();
     this.#cancelWrite?.();
@@ -136,7 +136,9 @@ export class Connection {
     if (ended === 0 && this.#cancelFrame) return;
     this.#cancelFrame?.();
     const isCut = this.isOpen && this.#frames.partial;
-    this.#cancelFrame = isCut ? this.#closeAfter(FRAME_TIMEOUT_ms, 'a frame did not end') : undefined;
+    this.#cancelFrame = isCut
+      ? this.#closeAfter(FRAME_TIMEOUT_ms, 'timed out waiting for the rest of a frame')
+      : undefined;
   }
 
   /** Does what a peer gave reason for: a breach of the protocol ends the connection. */
@@ -158,7 +160,7 @@ export class Connection {
     }
     this.#earlyBytes += frame.payload.length;
     if (!this.#early || this.#earlyBytes > EARLY_BYTES || this.#early.length === EARLY_FRAMES) {
-      throw peerFault(`data of protocol ${frame.protocol}, which is not spoken here`);
+      throw peerFault(`data for mini-protocol ${frame.protocol}, which is not running`);
     }
     this.#early.push({ ...frame, payload: Uint8Array.from(frame.payload) });
   }
@@ -185,7 +187,7 @@ export class Connection {
       const bytes = encodeFrame(frame, Math.floor(this.#clock.monotonic_ms() * 1_000));
       this.#traffic.moved('out', bytes.length);
       if (!this.#socket.write(bytes)) {
-        this.#cancelWrite = this.#closeAfter(WRITE_TIMEOUT_ms, 'the peer does not read');
+        this.#cancelWrite = this.#closeAfter(WRITE_TIMEOUT_ms, 'the peer stopped reading');
         this.#freeRoom();
         return;
       }
@@ -216,5 +218,5 @@ export class Connection {
 const keyOf = (protocol: number, from: Side): string => `${from} ${protocol}`;
 
 function lost(what: string): CodedError {
-  return new CodedError('PEER_CLOSED', `the connection ended: ${what}`);
+  return new CodedError('PEER_CLOSED', `connection lost: ${what}`);
 }

@@ -16,9 +16,9 @@ export async function introduce(connection: Connection, network: Network, offer:
   const channel = connection.open(handshake, 'client');
   await channel.send(proposal(network, offer));
   const reply = await channel.receive();
-  if (reply.type === 'refuse') throw refused(`it refuses this node: ${refusalText(reply)}`);
+  if (reply.type === 'refuse') throw refused(`the peer refused the handshake: ${refusalText(reply)}`);
   const agreement = reply.type === 'accept' && accepted(network, offer, reply.version, reply.data);
-  if (!agreement) throw refused(`its answer does not name network ${offer.magic}`);
+  if (!agreement) throw refused(`the peer did not accept a proposed version with network magic ${offer.magic}`);
   return agreement;
 }
 
@@ -30,8 +30,8 @@ export async function welcome(connection: Connection, network: Network, offer: O
   const { reply, agreement } = answer(network, offer, message.table);
   await channel.send(reply);
   if (!agreement) {
-    const why = reply.type === 'refuse' ? refusalText(reply) : 'it only asked for the versions';
-    connection.finish(refused(`this node has no more to say to it: ${why}`));
+    const why = reply.type === 'refuse' ? refusalText(reply) : 'the peer only queried the supported versions';
+    connection.finish(refused(`closed after the handshake: ${why}`));
   }
   return agreement;
 }

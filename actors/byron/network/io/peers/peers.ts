@@ -75,7 +75,7 @@ export class Peers {
         resolve();
       });
     });
-    this.#server.on('error', (error) => this.#log.warn({ err: error }, 'a connection was not accepted'));
+    this.#server.on('error', (error) => this.#log.warn({ err: error }, 'could not accept a connection'));
     const address = this.#server.address();
     if (typeof address === 'object' && address) this.#port = address.port;
   }
@@ -190,7 +190,7 @@ export class Peers {
       this.#governor.advertised(Math.min(count, ASKED_PEERS), () => this.#shared.random.fraction());
     const session = new PeerSession({ peer, connection, agreement, isInbound, shared: this.#shared, knownPeers });
     this.#sessions.set(idOf(peer), session);
-    this.#log.info({ peer: keyOf(peer), isInbound, version: agreement.version }, 'connected with a node');
+    this.#log.info({ peer: keyOf(peer), isInbound, version: agreement.version }, 'peer connected');
   }
 
   #ended(connection: Connection, peer: PeerAddress, reason: Error): void {
@@ -202,7 +202,7 @@ export class Peers {
     this.#governor.ended(peer, clock.monotonic_ms(), random.fraction(), data?.rest_ms);
     if (this.#isStopped) return;
     const level = FAULTS.has(code) ? 'warn' : wasThere ? 'info' : 'debug';
-    this.#log[level]({ peer: keyOf(peer), code, reason: reason.message }, 'the connection with a node ended');
+    this.#log[level]({ peer: keyOf(peer), code, reason: reason.message }, 'peer connection closed');
   }
 
   async #resolve(): Promise<void> {

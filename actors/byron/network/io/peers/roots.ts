@@ -25,7 +25,7 @@ async function resolve({ address, port }: Place, log: Logger): Promise<PeerAddre
     const found = await lookup(address, { all: true });
     return found.map(({ address: host }) => ({ host, port }));
   } catch (error) {
-    log.warn({ address, reason: (error as Error).message }, 'the name of a peer does not resolve');
+    log.warn({ address, reason: (error as Error).message }, 'could not resolve the host name of a peer');
     return [];
   }
 }

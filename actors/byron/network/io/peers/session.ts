@@ -90,7 +90,7 @@ export class PeerSession {
 
   /** Ends the conversations, and the connection after them. */
   leave(): void {
-    const reason = new CodedError('PEER_CLOSED', 'this node left, for another peer');
+    const reason = new CodedError('PEER_CLOSED', 'the peer was replaced by peer churn');
     this.#shared.clock.after(LEAVE_ms, () => this.#connection.close(reason));
     this.#stopFollowing();
   }

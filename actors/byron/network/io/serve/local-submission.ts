@@ -22,7 +22,7 @@ export async function serveSubmission(
     const [verdict] = await storage.submit([sent.item], () => channel.isOpen);
     const { code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
     // There is no published reason for what cannot be read.
-    if (code !== '' && reason.length === 0) throw peerFault(`a transaction that is none. ${why}`);
+    if (code !== '' && reason.length === 0) throw peerFault(`a malformed transaction. ${why}`);
     await channel.send(code === '' ? { type: 'accepted' } : { type: 'rejected', reason });
   }
 }

@@ -17,7 +17,7 @@ export async function takeTransactions(
     if (answer.type !== 'ids') return;
     acknowledged = answer.ids.length;
     if (acknowledged === 0 || acknowledged > UNACKNOWLEDGED_MAX) {
-      throw peerFault(`${acknowledged} ids of transactions when asked for 1 to ${UNACKNOWLEDGED_MAX}`);
+      throw peerFault(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
     }
     await take(answer.ids, channel, shared, dialect);
   }
@@ -38,7 +38,7 @@ async function take(
     await channel.send({ type: 'request', ids: missing.map(({ sent }) => sent) });
     const answer = await channel.receive();
     if (answer.type !== 'items' || answer.items.length > missing.length) {
-      throw peerFault('transactions that it was not asked for');
+      throw peerFault('transactions that were not requested');
     }
     metrics.transactions.inc({ direction: 'in' }, answer.items.length);
     const items = answer.items.map(decodeItem).flatMap((sent) => ('era' in sent ? [] : [sent.item]));

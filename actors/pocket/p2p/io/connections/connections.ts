@@ -11,11 +11,11 @@ import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 import { forgetStrangers } from './strangers.ts';
 
-/** A connection whose peer has not said who it is by then is closed. Longer than a signer's restart. */
+/** A connection is closed if its handshake is not complete in this time. Longer than a signer restart. */
 const ADMISSION_TIMEOUT_ms = 20_000;
-/** Addresses of one peer that are remembered: as many as it can configure. */
+/** Advertised addresses kept per peer: as many as a node can configure. */
 const MAX_ADDRESSES = 16;
-/** How often those who left are forgotten: the strangers of that time take a few megabytes at most. */
+/** Interval of peer store pruning. The peers seen in this time take a few megabytes at most. */
 const FORGET_ms = 60_000;
 
 export interface ConnectionsOptions {
@@ -29,15 +29,15 @@ export interface ConnectionsOptions {
 }
 
 export interface ConnectionsEvents {
-  /** True for a peer that has a place before it has proven anything: configured, or known as a validator's. */
+  /** True for a peer that is protected from eviction before its handshake: configured, or a known validator. */
   isExpected(peerId: string): boolean;
-  /** The peer has a connection now, or another one than before. */
+  /** The peer connected, or its current connection changed. */
   connected(session: Session, connection: Connection): void;
   /** Its last connection is closed. */
   disconnected(session: Session): void;
 }
 
-/** Who may connect, and which of several connections to one peer stays. */
+/** Enforces the connection limit and closes duplicate connections. */
 export class Connections {
   readonly #options: ConnectionsOptions;
   readonly #events: ConnectionsEvents;
@@ -59,7 +59,7 @@ export class Connections {
       const addresses = listenAddrs.slice(0, MAX_ADDRESSES).map(String);
       session.addresses = addresses.filter((address) => faultOf(address, 'dial') === undefined);
     });
-    // A peer may have come between the listening and the listeners.
+    // A peer may have connected before the event listeners were attached.
     for (const connection of host.getConnections()) this.#onOpen(connection);
     this.#forgetLater();
   }
@@ -79,7 +79,7 @@ export class Connections {
     try {
       await forgetStrangers(host);
     } catch (error) {
-      log.warn({ error: toErrorRecord(error) }, 'peers that left are not forgotten');
+      log.warn({ error: toErrorRecord(error) }, 'could not prune the peer store');
     }
     this.#forgetLater();
   }
@@ -104,8 +104,8 @@ export class Connections {
   }
 
   /**
-   * Takes the place of whoever matters least: a stranger that has proven nothing, the one that had the most time for it first;
-   * else a peer that is no validator, the newest first. False if everyone matters more than the new connection.
+   * Evicts the least valuable connection: the oldest unauthenticated one, or else the newest non-validator. Returns false if
+   * that is the new connection itself.
    */
   #makeRoom(connection: Connection): boolean {
     const { sessions, offences } = this.#options;
@@ -121,7 +121,7 @@ export class Connections {
     return leaving !== connection;
   }
 
-  /** Leaves one connection to the peer. */
+  /** Closes all but one of the connections to the peer. */
   #settle(session: Session): void {
     const { current } = session;
     if (current === undefined) return;

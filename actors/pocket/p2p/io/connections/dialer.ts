@@ -8,9 +8,9 @@ import { peerIdOf } from '../../core/address.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
-/** A peer that is connected, or banned, is looked at again after this time: one comparison. */
+/** Interval at which a connected or banned peer is checked again. */
 const IDLE_ms = 1_000;
-/** Failures after which a dial waits the longest: refused for a reason that will not pass by itself. */
+/** The failure count that selects the maximum backoff, used after a refusal. */
 const HOPELESS_FAILURES = 16;
 
 interface Target {
@@ -28,7 +28,7 @@ export interface DialerEvents {
   banned(peerId: string): boolean;
 }
 
-/** Dials the configured peers, each for ever, one attempt at a time. */
+/** Dials the configured peers indefinitely, with one attempt per address at a time. */
 export class Dialer {
   readonly #host: Host;
   readonly #clock: Clock;
@@ -68,22 +68,22 @@ export class Dialer {
     return this.#targets.some((one) => one.peerId === peerId);
   }
 
-  /** A peer went away: its address is dialled after the shortest wait. */
+  /** A peer disconnected: schedules the next dial. */
   lost(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) this.#wait(one);
   }
 
-  /** A peer refuses us or is refused: it is asked again, but seldom. */
+  /** One side refused the other: switches to the maximum backoff. */
   hopeless(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) one.failures = HOPELESS_FAILURES;
   }
 
-  /** All is well with a peer: its next loss starts from the shortest wait. */
+  /** The peer accepted the handshake: resets the backoff. */
   welcome(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) one.failures = 0;
   }
 
-  /** Addresses without a connection now. */
+  /** Configured addresses that have no connection. */
   unreached(): { address: string; peerId: string }[] {
     return this.#targets
       .filter(({ peerId }) => peerId === undefined || !this.#events.connected(peerId))
@@ -100,7 +100,7 @@ export class Dialer {
     if (await this.#dial(one)) this.#wait(one);
   }
 
-  /** False if the address is never to be dialled again. */
+  /** Returns false if the address must not be dialled again. */
   async #dial(one: Target): Promise<boolean> {
     one.dialling = true;
     one.failures++;
@@ -112,12 +112,15 @@ export class Dialer {
     } catch (error) {
       if (this.#stopped) return false;
       if (isSelf(error)) {
-        this.#log.info({ address: one.address.toString() }, 'an address of p2p.peers is this node; it is left out');
+        this.#log.info(
+          { address: one.address.toString() },
+          'skipping an address in p2p.peers that points to this node',
+        );
         return false;
       }
       this.#metrics.dials.inc({ outcome: 'failed' });
       const level = one.failures === 1 ? 'warn' : 'debug';
-      this.#log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'peer not reached');
+      this.#log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'could not reach peer');
       return true;
     } finally {
       one.dialling = false;
@@ -139,7 +142,7 @@ function target(text: string): Target {
   return { address, peerId: peerIdOf(address), failures: 0, dialling: false, cancel: () => undefined };
 }
 
-/** libp2p says so in words only, and inside an aggregate where several addresses were tried. */
+/** libp2p reports a self-dial only in the message, inside an AggregateError if it tried several addresses. */
 function isSelf(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(isSelf);
   const { name, message } = error as Error;

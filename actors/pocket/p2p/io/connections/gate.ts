@@ -2,8 +2,8 @@ import '../../../../../net/promise-with-resolvers.ts';
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 
 /**
- * Half-open connections of one host, and of all. Peers behind one address (a proxy, a machine with several nodes) dial at most
- * a few at once, and each is done in a few round trips.
+ * Limits on pending handshakes, per host and in total. Nodes that share an address (behind a proxy, or on one machine) dial
+ * only a few at a time, and each handshake takes a few round trips.
  */
 const MAX_PENDING_PER_HOST = 16;
 export const MAX_PENDING = 64;
@@ -16,11 +16,11 @@ export interface GateEvents {
 }
 
 /**
- * Watches inbound connections from their first byte, which libp2p itself reports to nobody. Where too many are half open,
- * the one that has been for the longest time makes room, of the host that has the most: whoever says nothing keeps out nobody.
+ * Tracks inbound connections from their first byte, which libp2p does not report. At the limit it evicts the oldest pending
+ * connection of the host with the most, so silent clients cannot lock others out.
  */
 export function connectionGate(events: GateEvents): ConnectionGater {
-  /** In the order in which they came. */
+  /** In arrival order. */
   const pending = new Map<MultiaddrConnection, string>();
   const ofHost = (host: string): MultiaddrConnection[] =>
     [...pending].flatMap(([connection, from]) => (from === host ? [connection] : []));
@@ -48,7 +48,7 @@ export function connectionGate(events: GateEvents): ConnectionGater {
       return false;
     },
     denyDialPeer: (peerId) => events.banned(peerId.toString()),
-    // libp2p's default denies nothing in Node; ours is complete, so that a new default changes nothing.
+    // Set explicitly, so that a change of libp2p's default has no effect.
     denyDialMultiaddr: () => false,
   };
 }

@@ -11,24 +11,24 @@ export interface OpenConnection extends KnownConnection {
   admitted: boolean;
 }
 
-/** One peer, for as long as it has a connection. */
+/** The state of one connected peer. */
 export class Session {
   readonly peerId: string;
   readonly #self: string;
   readonly #open = new Map<string, OpenConnection>();
-  /** The connection that stays when there are several. */
+  /** The connection that is kept if there are several. */
   current: Connection | undefined;
   link: OutboundLink | undefined;
   inbound: InboundStream | undefined;
-  /** What the peer's certificate proves: hex address, '' without one, undefined while it has said nothing. */
+  /** Hex address from the peer's certificate: '' without a certificate, undefined without a hello. */
   address: string | undefined;
-  /** Where the peer says that it listens. */
+  /** The peer's advertised addresses. */
   addresses: readonly string[] = [];
   /** The last certificate that was accepted. */
   certificate: Uint8Array | undefined;
-  /** Whether that address is a validator's now; the network sees to it when the set changes. */
+  /** Whether that address is in the validator set. Updated when the set changes. */
   isValidator = false;
-  /** Validators that the peer cannot hear from themselves, hex. */
+  /** Hex addresses of the validators whose messages the peer wants forwarded. */
   wants: ReadonlySet<string> = new Set();
 
   constructor(self: string, peerId: string) {
@@ -36,17 +36,17 @@ export class Session {
     this.peerId = peerId;
   }
 
-  /** A validator with which messages go both ways. */
+  /** True for a validator with consensus streams in both directions. */
   get proven(): boolean {
     return this.isValidator && this.link?.accepted === true;
   }
 
-  /** A peer with a proven address, validator or not, with which streams go both ways. */
+  /** True for any authenticated peer with consensus streams in both directions. */
   get isKnown(): boolean {
     return this.address !== undefined && this.address !== '' && this.link?.accepted === true;
   }
 
-  /** True if the peer said a hello that was accepted, and its connection lives. */
+  /** True if a hello was accepted on a connection that is still open. */
   get admitted(): boolean {
     return [...this.#open.values()].some(({ admitted }) => admitted);
   }
@@ -79,7 +79,7 @@ export class Session {
     return this.#open.get(connection.id)?.admitted ?? false;
   }
 
-  /** The connections beside the current one. */
+  /** The connections other than the current one. */
   duplicates(): Connection[] {
     return [...this.#open.values()].map(({ connection }) => connection).filter((one) => one !== this.current);
   }

@@ -1,7 +1,7 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { Session } from './session.ts';
 
-/** All peers that have a connection now. */
+/** The sessions of all connected peers. */
 export class Sessions {
   readonly #byPeerId = new Map<string, Session>();
 
@@ -17,7 +17,7 @@ export class Sessions {
     return this.#byPeerId.get(peerId);
   }
 
-  /** The session of the peer; a new one if there is none. @param self peer id of this node */
+  /** Returns the peer's session, creating it if needed. @param self this node's peer id */
   enter(self: string, peerId: string): Session {
     const session = this.#byPeerId.get(peerId) ?? new Session(self, peerId);
     this.#byPeerId.set(peerId, session);
@@ -28,7 +28,7 @@ export class Sessions {
     this.#byPeerId.delete(peerId);
   }
 
-  /** Those that have proven this address: a node, and the one that takes its place. */
+  /** The peers authenticated with this address, such as a node and its replacement. */
   ofAddress(address: Uint8Array): Session[] {
     const hex = toHex(address);
     return this.all.filter((session) => session.address === hex);

@@ -1,8 +1,8 @@
 import type { Libp2p } from '@libp2p/interface';
 
 /**
- * Has libp2p forget the peers that are not connected. By itself it remembers everybody whom it ever met or failed to reach, and
- * the strangers of months would fill the memory. What this node dials is in its own address book.
+ * Removes disconnected peers from libp2p's peer store, which otherwise grows with every peer ever seen or dialled. The
+ * addresses that this node dials are in its own address book.
  */
 export async function forgetStrangers(host: Libp2p): Promise<void> {
   for (const { id } of await host.peerStore.all()) {

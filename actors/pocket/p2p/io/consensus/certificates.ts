@@ -68,7 +68,7 @@ export class Certificates {
       if (this.#stopped) return;
       // The absence of a remote signer is in the log already.
       const level = this.#failures > 0 && hasCode(error, 'SIGNER_UNREACHABLE') ? 'debug' : 'warn';
-      log[level]({ ...toErrorRecord(error), ttl_ms }, 'no certificate from the signer yet; asking again');
+      log[level]({ ...toErrorRecord(error), ttl_ms }, 'could not get a certificate from the signer; retrying');
       this.#cancel = clock.after(backoff_ms(this.#failures++, random.fraction()), () => void this.#renew());
     }
   }

@@ -7,7 +7,7 @@ import type { Sessions } from '../connections/sessions.ts';
 import type { Certificates } from './certificates.ts';
 import type { ValidatorWatch } from './validator-watch.ts';
 
-/** Peers come and go by dozens at a time. */
+/** Debounce delay: peers connect and disconnect in bursts. */
 const SETTLE_ms = 100;
 
 export interface RelaysOptions {
@@ -15,13 +15,13 @@ export interface RelaysOptions {
   readonly validators: ValidatorWatch;
   readonly certificates: Certificates;
   readonly clock: Clock;
-  /** What a peer says to be passed on: whose messages some peer wants from this node. */
+  /** Reports the validators whose messages some peer wants this node to forward. */
   wanted(addresses: Uint8Array[]): void;
 }
 
 /**
- * Where validators are not connected, their messages go through others. Each node tells its peers of which validators it
- * hears nothing directly; they pass on what those say. Where all are connected all lists are empty.
+ * Forwarding between validators that are not connected. Each node sends its peers the list of validators it has no
+ * connection to, and they forward those validators' messages. In a full mesh all lists are empty.
  */
 export class Relays {
   readonly #options: RelaysOptions;
@@ -38,12 +38,12 @@ export class Relays {
     this.#cancel?.();
   }
 
-  /** How many validators are heard through others, if at all. */
+  /** Number of validators that this node is not connected to. */
   get missed(): number {
     return this.#missed.length;
   }
 
-  /** Who is connected, or who is a validator, has changed. */
+  /** The set of peers or the validator set changed. */
   changed(): void {
     this.#cancel ??= this.#options.clock.after(SETTLE_ms, () => {
       this.#cancel = undefined;
@@ -52,18 +52,18 @@ export class Relays {
     });
   }
 
-  /** The peer has accepted this node: it learns whom to listen for. */
+  /** The peer accepted this node: sends it the list of validators to forward. */
   greet({ link }: Session): void {
     if (this.#missed.length > 0) link?.want(this.#missed.map(fromHex));
   }
 
-  /** A peer tells whose messages it wants. However often it does, consensus hears of it ten times a second at most. */
+  /** Records a peer's forwarding request. Consensus is notified at most ten times a second. */
   heard(session: Session, addresses: readonly Uint8Array[]): void {
     session.wants = new Set(addresses.map(toHex));
     this.changed();
   }
 
-  /** Whether two peers, by their ids, are connected with each other, as far as is known: validators tell whom they miss. */
+  /** Whether two peer ids are connected to each other, judging by their forwarding requests. */
   areConnected(peerId: string, other: string): boolean {
     const { sessions, validators } = this.#options;
     const [one, two] = [sessions.get(peerId), sessions.get(other)];
@@ -72,23 +72,23 @@ export class Relays {
     return tells(one) && tells(two) && !one.wants.has(two.address);
   }
 
-  /** Peers for what this author said, besides who brought it. */
+  /** The peers that want this author's messages, except the one that delivered the message. */
   wanting(author: Uint8Array, from: Uint8Array): Session[] {
     const [name, bringer] = [toHex(author), toHex(from)];
     return this.#peers().filter(({ address, wants }) => wants.has(name) && address !== bringer);
   }
 
-  /** Peers through which a validator is reached that is not connected. */
+  /** The peers that can forward a message to an unconnected validator. */
   waysTo(address: Uint8Array, message: Uint8Array): readonly Session[] {
     const isOwn = toHex(address) === this.#options.certificates.address;
     return isOwn ? [] : waysTo(this.#peers(), toHex(address), isLarge(message));
   }
 
-  /** @param again whether it is said even if nothing has changed: there is a new listener */
+  /** @param again emit even if nothing changed, for a new listener */
   sayWanted(again = false): void {
     const { validators, certificates } = this.#options;
     const lists = this.#peers().map(({ wants }) => wants);
-    // What peers want besides validators is nobody's.
+    // Requested addresses that are not validators are ignored.
     const wanted = validators.current.filter(
       (address) => address !== certificates.address && lists.some((wants) => wants.has(address)),
     );
@@ -101,14 +101,14 @@ export class Relays {
   #tellPeers(): void {
     const { validators, certificates } = this.#options;
     const isHere = new Set([certificates.address, ...this.#peers().map(({ address }) => address)]);
-    // Nobody sends consensus messages to who is no validator.
+    // Non-validators receive no consensus messages.
     const missed = validators.isCurrent(certificates.address)
       ? validators.current.filter((address) => !isHere.has(address))
       : [];
     if (missed.join() === this.#missed.join()) return;
     this.#missed = missed;
     const list = missed.map(fromHex);
-    // Those, too, that are no validators yet: nobody tells them when they are.
+    // Non-validators get the list too, because it is not resent when they become validators.
     for (const { link } of this.#options.sessions.all) link?.want(list);
   }
 

@@ -21,26 +21,26 @@ import { OutboundLink } from './outbound-link.ts';
 import { Relays } from './relays.ts';
 import type { ValidatorWatch } from './validator-watch.ts';
 
-/** Addresses that `connected` carries: as many as there can be validators. */
+/** Addresses in a `connected` event: the maximum size of the validator set. */
 const MAX_ADDRESSES = 1_000;
-/** Peers whose rates are remembered. */
+/** Maximum number of peers with rate limiter state. */
 const MAX_REMEMBERED = 1_024;
-/** Consensus messages that may wait for one slow peer: several rounds of a large network. */
+/** Consensus messages queued per peer: several rounds of a large network. */
 const MAX_QUEUED_MESSAGES = 4_096;
-/** Bytes that may wait: a proposal, and the next one. They are shared between the queues of all peers. */
+/** Blocks queued per peer: a proposal and the next one. All queues share the same buffers. */
 const QUEUED_BLOCKS = 2;
-/** A largest message: a block, a QC, a timeout certificate, and the fields around them. */
+/** The largest message is a block plus this: a QC, a timeout certificate and the surrounding fields. */
 const MESSAGE_OVERHEAD_BYTES = MAX_QC_BYTES + MAX_TIMEOUT_CERTIFICATE_BYTES + 4_096;
-/** A validator says a few messages in each round, and repeats them twice a second. */
+/** A validator sends a few messages per round and resends them twice a second. */
 const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 /**
- * A peer that brings the words of others has more to say: of a few authors that flood it, some 128 a second. Each message costs us
- * a signature check.
+ * A forwarding peer gets one extra rate allowance per this many unconnected validators: about 128 messages a second for
+ * each. Every message costs a signature check.
  */
 const AUTHORS_PER_SHARE = 16;
-/** Hellos of one peer: one for each stream and renewal. Each costs a signature check. */
+/** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
-/** Peers that prove one address: a node, the one in its place, and what is left of them. Validators are no observers. */
+/** Peers per validator key: a node, its replacement, and their stale connections. `max_observers` does not cover validators. */
 const MAX_PEERS_OF_ADDRESS = 4;
 
 export interface ConsensusStreamsOptions {
@@ -60,17 +60,17 @@ export interface ConsensusStreamsEvents {
   message(from: Uint8Array, message: Uint8Array): void;
   /** @param addresses of all peers with a proven address, 20 bytes each */
   connected(validators: number, addresses: Uint8Array[]): void;
-  /** Validators whose messages peers want to have passed on. */
+  /** Validators whose messages peers want forwarded. */
   wanted(addresses: Uint8Array[]): void;
   /** This node has accepted a certificate of the peer. */
   certified(session: Session, connection: Connection): void;
   /** The peer has accepted this node. */
   welcomed(session: Session, connection: Connection): void;
-  /** One of the two refuses the other. */
+  /** One side refused the other. */
   refused(session: Session, connection: Connection, reason: string): void;
 }
 
-/** The consensus streams of all peers: who they prove to be, what they say, and what is said to them. */
+/** Manages the consensus streams of all peers: authentication, receiving and sending. */
 export class ConsensusStreams {
   readonly #options: ConsensusStreamsOptions;
   readonly #events: ConsensusStreamsEvents;
@@ -80,7 +80,7 @@ export class ConsensusStreams {
   /** The last message with a block. */
   #lastBlock: Uint8Array | null = null;
   readonly #relays: Relays;
-  /** Nobody. */
+  /** The last `connected` event, initially no peers. */
   #connectedSaid = '0 ';
   #stopped = false;
 
@@ -97,7 +97,7 @@ export class ConsensusStreams {
     for (const { link } of this.#options.sessions.all) link?.close();
   }
 
-  /** Validators besides this node with which messages go both ways. */
+  /** Other validators with consensus streams in both directions. */
   get provenValidators(): number {
     return this.#provenAddresses().filter((address) => this.#options.validators.isCurrent(address)).length;
   }
@@ -106,7 +106,7 @@ export class ConsensusStreams {
     this.#send(this.#options.sessions.all, message);
   }
 
-  /** Who is not connected gets it through others. */
+  /** Messages for unconnected validators are forwarded by other peers. */
   send(to: readonly Uint8Array[], message: Uint8Array): void {
     const ways = to.flatMap((address) => {
       const near = this.#options.sessions.ofAddress(address).filter(({ proven }) => proven);
@@ -115,7 +115,7 @@ export class ConsensusStreams {
     this.#send([...new Set(ways)], message);
   }
 
-  /** Passes on what another validator said to those who miss it. */
+  /** Forwards a message to the peers that are not connected to its author. */
   relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
     const peers = this.#relays.wanting(author, from);
     if (peers.length === 0) return;
@@ -123,25 +123,25 @@ export class ConsensusStreams {
     this.#send(peers, message);
   }
 
-  /** Opens our stream to a peer, on the connection that stays. */
+  /** Opens the outbound stream on the connection that is kept. */
   open(session: Session, connection: Connection): void {
     session.link?.close();
     session.link = this.#link(session, connection);
     session.link.present();
   }
 
-  /** The peer is gone. */
+  /** The peer disconnected. */
   close(session: Session): void {
     session.link?.close();
     this.sayConnected();
   }
 
-  /** There is a new certificate of this node. */
+  /** Sends this node's renewed certificate to all peers. */
   present(): void {
     for (const { link } of this.#options.sessions.all) link?.present();
   }
 
-  /** Takes a stream that a peer opened. */
+  /** Handles an inbound stream. */
   accept(stream: Stream, connection: Connection): void {
     const peerId = connection.remotePeer.toString();
     const { clock, sessions, offences } = this.#options;
@@ -168,7 +168,7 @@ export class ConsensusStreams {
     });
   }
 
-  /** The set of validators is another one: an observer that is a validator now need not come again, nor the other way round. */
+  /** Reclassifies all peers after a validator set change, so none has to reconnect. */
   rejudge(): void {
     const { sessions, validators } = this.#options;
     for (const session of sessions.all) {
@@ -177,7 +177,7 @@ export class ConsensusStreams {
     this.sayConnected();
   }
 
-  /** @param again whether it is said even if nothing has changed: there is a new listener */
+  /** @param again emit even if nothing changed, for a new listener */
   sayConnected(again = false): void {
     if (this.#stopped) return;
     this.#relays.changed();
@@ -188,7 +188,7 @@ export class ConsensusStreams {
     if (said === this.#connectedSaid && !again) return;
     this.#connectedSaid = said;
     this.#options.log.info({ validators, others: addresses.length - validators }, 'peers with a proven key');
-    // Validators first, should there be more than the event carries.
+    // Validators come first, in case the list is truncated.
     const { validators: watch } = this.#options;
     addresses.sort((a, b) => Number(watch.isCurrent(b)) - Number(watch.isCurrent(a)));
     this.#events.connected(validators, addresses.slice(0, MAX_ADDRESSES).map(fromHex));
@@ -219,7 +219,7 @@ export class ConsensusStreams {
   #onRefusedByPeer(session: Session, connection: Connection, { code, reason }: Verdict): void {
     const { metrics, offences } = this.#options;
     metrics.handshakes.inc({ direction: 'out', outcome: 'refused' });
-    offences.logRefusal('a peer refuses this node', { peerId: session.peerId, code, reason });
+    offences.logRefusal('handshake refused by peer', { peerId: session.peerId, code, reason });
     session.link?.close();
     this.#events.refused(session, connection, 'refused by the peer');
   }
@@ -268,7 +268,7 @@ export class ConsensusStreams {
     const { peerId } = session;
     const { metrics, offences } = this.#options;
     metrics.handshakes.inc({ direction: 'in', outcome: 'refused' });
-    offences.logRefusal('peer refused', { peerId, code, reason });
+    offences.logRefusal("refused a peer's handshake", { peerId, code, reason });
     this.#events.refused(session, connection, code);
     offences.count(peerId, offence);
   }
@@ -292,12 +292,12 @@ export class ConsensusStreams {
     for (const message of messages) this.#events.message(from, message);
   }
 
-  /** Whether two peers hear each other, as far as is known. */
+  /** Whether two peers are connected to each other, as far as this node knows. */
   areConnected(peerId: string, other: string): boolean {
     return this.#relays.areConnected(peerId, other);
   }
 
-  /** Of peers with which streams go both ways, each once. */
+  /** Distinct addresses of the peers with streams in both directions. */
   #provenAddresses(): string[] {
     const proven = this.#options.sessions.all.flatMap(({ isKnown, address }) => (isKnown && address ? [address] : []));
     return [...new Set(proven)];
@@ -314,8 +314,8 @@ export class ConsensusStreams {
   }
 
   /**
-   * One copy for all queues: what came from another thread is a view that would keep its whole frame. A block that is said
-   * again is the same object as before, so that a queue sees that it has it.
+   * Makes one copy for all queues: a message from another thread is a view that would retain its whole frame. A resent block
+   * maps to the same object, so a queue can recognize it.
    */
   #copyOf(message: Uint8Array): Uint8Array {
     if (this.#lastBlock && equalBytes(this.#lastBlock, message)) return this.#lastBlock;

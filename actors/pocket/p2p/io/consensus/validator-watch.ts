@@ -88,7 +88,7 @@ export class ValidatorWatch {
       this.#enter(validators);
     } catch (error) {
       if (this.#stopped) return;
-      log.debug(toErrorRecord(error), 'the validators are not known yet; asking again');
+      log.debug(toErrorRecord(error), 'could not load the validator set; retrying');
       this.#cancel = clock.after(backoff_ms(this.#failures++, random.fraction()), () => void this.#ask());
     }
   }

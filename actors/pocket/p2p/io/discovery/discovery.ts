@@ -21,24 +21,24 @@ import { askForPeers, MAX_TOLD, MAX_WANTED, type TellablePeer, tellPeers } from 
 import { openEntry } from './peer-entry.ts';
 import { PeerFile } from './peer-file.ts';
 
-/** How often it is looked whether somebody is missing. */
+/** Interval of the check for missing peers. */
 const LOOK_ms = 1_000;
-/** Peers with which a node that is no validator is content. A validator wants all other validators instead. */
+/** Target peer count of a non-validator. A validator connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
-/** Longest wait between two questions for peers, and between two dials of one that does not answer. */
+/** Maximum backoff between peer exchange requests, and between dials of one peer. */
 const LONGEST_ASK_ms = 60_000;
 const LONGEST_DIAL_ms = 300_000;
-/** Dials of learned addresses at once, and as time goes on: a list of lies keeps no other dial waiting for long. */
+/** Concurrency and rate of dials to discovered peers, so that false entries cannot delay other dials for long. */
 const MAX_DIALLING = 16;
 const DIAL_RATE = { perSecond: 10, burst: 100 };
-/** Of two that learn of each other at once, the one with the larger peer id leaves the other the first dial. */
+/** When two nodes discover each other, the one with the larger peer id waits this long before it dials. */
 const DEFERENCE_ms = 2_000;
-/** Peers named beside those that were asked for. */
+/** Random peers in a response, in addition to the requested ones. */
 const MAX_UNASKED = 16;
-/** Questions of one peer. */
+/** Peer exchange requests per peer. */
 const ASK_RATE = { perSecond: 1, burst: 10 };
 const MAX_REMEMBERED = 1_024;
-/** The file is written this long after a change at the latest. */
+/** Maximum delay before a change is written to the peer file. */
 const SAVE_ms = 2_000;
 
 export interface DiscoveryOptions {
@@ -49,16 +49,16 @@ export interface DiscoveryOptions {
   readonly offences: Offences;
   readonly metrics: P2pMetrics;
   readonly networkId: string;
-  /** Addresses that are dialled in any case. */
+  /** The addresses in `p2p.peers`, which the dialer handles. */
   readonly configured: readonly string[];
-  /** File of known peers; empty: none is kept. */
+  /** Path of the peer file. Empty disables it. */
   readonly file: string;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
 
-/** Finds peers that nobody configured: remembers those that were here, asks them for others, and dials whom it lacks. */
+/** Peer discovery: remembers peers, requests more from them, and dials those that are missing. */
 export class Discovery {
   readonly #options: DiscoveryOptions;
   readonly #book: PeerBook;
@@ -68,10 +68,10 @@ export class Discovery {
   readonly #askRates = new RateLimiter(ASK_RATE, MAX_REMEMBERED);
   /** Peer ids that are being dialled. */
   readonly #dialling = new Set<string>();
-  /** Questions since the last change among the peers. */
+  /** Requests since the set of peers last changed. */
   #asked = 0;
   #nextAsk_ms = 0;
-  /** When something was learned that the file does not have; null: nothing. */
+  /** Time of the first change that is not in the peer file yet, or null. */
   #unsaved_ms: number | null = null;
   #started = false;
   #stopped = false;
@@ -101,30 +101,33 @@ export class Discovery {
     if (this.#unsaved_ms !== null) await this.#save();
   }
 
-  /** True for a peer that is known to be a validator's before it has said so on this connection. */
+  /** True if the address book lists the peer as a validator's node, even before its handshake. */
   isValidator(peerId: string): boolean {
     return this.#book.isValidator(peerId);
   }
 
-  /** A peer has proven who it is, maybe after it said where it can be dialled. What the host knows before that is of an earlier connection. */
+  /**
+   * A peer was authenticated, possibly after identify. Until identify has run, the host's record is from an earlier
+   * connection.
+   */
   certified({ addresses }: Session, connection: Connection): void {
     if (this.#started && addresses.length > 0) void this.#meet(connection);
   }
 
-  /** A peer has accepted this node: it may know others. */
+  /** A peer accepted this node's handshake, so it can be asked for more peers. */
   welcomed({ peerId }: Session, connection: Connection): void {
     for (const known of this.#book.entriesOf(peerId)) known.failures = 0;
     this.#asked = 0;
     if (this.#started && this.#isWanting()) void this.#ask(connection);
   }
 
-  /** One of the two refuses the other: it is tried again, but seldom. */
+  /** One side refused the other. The peer is retried after the maximum backoff. */
   refused(peerId: string): void {
     const nextDialMs = this.#options.clock.monotonic_ms() + LONGEST_DIAL_ms;
     for (const known of this.#book.entriesOf(peerId)) known.next_ms = nextDialMs;
   }
 
-  /** A peer is gone: it, or others, may have to be looked for. */
+  /** A peer disconnected, so it or a replacement may have to be dialled. */
   lost(peerId: string): void {
     const { clock } = this.#options;
     this.#asked = 0;
@@ -134,7 +137,7 @@ export class Discovery {
     for (const known of this.#book.entriesOf(peerId)) known.next_ms = Math.max(known.next_ms, nextDialMs);
   }
 
-  /** Takes a stream on which an admitted peer asks for others. */
+  /** Serves a peer exchange stream of an admitted peer. */
   serve(stream: Stream, connection: Connection): void {
     const { clock, offences } = this.#options;
     const peerId = connection.remotePeer.toString();
@@ -159,7 +162,7 @@ export class Discovery {
     ].slice(0, MAX_TOLD);
   }
 
-  /** A connected peer has said where it can be dialled. */
+  /** Records a connected peer's addresses, together with the certificate from its handshake. */
   async #meet(connection: Connection): Promise<void> {
     const { host, sessions, clock, log } = this.#options;
     const peerId = connection.remotePeer.toString();
@@ -169,7 +172,7 @@ export class Discovery {
       if (peerRecordEnvelope === undefined || certificate === undefined) return;
       await this.#learn({ record: peerRecordEnvelope, certificate }, connection, clock.now());
     } catch (error) {
-      log.debug({ ...toErrorRecord(error), peerId }, 'the addresses of a peer are not usable');
+      log.debug({ ...toErrorRecord(error), peerId }, 'ignoring an invalid peer record');
     }
   }
 
@@ -181,7 +184,7 @@ export class Discovery {
     const { host, clock, certificates, networkId } = this.#options;
     const entry = await openEntry(record, certificate, networkId);
     const source = from.remotePeer.toString();
-    // The node in whose place this one is, or that is in its place, is left alone.
+    // Skip this node, and any node with the same validator key: its predecessor or its replacement.
     if (entry.peerId === host.peerId.toString() || entry.address === certificates.address) return;
     const now_ms = clock.monotonic_ms();
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
@@ -194,7 +197,7 @@ export class Discovery {
     return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_ms;
   }
 
-  /** Validators that this node, being one, should be connected with and is not. */
+  /** The validators that this node is not connected to. Empty unless it is a validator itself. */
   #missing(): Set<string> {
     const { sessions, validators, certificates } = this.#options;
     if (!validators.isCurrent(certificates.address)) return new Set();
@@ -204,7 +207,7 @@ export class Discovery {
     return missing;
   }
 
-  /** How many peers, whoever they are, this node would like to have besides. */
+  /** How many more peers of any kind this node needs. */
   #lacking(): number {
     const { sessions, validators, certificates } = this.#options;
     return (validators.isCurrent(certificates.address) ? 1 : ENOUGH_PEERS) - sessions.size;
@@ -298,8 +301,8 @@ export class Discovery {
         });
       }
     } catch (error) {
-      // A node of an earlier version knows no such question.
-      log.debug({ peerId, reason: (error as Error).message }, 'a peer names no others');
+      // Older nodes do not support peer exchange.
+      log.debug({ peerId, reason: (error as Error).message }, 'peer exchange failed');
     }
   }
 

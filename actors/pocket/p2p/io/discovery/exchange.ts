@@ -9,20 +9,20 @@ import { MAX_RECORD_BYTES } from './peer-entry.ts';
 
 export const PEERS_PROTOCOL = '/potoroo/peers/1.0.0';
 
-/** Validators asked for at once, by address; who lacks more asks again. */
+/** Validator addresses per request. A node that misses more sends another request. */
 export const MAX_WANTED = 64;
-/** Peers in one answer: those wanted, and some others. */
+/** Peers per response: the requested ones plus some others. */
 export const MAX_TOLD = 96;
 const ADDRESS_BYTES = 20;
-/** For question and answer, over a line that is busy. */
+/** Time for request and response on a busy link. */
 const TIMEOUT_ms = 20_000;
 
-/** Two parts of each peer: its record and its certificate. */
+/** Each peer takes two items: its record and its certificate. */
 const ANSWER = { maxItems: 2 * MAX_TOLD, maxItemBytes: MAX_RECORD_BYTES };
 const QUESTION = { maxItems: MAX_WANTED, maxItemBytes: ADDRESS_BYTES };
 const MAX_QUESTION_BYTES = MAX_WANTED * (ADDRESS_BYTES + 4);
 const MAX_ANSWER_BYTES = ANSWER.maxItems * (MAX_RECORD_BYTES + 4);
-/** A question without addresses: anybody will do. */
+/** The placeholder in a request for no particular validator. */
 const ANYBODY = Uint8Array.of(0);
 
 export interface TellablePeer {
@@ -30,7 +30,7 @@ export interface TellablePeer {
   readonly certificate: Uint8Array;
 }
 
-/** Asks the peer for other peers. @throws what the line or the peer does */
+/** Requests peers. @throws if the stream fails or the response is malformed */
 export async function askForPeers(
   connection: Connection,
   wanted: readonly Uint8Array[],
@@ -42,7 +42,7 @@ export async function askForPeers(
   try {
     const answer = await exchange(stream, question, clock, signal);
     const parts = answer.length === 0 ? [] : decodeList(answer, ANSWER);
-    if (parts.length % 2 !== 0) throw new Error('a peer was named without a certificate');
+    if (parts.length % 2 !== 0) throw new Error('the response lists a peer without a certificate');
     return parts.flatMap((record, at) => (at % 2 === 0 ? [{ record, certificate: parts[at + 1]! }] : []));
   } finally {
     if (stream.status === 'open') stream.abort(new Error('answered'));
@@ -54,15 +54,15 @@ function exchange(stream: Stream, question: Uint8Array, clock: Clock, signal: Ab
     const framed = new FramedStream(stream, MAX_ANSWER_BYTES, clock, {
       frame: ({ payload }) => resolve(payload),
       writable: () => undefined,
-      broken: (_fault, error) => reject(error ?? new Error('no answer')),
-      closed: () => reject(new Error('no answer')),
+      broken: (_fault, error) => reject(error ?? new Error('no response')),
+      closed: () => reject(new Error('no response')),
     });
-    signal.addEventListener('abort', () => reject(new Error('no answer in time')));
+    signal.addEventListener('abort', () => reject(new Error('the request timed out')));
     framed.write(encodeFrame(FRAME_PEERS, question));
   });
 }
 
-/** Serves one question. @param told picks the peers; `null` where the question comes too often */
+/** Serves one request. @param told selects the peers, or returns null if the request exceeds the rate limit */
 export function tellPeers(
   stream: Stream,
   clock: Clock,
@@ -77,7 +77,7 @@ export function tellPeers(
       const peers = isAnswered ? null : told(decodeList(payload, QUESTION));
       isAnswered = true;
       if (peers === null) {
-        framed.abort('too many questions');
+        framed.abort('too many requests');
         return;
       }
       const parts = peers.slice(0, MAX_TOLD).flatMap(({ record, certificate }) => [record, certificate]);

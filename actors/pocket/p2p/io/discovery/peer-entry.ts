@@ -4,20 +4,20 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { decodeCertificate, verifyCertificate } from '../../../chain/consensus/certificate.ts';
 import type { PeerEntry } from '../../core/peer-book.ts';
 
-/** A record with a dozen addresses has half of it. */
+/** About twice the size of a record with a dozen addresses. */
 export const MAX_RECORD_BYTES = 2_048;
 
 /**
- * Checks what a peer says of itself: its record by its node key, and the certificate of that by its validator key. A
- * certificate that has expired is as good: it tells whose node this was.
- * @throws LIST_MALFORMED, CERTIFICATE_*, and what libp2p throws at a record that is none
+ * Verifies the signatures of a record and a certificate, and that both name the same peer. This does not prove that the peer
+ * uses that certificate: see PeerEntry. An expired certificate is accepted, because it still tells whose node this was.
+ * @throws LIST_MALFORMED, CERTIFICATE_*, or libp2p's error for a malformed record
  */
 export async function openEntry(record: Uint8Array, certificate: Uint8Array, networkId: string): Promise<PeerEntry> {
-  if (record.length > MAX_RECORD_BYTES) throw new CodedError('LIST_MALFORMED', 'the record of a peer is too long');
+  if (record.length > MAX_RECORD_BYTES) throw new CodedError('LIST_MALFORMED', 'the peer record is too long');
   const envelope = await RecordEnvelope.openAndCertify(record, PeerRecord.DOMAIN);
   const { peerId, multiaddrs, seqNumber } = PeerRecord.createFromProtobuf(envelope.payload);
   if (!peerId.toCID().equals(envelope.publicKey.toCID())) {
-    throw new CodedError('LIST_MALFORMED', 'the record of a peer is signed by another one');
+    throw new CodedError('LIST_MALFORMED', 'the peer record is signed by another peer');
   }
   const text = peerId.toString();
   const address = verifyCertificate(certificate, { networkId, peerId: text, now_ms: 0 });

@@ -5,7 +5,7 @@ import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { PeerEntry } from '../../core/peer-book.ts';
 import { openEntry } from './peer-entry.ts';
 
-/** Peers in the file, and what that many take at most. */
+/** Maximum number of entries, and a file size that fits them. */
 const MAX_PEERS = 1_024;
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 
@@ -14,20 +14,20 @@ const fileSchema = z.object({
   peers: z.array(z.object({ record: z.base64(), certificate: z.base64() })).max(MAX_PEERS),
 });
 
-/** The peers that were here, over restarts. Losing it costs nothing as long as a configured peer is there. */
+/** Keeps confirmed peers across restarts. Losing the file is harmless while a configured peer is reachable. */
 export class PeerFile {
   readonly #path: string;
   readonly #log: Logger;
   #isWriting = false;
   #hasFailed = false;
 
-  /** @param path empty: nothing is kept */
+  /** @param path empty disables the file */
   constructor(path: string, log: Logger) {
     this.#path = path;
     this.#log = log;
   }
 
-  /** What is in the file and proves itself; nothing, with a warning, if it is damaged. */
+  /** Returns the entries with valid signatures. A corrupt file yields none, and a warning. */
   async read(networkId: string): Promise<PeerEntry[]> {
     if (this.#path === '') return [];
     try {
@@ -37,21 +37,21 @@ export class PeerFile {
         openEntry(Buffer.from(record, 'base64'), Buffer.from(certificate, 'base64'), networkId);
       const entries = await Promise.allSettled(peers.map(open));
       const good = entries.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-      if (good.length < peers.length) this.#warn('some peers in it are damaged or of another network');
+      if (good.length < peers.length) this.#warn('some entries are corrupt or belong to another network');
       return good;
     } catch (error) {
-      if (!hasCode(error, 'ENOENT')) this.#warn(error instanceof z.ZodError ? 'it is no list of peers' : error);
+      if (!hasCode(error, 'ENOENT')) this.#warn(error instanceof z.ZodError ? 'it is not a list of peers' : error);
       return [];
     }
   }
 
-  /** Replaces the file; a reader sees the old or the new one. */
+  /** Replaces the file atomically. */
   async write(peers: readonly PeerEntry[]): Promise<void> {
     if (this.#path === '' || this.#isWriting) return;
     this.#isWriting = true;
     const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
     const kept = peers.slice(-MAX_PEERS).map(({ peerId, record, certificate, multiaddrs }) => ({
-      // For people.
+      // `peer_id` and `addresses` are only for operators to read.
       peer_id: peerId,
       addresses: multiaddrs.map(String),
       record: base64(record),
@@ -63,7 +63,8 @@ export class PeerFile {
       await rename(fresh, this.#path);
       this.#hasFailed = false;
     } catch (error) {
-      if (!this.#hasFailed) this.#log.warn({ ...toErrorRecord(error), file: this.#path }, 'the peers cannot be kept');
+      if (!this.#hasFailed)
+        this.#log.warn({ ...toErrorRecord(error), file: this.#path }, 'could not write the peer file');
       this.#hasFailed = true;
     } finally {
       this.#isWriting = false;
@@ -72,6 +73,6 @@ export class PeerFile {
 
   #warn(reason: unknown): void {
     const text = typeof reason === 'string' ? reason : toErrorRecord(reason).message;
-    this.#log.warn({ file: this.#path, reason: text }, 'the file of known peers is not used as a whole');
+    this.#log.warn({ file: this.#path, reason: text }, 'ignoring all or part of the peer file');
   }
 }

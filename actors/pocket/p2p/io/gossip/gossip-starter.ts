@@ -52,7 +52,7 @@ export class GossipStarter {
           cancel = clock.after(GOSSIP_CHECK_ms, check);
         },
         (error: unknown) => {
-          log.debug({ ...toErrorRecord(error), peerId }, 'identify failed; trying again');
+          log.debug({ ...toErrorRecord(error), peerId }, 'identify failed; retrying');
           cancel = clock.after(GOSSIP_CHECK_ms, identify);
         },
       );
@@ -63,7 +63,7 @@ export class GossipStarter {
       cancel = clock.after(GOSSIP_CHECK_ms, check);
       if (!session.isValidator || gossip.reaches(peerId)) return;
       metrics.gossipRepairs.inc();
-      log.info({ peerId }, 'gossip with a validator has stopped; connecting again');
+      log.info({ peerId }, 'gossip with a validator has stopped; reconnecting');
       connection.abort(new Error('gossip stopped'));
     };
     connection.addEventListener('close', () => cancel());

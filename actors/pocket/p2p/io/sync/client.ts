@@ -41,7 +41,9 @@ export class SyncClient {
     const peerId = connection.remotePeer.toString();
     const ofPeer = this.#inWork.get(peerId) ?? 0;
     if (ofPeer >= MAX_PER_PEER || this.#total >= MAX_REQUESTS) {
-      throw new CodedError('PEER_UNREACHABLE', 'too many requests in work; wait for one of them', { busy: true });
+      throw new CodedError('PEER_UNREACHABLE', 'too many sync requests in flight; retry when one completes', {
+        busy: true,
+      });
     }
     this.#inWork.set(peerId, ofPeer + 1);
     this.#total++;
@@ -68,7 +70,7 @@ export class SyncClient {
 
   async #exchange(connection: Connection, request: Uint8Array, patience_ms: number): Promise<Uint8Array> {
     const opening = AbortSignal.timeout(patience_ms);
-    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not answer within ${patience_ms} ms`, {
+    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not respond within ${patience_ms} ms`, {
       patience_ms,
     });
     const stream = await connection.newStream(SYNC_PROTOCOL, { signal: opening }).catch((error: Error) => {
@@ -82,14 +84,19 @@ export class SyncClient {
       const framed: FramedStream = new FramedStream(stream, MAX_SYNC_RESPONSE_BYTES + 1, clock, {
         frame: ({ kind, payload }) => {
           if (kind === FRAME_SYNC) resolve(payload);
-          else reject(new CodedError('PEER_PROTOCOL', 'the peer answered with a frame of another kind'));
+          else reject(new CodedError('PEER_PROTOCOL', 'the peer responded with an unexpected frame type'));
         },
         writable: () => {
           if (sent) framed.finish(LONGEST_ANSWER_ms);
         },
         broken: (_offence, error) =>
-          reject(new CodedError('PEER_PROTOCOL', `the answer is no frame: ${(error as Error | undefined)?.message}`)),
-        closed: () => reject(unreachable('the peer ended the stream without an answer')),
+          reject(
+            new CodedError(
+              'PEER_PROTOCOL',
+              `the response is not a valid frame: ${(error as Error | undefined)?.message}`,
+            ),
+          ),
+        closed: () => reject(unreachable('the peer closed the stream')),
       });
       const watch = (received: number): void => {
         cancel = clock.after(patience_ms, () => {
@@ -114,5 +121,5 @@ export class SyncClient {
 }
 
 function unreachable(reason: string): CodedError {
-  return new CodedError('PEER_UNREACHABLE', `no answer from the peer: ${reason}; ask another one`, { reason });
+  return new CodedError('PEER_UNREACHABLE', `no response from the peer: ${reason}; try another peer`, { reason });
 }

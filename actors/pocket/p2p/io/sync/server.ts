@@ -134,7 +134,7 @@ export class SyncServer {
     try {
       response = await this.#read(request);
     } catch (error) {
-      log.warn({ ...toErrorRecord(error), peerId }, 'a sync request could not be answered');
+      log.warn({ ...toErrorRecord(error), peerId }, 'could not serve a sync request');
     }
     metrics.sync.inc({ side: 'served', outcome: response === undefined ? 'failed' : 'ok' });
     metrics.moved('sync', 'out', response?.length ?? 0, 1);
@@ -196,11 +196,11 @@ export class SyncServer {
     const ofPeer = this.#inWork.get(peerId) ?? 0;
     if (ofPeer >= MAX_PER_PEER) {
       this.#options.offence(peerId, 'too_many_streams');
-      return 'too many requests of this peer';
+      return 'too many requests from this peer';
     }
     if (this.#total >= MAX_IN_WORK || (!isValidator && this.#ofOthers >= MAX_OF_OTHERS)) {
       this.#options.metrics.sync.inc({ side: 'served', outcome: 'busy' });
-      return 'too many requests in work';
+      return 'too many requests in flight';
     }
     this.#inWork.set(peerId, ofPeer + 1);
     this.#total++;
