@@ -13,7 +13,7 @@ import { print, printJson, usageError } from './terminal.ts';
 const MAX_VALIDATORS = 32;
 const MAX_TPS = 100_000;
 const MAX_SEED = 999_999_999_999_999;
-/** A seed that nobody chose is short enough to be typed again. */
+/** Random seeds are short, so that they are easy to retype. */
 const RANDOM_SEEDS = 1_000_000;
 
 interface Flags {
@@ -35,25 +35,36 @@ export function localnetCommand(): Command {
   return new Command('localnet')
     .description('Run a network of validators on this machine, each in its own process')
     .option('--validators <n>', 'number of validators of a new network (default: 4)', wholeNumber(1, MAX_VALIDATORS))
-    .option('--blocks <n>', 'end when every node has committed so many more blocks, and check', wholeNumber(1, 1e9))
-    .option('--seconds <n>', 'end after so many seconds of running, and check', wholeNumber(1, 1e6))
-    .option('--load <tps>', 'send so many transactions per second, or "max"', loadRate)
+    .option(
+      '--blocks <n>',
+      'stop and verify the chain after every node has committed this many more blocks',
+      wholeNumber(1, 1e9),
+    )
+    .option('--seconds <n>', 'stop and verify the chain after this many seconds', wholeNumber(1, 1e6))
+    .option('--load <tps>', 'send this many transactions per second, or "max"', loadRate)
     .addOption(
-      new Option('--chaos <targets>', 'kill one after the other, and end only after everything was').choices(
+      new Option('--chaos <targets>', 'kill these targets one at a time, and run until each has been killed').choices(
         CHAOS_MODES,
       ),
     )
-    .option('--seed <n>', 'of the chaos: the same seed gives the same plan (default: random)', wholeNumber(0, MAX_SEED))
-    .option('--dir <directory>', 'where the network lives; made on first use', 'localnet')
-    .option('--database-url <url>', 'PostgreSQL server for all nodes, a schema each (default: one embedded per node)')
-    .option('--genesis <file>', 'JSON file of genesis entries for a new network, over the usual ones')
+    .option(
+      '--seed <n>',
+      'seed for --chaos; the same seed gives the same plan (default: random)',
+      wholeNumber(0, MAX_SEED),
+    )
+    .option('--dir <directory>', 'directory of the network, created on first use', 'localnet')
+    .option(
+      '--database-url <url>',
+      'PostgreSQL server for all nodes, with one schema per node (default: an embedded server per node)',
+    )
+    .option('--genesis <file>', 'JSON file with genesis entries that override the defaults of a new network')
     .option(
       '--service <id=url>',
-      'backend for relays of a service, such as an Ethereum node; may be given several times',
+      'backend that serves the relays of a service, such as an Ethereum node; repeatable',
       backend,
       {},
     )
-    .option('--no-relays', 'a new network of validators only, without servicers and gateway')
+    .option('--no-relays', 'create a network of validators only, without servicers or a gateway')
     .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
     .addHelpText(
       'after',
@@ -67,17 +78,17 @@ Examples:
   $ potoroo localnet node kill 2
   $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545
 
-At each start it writes ports, peers and database of its nodes into their config.json; every other entry there is yours
-and stays.
+Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
+are preserved.
 
-It ends with 0 only if every guarantee held: equal blocks and states on all nodes, no accepted transaction lost.
+The exit code is 0 only if all nodes have the same blocks and states, and no accepted transaction was lost.
 `,
     )
     .action(async (flags: Flags) => {
       const { dir: directory, databaseUrl } = flags;
       if (databaseUrl !== undefined) requireDatabaseUrl(databaseUrl);
       if (!flags.relays && Object.keys(flags.service).length > 0) {
-        throw usageError('--service is for relays: leave out --no-relays');
+        throw usageError('--service cannot be used with --no-relays');
       }
       process.exitCode = await runLocalnet({
         directory,
@@ -109,7 +120,7 @@ function requireDatabaseUrl(url: string): void {
 /** @throws USAGE */
 function chaosOf({ chaos: mode, seed }: Flags): ChaosChoice | undefined {
   if (mode !== undefined) return { mode, seed: seed ?? randomInt(RANDOM_SEEDS) };
-  if (seed !== undefined) throw usageError('--seed is of the chaos: give --chaos, too');
+  if (seed !== undefined) throw usageError('--seed requires --chaos');
   return undefined;
 }
 
@@ -118,17 +129,17 @@ function nodeCommand(): Command {
     .description('Stop, kill or start one node of the running local network')
     .addHelpText('after', '\nExample:\n  $ potoroo localnet node kill 2 --dir ./localnet\n');
   const actions: [NodeOrder['action'], string, string][] = [
-    ['stop', 'Stop a node in order; it stays down', 'stopped'],
-    ['kill', 'Kill a node with SIGKILL, as a power cut would; it stays down', 'killed'],
-    ['start', 'Start a node that is down; waits until it is up', 'started'],
+    ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
+    ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
+    ['start', 'Start a stopped node and wait until it is ready', 'started'],
   ];
   for (const [action, description, done] of actions) {
     command.addCommand(
       new Command(action)
         .description(description)
-        .argument('<number>', 'number of the node, from 1', wholeNumber(1, MAX_VALIDATORS))
-        .option('--dir <directory>', 'where the network lives', 'localnet')
-        .option('--json', 'answer in JSON', false)
+        .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_VALIDATORS))
+        .option('--dir <directory>', 'directory of the network', 'localnet')
+        .option('--json', 'print JSON', false)
         .addHelpText('after', `\nExample:\n  $ potoroo localnet node ${action} 2 --dir ./localnet\n`)
         .action(async (node: number, _flags: unknown, self: Command) => {
           // `localnet` has the same two options, and takes those that stand before the sub-command.
@@ -145,14 +156,14 @@ function nodeCommand(): Command {
 function backend(text: string, before: Record<string, string>): Record<string, string> {
   const [, id, url = ''] = /^([0-9A-Za-z]{4})=(https?:\/\/.+)$/.exec(text) ?? [];
   if (id !== undefined && URL.canParse(url)) return { ...before, [id]: url };
-  throw new InvalidArgumentError('Write the id of a service and a URL, for example 0021=http://127.0.0.1:8545.');
+  throw new InvalidArgumentError('Expected a service id and a URL, for example 0021=http://127.0.0.1:8545.');
 }
 
 function loadRate(text: string): number | 'max' {
   if (text === 'max') return text;
   const value = Number(text);
   if (!(value > 0 && value <= MAX_TPS)) {
-    throw new InvalidArgumentError(`Write a number above 0, at most ${MAX_TPS}, or max.`);
+    throw new InvalidArgumentError(`Expected a number above 0 and at most ${MAX_TPS}, or max.`);
   }
   return value;
 }

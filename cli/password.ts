@@ -40,7 +40,7 @@ export async function opened<T>(
   } catch (error) {
     if (!process.stdin.isTTY || !hasCode(error, 'KEY_PASSWORD_MISSING')) throw error;
   }
-  const typed = await promptPassword(`password of ${path}: `);
+  const typed = await promptPassword(`password for ${path}: `);
   return { value: await open(typed), typed };
 }
 
@@ -48,7 +48,7 @@ export async function opened<T>(
 export async function protectionOf(flags: PasswordFlags, typed?: string): Promise<Protection> {
   const { passwordFile, newPasswordFile, unencrypted } = flags;
   if (unencrypted && newPasswordFile !== undefined) {
-    throw usageError('--unencrypted and --new-password-file exclude each other');
+    throw usageError('--unencrypted and --new-password-file cannot be used together');
   }
   if (unencrypted) return { unencrypted };
   const file = newPasswordFile ?? passwordFile;
@@ -81,7 +81,8 @@ function passwordFile(name: string): Uint8Array {
 /** Asks on the terminal, without echo. @throws USAGE where there is no terminal, INTERRUPTED */
 export function promptPassword(question: string): Promise<string> {
   const { stdin, stderr } = process;
-  if (!stdin.isTTY) throw usageError('there is no terminal to ask for a password: name a file that has it, see --help');
+  if (!stdin.isTTY)
+    throw usageError('there is no terminal to prompt for a password. Pass a password file instead (see --help).');
   stderr.write(question);
   stdin.setRawMode(true);
   stdin.setEncoding('utf8');
@@ -113,6 +114,6 @@ export function promptPassword(question: string): Promise<string> {
 /** A new password, typed twice. @throws USAGE */
 async function promptNewPassword(): Promise<string> {
   const password = await promptPassword('new password: ');
-  if ((await promptPassword('again: ')) !== password) throw usageError('the two passwords differ');
+  if ((await promptPassword('again: ')) !== password) throw usageError('the passwords do not match');
   return password;
 }

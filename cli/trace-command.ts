@@ -24,13 +24,13 @@ const spansSchema: z.ZodType<Span[]> = z.array(
 
 export function traceCommand(): Command {
   return withNode(new Command('trace'))
-    .description('The way of a transaction through the actors of a node, from its arrival to its commit, with times')
-    .argument('<hash>', 'hash of the transaction, 64 hex digits')
-    .option('--json', 'answer in JSON', false)
+    .description('Show how long a transaction spent in each actor, from arrival to commit')
+    .argument('<hash>', 'transaction hash, 64 hex digits')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-The node has to record traces: "telemetry": {"trace_sample": 1} in its config.json. It remembers some minutes.
+Tracing must be enabled in config.json: "telemetry": {"trace_sample": 1}. The node keeps a few minutes of traces.
 
 Examples:
   $ potoroo trace 4f1c2a… --node 1
@@ -39,7 +39,7 @@ Examples:
     )
     .action(async (text: string, flags: Flags) => {
       const hash = hashIn(text);
-      const spans = await wayOf(hash, metricsUrl(homeOf(flags)));
+      const spans = await fetchSpans(hash, metricsUrl(homeOf(flags)));
       if (flags.json) printJson({ hash, spans });
       else print(wayLines(spans));
     });
@@ -52,12 +52,12 @@ function metricsUrl(home: HomeLayout): string {
   if (node.metrics_url !== null) return node.metrics_url;
   throw new CodedError(
     'NODE_UNREACHABLE',
-    'the node serves no metrics, and with them no traces: `potoroo status` says why',
+    'The metrics server, which also serves traces, is not running. Run `potoroo status` for the reason.',
   );
 }
 
-/** What the transaction's own trace has, and those of the blocks that held it. @throws TRACE_MISSING, the node's TRACES_OFF */
-async function wayOf(hash: string, url: string): Promise<Span[]> {
+/** Fetches the spans of the transaction and of the blocks that included it. @throws TRACE_MISSING, the node's TRACES_OFF */
+async function fetchSpans(hash: string, url: string): Promise<Span[]> {
   const client = new NodeClient(url);
   try {
     const read = (trace: string): Promise<Span[]> => client.ask(`/traces/${trace}`, null, spansSchema);
@@ -65,7 +65,7 @@ async function wayOf(hash: string, url: string): Promise<Span[]> {
     if (own.length === 0) {
       throw new CodedError(
         'TRACE_MISSING',
-        `the node has recorded nothing of ${hash}: it came long ago, to another node, or is not sampled`,
+        `The node has no trace of ${hash}. The transaction is too old, was sent to another node, or was not sampled.`,
       );
     }
     const blocks = new Set(own.flatMap(({ about }) => (about.in === undefined ? [] : [traceOf(String(about.in))])));

@@ -40,7 +40,7 @@ describe('configuration', () => {
   });
 
   it('refuses unknown keys and names the known ones', () => {
-    assert.match(refusal({ rpc: { prot: 1 } }).message, /rpc\.prot is 1: there is no such key: .*port/);
+    assert.match(refusal({ rpc: { prot: 1 } }).message, /rpc\.prot is 1: unknown key\. .*port/);
     assert.match(refusal({ loging: {} }).message, /loging is \{\}: .*consensus/);
   });
 

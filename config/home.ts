@@ -79,7 +79,9 @@ export function requireNoHome(layout: HomeLayout, genesis: string): void {
     throw new CodedError('HOME_EXISTS', `${home} is already a node home: choose another directory`, { home });
   }
   if (existsSync(layout.genesis) && readFileSync(layout.genesis, 'utf8') !== genesis) {
-    throw new CodedError('HOME_EXISTS', `${layout.genesis} is of another network: choose another directory`, { home });
+    throw new CodedError('HOME_EXISTS', `${layout.genesis} belongs to another network: choose another directory`, {
+      home,
+    });
   }
 }
 

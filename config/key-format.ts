@@ -52,14 +52,14 @@ export type KeyFile = z.infer<typeof encryptedSchema> | z.infer<typeof clearSche
 export function parseKeyFile(text: string, path: string): KeyFile {
   const value = parseJson(text, { name: path, code: 'KEY_FILE_INVALID' });
   const has = (name: string): boolean => typeof value === 'object' && value !== null && Object.hasOwn(value, name);
-  if (has('kdf')) throw invalid(path, 'it is of an earlier Pocket client: bring it in with `potoroo keys import`');
+  if (has('kdf')) throw invalid(path, 'it comes from an earlier Pocket client; import it with `potoroo keys import`');
   const parsed = (has('seed') ? clearSchema : encryptedSchema).safeParse(value);
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0]!;
   const field = [...issue.path, ...(issue.code === 'unrecognized_keys' ? issue.keys : [])].join('.');
   throw invalid(
     path,
-    field === '' ? 'it is no JSON object' : `its field ${field} is not that of a key file of version 1`,
+    field === '' ? 'it is not a JSON object' : `its field ${field} is not valid in a version 1 key file`,
   );
 }
 
@@ -85,7 +85,7 @@ export async function openSeed(file: KeyFile, path: string, passwords: readonly 
   const seed = 'seed' in file ? fromHex(file.seed) : await decrypt(file, path, passwords);
   const publicKey = publicKeyOf(seed);
   if (toHex(publicKey) !== file.publicKey || toHex(addressOf(publicKey)) !== file.address) {
-    throw invalid(path, 'its public key or address is not that of its seed');
+    throw invalid(path, 'its public key or address does not match its seed');
   }
   return seed;
 }
@@ -96,7 +96,7 @@ async function encrypt(seed: Uint8Array, password: string, clear: ClearFields): 
   if (password === '') {
     throw new CodedError(
       'KEY_PASSWORD_MISSING',
-      'An empty password protects nothing: give one, or ask for no encryption.',
+      'The password must not be empty. To store the key without encryption, use --unencrypted.',
     );
   }
   const salt = randomBytes(SALT_BYTES);
@@ -120,7 +120,7 @@ async function decrypt(
   passwords: readonly string[],
 ): Promise<Uint8Array> {
   if (passwords.length === 0) {
-    throw new CodedError('KEY_PASSWORD_MISSING', `${path} is encrypted: give its password.`, { path });
+    throw new CodedError('KEY_PASSWORD_MISSING', `${path} is encrypted. Provide its password.`, { path });
   }
   const { salt, nonce, tag, ciphertext } = file.encryptedSeed;
   for (const password of passwords) {
@@ -131,7 +131,7 @@ async function decrypt(
     const seed = decipher.update(fromHex(ciphertext));
     if (isAuthentic(decipher)) return Uint8Array.from(seed);
   }
-  const message = `The password does not open ${path}. If you are sure of it, the file is damaged: take a backup.`;
+  const message = `Wrong password for ${path}. If the password is correct, the file is corrupt: restore it from a backup.`;
   throw new CodedError('KEY_PASSWORD_WRONG', message, { path });
 }
 
@@ -164,7 +164,7 @@ function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
 function invalid(path: string, reason: string): CodedError {
   return new CodedError(
     'KEY_FILE_INVALID',
-    `${path} is not a usable key file: ${reason}. If it was one, restore it from a backup.`,
+    `${path} is not a usable key file: ${reason}. If the file is corrupt, restore it from a backup.`,
     {
       path,
     },

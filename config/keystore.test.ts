@@ -171,7 +171,7 @@ test('a changed file is named with what is wrong in it', async (context) => {
     [text.replace('"address"', '"extra": 1, "address"'), /field extra/],
     [text.replace('"seed": "00', '"seed": "0'), /field seed/],
     [text.replace('{', '{,'), /line 1, column 2/],
-    ['[]', /no JSON object/],
+    ['[]', /not a JSON object/],
     ['{"kdf": "scrypt"}', /potoroo keys import/],
   ];
   for (const [content, message] of cases) {

@@ -60,7 +60,7 @@ export async function createKey(directory: string, options: CreateKeyOptions): P
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const twin = (await listKeys(directory)).keys.find((key) => key.address === address);
   if (twin !== undefined) {
-    throw new CodedError('KEY_EXISTS', `${twin.path} already holds the key of address ${address}.`, { address });
+    throw new CodedError('KEY_EXISTS', `${twin.path} already contains the key for address ${address}.`, { address });
   }
   const path = join(directory, name + ENDING);
   await writeSecretFile(path, await encodeKeyFile(seed, options));
@@ -89,9 +89,13 @@ export async function deleteKey({ path }: Pick<KeyInfo, 'path'>): Promise<void> 
 
 function checkedName(name: string): string {
   if (NAME.test(name)) return name;
-  throw new CodedError('KEY_NAME_INVALID', 'A key name has 1 to 64 letters, digits, dots, dashes or underscores.', {
-    name: name.slice(0, 80),
-  });
+  throw new CodedError(
+    'KEY_NAME_INVALID',
+    'A key name must have 1 to 64 letters, digits, dots, dashes or underscores.',
+    {
+      name: name.slice(0, 80),
+    },
+  );
 }
 
 /** The keys of a directory; none where it does not exist. No password is needed. */
@@ -225,7 +229,7 @@ export async function loadKeys(directory: string, passwordFile: string): Promise
   const { keys, broken } = await listKeys(directory);
   if (broken[0] !== undefined) throw fromErrorRecord(broken[0].error);
   if (keys.length === 0) {
-    const fix = `make one with \`potoroo keys create --keys-dir ${directory}\``;
+    const fix = `create one with \`potoroo keys create --keys-dir ${directory}\``;
     throw new CodedError('KEYS_MISSING', `there is no key in ${directory}: ${fix}`, { directory });
   }
   const passwords = passwordFile === '' ? [] : await readPasswords(passwordFile);

@@ -23,16 +23,20 @@ export function loadConfig(home: string): NodeConfig {
 export function loadFile<T>(
   home: string,
   schema: z.ZodType<T>,
-  advice = 'make a home with `potoroo init` (docs/operate/home.md)',
+  advice = 'create a home with `potoroo init` (docs/operate/home.md)',
 ): T {
   const layout = homeLayout(home);
   try {
     return parseBy(schema, readConfigText(layout.config), layout.config);
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw error;
-    throw new CodedError('HOME_MISSING', `${layout.home} has no config.json: ${advice}, or name another with --home`, {
-      home: layout.home,
-    });
+    throw new CodedError(
+      'HOME_MISSING',
+      `${layout.home} has no config.json: ${advice}, or select another with --home`,
+      {
+        home: layout.home,
+      },
+    );
   }
 }
 
@@ -91,7 +95,7 @@ function invalid(schema: z.ZodType, name: string, text: string, json: unknown, i
   const fix =
     unknownKey === null
       ? [issue.message, described?.description].filter(Boolean).join('. ')
-      : `there is no such key: remove it, or write one of ${Object.keys(described?.properties ?? {}).join(', ')}`;
+      : `unknown key. Remove it, or use one of ${Object.keys(described?.properties ?? {}).join(', ')}`;
   return new CodedError('CONFIG_INVALID', `${name}: line ${line}: ${key} is ${shown}: ${fix}`, {
     file: name,
     line,

@@ -44,10 +44,10 @@ test('a key is written as it is read', async () => {
 
 test('what is no key is refused without a word of it', async () => {
   const cases: [string, RegExp][] = [
-    ['', /neither JSON nor a private key of 64 bytes/],
+    ['', /neither JSON nor a 64-byte private key/],
     // A public key has 32 bytes, too: taken for a seed, it would be a key that nobody knows.
-    [PUBLIC_KEY, /64 bytes/],
-    [`${RAW}00`, /64 bytes/],
+    [PUBLIC_KEY, /64-byte private key/],
+    [`${RAW}00`, /64-byte private key/],
     [RAW.replace('03a1', '03a2'), /second half/],
     [`{"key": ${RAW}}`, /line 1, column 10/],
     [SECOND_GENERATION.replace('scrypt', 'bcrypt'), /field kdf/],

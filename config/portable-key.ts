@@ -41,7 +41,7 @@ export async function readPortableKey(text: string, name: string, passwords: rea
   if (!Object.hasOwn(json as object, 'kdf')) return openSeed(parseKeyFile(text, name), name, passwords);
   const armoured = armouredSchema.safeParse(json);
   if (armoured.success) return seedOf(unarmour(armoured.data, name, passwords), name);
-  throw invalid(name, `its field ${armoured.error.issues[0]!.path.join('.')} is not that of an encrypted key`);
+  throw invalid(name, `its field ${armoured.error.issues[0]!.path.join('.')} is not valid in an encrypted key`);
 }
 
 /** The text of a file that earlier Pocket clients import, for the second generation of them. */
@@ -50,7 +50,7 @@ export function portableKey(seed: Uint8Array, format: 'json', password: string):
 export function portableKey(seed: Uint8Array, format: PortableFormat, password = ''): string {
   const raw = toHex(seed) + toHex(publicKeyOf(seed));
   if (format === 'raw') return `${raw}\n`;
-  if (password === '') throw new CodedError('KEY_PASSWORD_MISSING', 'An empty password protects nothing: give one.');
+  if (password === '') throw new CodedError('KEY_PASSWORD_MISSING', 'The password must not be empty.');
   const salt = randomBytes(SALT_BYTES);
   const nonce = randomBytes(BOX_NONCE_BYTES);
   const box = secretbox(boxKey(password, salt), nonce).seal(Buffer.from(raw));
@@ -61,7 +61,7 @@ export function portableKey(seed: Uint8Array, format: PortableFormat, password =
 /** The private key in hex. */
 function unarmour({ salt, secparam, ciphertext }: Armoured, name: string, passwords: readonly string[]): string {
   if (passwords.length === 0) {
-    throw new CodedError('KEY_PASSWORD_MISSING', `${name} is encrypted: give its password.`, { path: name });
+    throw new CodedError('KEY_PASSWORD_MISSING', `${name} is encrypted. Provide its password.`, { path: name });
   }
   const sealed = Buffer.from(ciphertext, 'base64');
   const open = secparam === undefined ? openBox : openGcm;
@@ -69,7 +69,7 @@ function unarmour({ salt, secparam, ciphertext }: Armoured, name: string, passwo
     const opened = open(boxKey(password, fromHex(salt)), sealed);
     if (opened !== null) return Buffer.from(opened).toString('latin1');
   }
-  throw new CodedError('KEY_PASSWORD_WRONG', `The password does not open ${name}, or the file is damaged.`, {
+  throw new CodedError('KEY_PASSWORD_WRONG', `Wrong password for ${name}, or the file is corrupt.`, {
     path: name,
   });
 }
@@ -107,14 +107,14 @@ function orNull<T>(open: () => T): T | null {
 function seedOf(text: string, name: string): Uint8Array {
   const hex = plainHex(text.trim());
   if (!/^[0-9a-f]{128}$/.test(hex)) {
-    throw invalid(name, 'it is neither JSON nor a private key of 64 bytes, that is 128 hex digits');
+    throw invalid(name, 'it is neither JSON nor a 64-byte private key (128 hex digits)');
   }
   const key = fromHex(hex);
   const seed = key.slice(0, SEED_BYTES);
   if (equalBytes(publicKeyOf(seed), key.subarray(SEED_BYTES))) return seed;
-  throw invalid(name, 'the second half of the key is not the public key of the first');
+  throw invalid(name, 'the second half of the key is not the public key of the first half');
 }
 
 function invalid(path: string, reason: string): CodedError {
-  return new CodedError('KEY_FILE_INVALID', `${path} is no key that can be imported: ${reason}.`, { path });
+  return new CodedError('KEY_FILE_INVALID', `${path} cannot be imported: ${reason}.`, { path });
 }

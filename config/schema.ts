@@ -10,18 +10,21 @@ import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
 
 const file = (standard: string, meaning: string) =>
-  z.string().min(1).default(standard).describe(`${meaning}; relative to the home`);
+  z.string().min(1).default(standard).describe(`${meaning}. Relative to the home`);
 
 export const logSchema = z.strictObject({
   level: z
     .enum(['trace', 'debug', 'info', 'warn', 'error', 'silent'])
     .default('info')
-    .describe('Least severity that is written'),
-  file: z.string().default('').describe('File that all threads append to; empty: standard error'),
+    .describe('Minimum severity to log'),
+  file: z
+    .string()
+    .default('')
+    .describe('Log file that all threads append to. If empty, the log goes to standard error'),
   format: z
     .enum(['auto', 'text', 'json'])
     .default('auto')
-    .describe('`text` for people, `json` lines for programs; auto: text on a terminal, else json'),
+    .describe('Log format. `auto` selects `text` on a terminal and `json` (one object per line) elsewhere'),
 });
 
 export const supervisionSchema = z.strictObject({
@@ -30,29 +33,33 @@ export const supervisionSchema = z.strictObject({
     .min(1_000)
     .max(600_000)
     .default(5_000)
-    .describe('Time in which the event loop of every actor must turn once; an actor that does not is replaced'),
+    .describe('An actor whose event loop is blocked for this long is restarted'),
   max_heap_mb: z
     .int()
     .min(64)
     .max(65_536)
     .default(1_024)
-    .describe('JavaScript heap of one actor; ordinary ones are tens of MB. An actor that reaches it is replaced'),
+    .describe('JavaScript heap limit per actor. An actor that reaches it is restarted. Typical use is tens of MB'),
   max_external_mb: z
     .int()
     .min(64)
     .max(65_536)
     .default(1_024)
-    .describe('Buffers and WebAssembly memory of one actor, which its heap does not count. As max_heap_mb'),
+    .describe(
+      'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted',
+    ),
   max_restarts: z
     .int()
     .min(1)
     .max(1_000)
     .default(10)
-    .describe('An actor may die so often within restart_period_ms; more often, the node gives up or its part rests'),
-  restart_period_ms: z.int().min(1_000).max(3_600_000).default(60_000).describe('Period for max_restarts'),
+    .describe(
+      'Maximum number of crashes of an actor within restart_period_ms. Beyond it, the node exits (chain actors) or the group of the actor backs off',
+    ),
+  restart_period_ms: z.int().min(1_000).max(3_600_000).default(60_000).describe('Time window for max_restarts'),
 });
 
-/** A section that may be left out altogether. */
+/** A section that may be omitted. */
 export const section = <T extends z.ZodObject>(schema: T) => schema.prefault({} as z.input<T>);
 
 /**
@@ -61,40 +68,40 @@ export const section = <T extends z.ZodObject>(schema: T) => schema.prefault({} 
  */
 export const nodeConfigSchema = z
   .strictObject({
-    version: z.literal(1).default(1).describe('Version of this format'),
-    genesis_file: file('genesis.json', 'Genesis of the network'),
+    version: z.literal(1).default(1).describe('Version of the configuration format'),
+    genesis_file: file('genesis.json', 'Genesis file of the network'),
     relays_from_height: z
       .int()
       .min(1)
       .max(Number.MAX_SAFE_INTEGER)
       .optional()
       .describe(
-        'First height with relays, for a network whose genesis file is older than them: the same on all nodes, a multiple of blocks_per_session (60 unless the genesis file says more than 1)',
+        'Height at which relays are activated, for a network whose genesis file predates relays. Must be the same on all nodes and a multiple of blocks_per_session (60, unless the genesis file sets a value above 1)',
       ),
     log: section(logSchema),
     supervision: section(supervisionSchema),
     database: section(databaseConfigSchema),
     signer: section(
       signerConfigSchema.extend({
-        key_file: file('keys/validator.json', 'File of the validator key, mode 0600'),
+        key_file: file('keys/validator.json', 'Validator key file, mode 0600'),
         record_file: file(
           'signer/record',
-          'What the signer must never forget: keep it with the key, never copy it to a second node, never delete it',
+          'Safety record that prevents double signing. Keep it with the key. Never delete it or copy it to a second node',
         ),
         remote_key_file: file(
           'keys/signer-link.key',
-          'Key by which a node and its remote signer know this end of their connection; made on first use, mode 0600',
+          'Key that authenticates this end of the connection between a node and its remote signer. Created on first use, mode 0600',
         ),
       }),
     ),
     p2p: section(
       p2pConfigSchema.extend({
-        key_file: file('keys/node.key', 'Node key (not the validator key)'),
+        key_file: file('keys/node.key', 'Node key, which determines the peer id. It is not the validator key'),
         peers_file: z
           .string()
           .default('peers.json')
           .describe(
-            'File of the peers that were here, so that they are found again after a restart; relative to the home; empty: none is kept',
+            'File that stores known peers across restarts. Relative to the home. If empty, peers are not stored',
           ),
       }),
     ),
@@ -104,7 +111,7 @@ export const nodeConfigSchema = z
           .string()
           .default('consensus/journal')
           .describe(
-            'File of what was heard at the present height, for a restart in the middle of it; relative to the home; empty: none is kept',
+            'Write-ahead log of the messages received at the current height, replayed after a restart. Relative to the home. If empty, no log is written',
           ),
       }),
     ),
@@ -124,20 +131,20 @@ interface Related {
   telemetry: { host: string; port: number };
 }
 
-/** What no key shows alone. */
+/** Checks constraints that involve several keys. */
 function checkRelations(config: Related, context: z.RefinementCtx): void {
   const { consensus, rpc, telemetry } = config;
   const refuse = (path: string[], message: string) => context.addIssue({ code: 'custom', path, message });
   if (consensus.timeout_cap_ms < consensus.timeout_ms) {
-    refuse(['consensus', 'timeout_cap_ms'], `write at least consensus.timeout_ms (${consensus.timeout_ms})`);
+    refuse(['consensus', 'timeout_cap_ms'], `must be at least consensus.timeout_ms (${consensus.timeout_ms})`);
   }
   if (rpc.port !== 0 && rpc.port === telemetry.port && rpc.host === telemetry.host) {
-    refuse(['telemetry', 'port'], `write another port than rpc.port (${rpc.port})`);
+    refuse(['telemetry', 'port'], `must differ from rpc.port (${rpc.port})`);
   }
   if (rpc.max_concurrent_submits > rpc.max_concurrent_requests) {
     refuse(
       ['rpc', 'max_concurrent_submits'],
-      `write at most rpc.max_concurrent_requests (${rpc.max_concurrent_requests})`,
+      `must be at most rpc.max_concurrent_requests (${rpc.max_concurrent_requests})`,
     );
   }
 }

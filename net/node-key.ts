@@ -49,7 +49,7 @@ async function readSeed(file: string): Promise<string> {
 function keyOf(file: string, text: string): PrivateKey {
   const hex = SEED.exec(text.trim())?.[1];
   if (hex === undefined) {
-    throw new CodedError(INVALID, `${file} is not a node key: restore it, or delete it for a new peer id`, {
+    throw new CodedError(INVALID, `${file} is not a node key: restore it, or delete it to get a new peer id`, {
       file,
     });
   }

@@ -68,7 +68,7 @@ describe('chaos', () => {
     assert.equal(node_kills, 0);
     assert.ok(actor_kills >= 10);
     assert.equal(lines.length, actor_kills);
-    assert.match(lines[0]!, /^chaos 1: node [12] \w+ by \w+, serving again after \d+ ms, 20 ms after its death$/);
+    assert.match(lines[0]!, /^chaos 1: node [12] \w+ by \w+, serving again after \d+ ms, 20 ms after it crashed$/);
     assert.equal(
       Object.values(by).reduce((sum, times) => sum + times),
       actor_kills,

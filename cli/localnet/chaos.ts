@@ -100,7 +100,7 @@ export class Chaos {
     let pid: number | null = null;
     let ordered_ms = 0;
     // Not at the first try where something else has just died there.
-    const victim = await this.#until(`${name} cannot be ordered`, async () => {
+    const victim = await this.#until(`${name} could not be injected`, async () => {
       const found = findActor(await servingActors(member), act.actor);
       pid = node.status.pid;
       ordered_ms = performance.now();
@@ -116,22 +116,22 @@ export class Chaos {
     const isSameProcess = node.status.pid === pid;
     const recovery_ms = isSameProcess ? actor.recovery_ms : null;
     this.#books.actorHit(act.actor, act.by, recovery_ms ?? after_ms);
-    const since = recovery_ms === null ? '' : `, ${duration(recovery_ms)} after its death`;
-    return `serving again after ${duration(after_ms)}${since}${isSameProcess ? '' : '; its node ended with it'}`;
+    const since = recovery_ms === null ? '' : `, ${duration(recovery_ms)} after it crashed`;
+    return `serving again after ${duration(after_ms)}${since}${isSameProcess ? '' : '; its node also exited'}`;
   }
 
   /** Recovered: it runs, all its actors serve, and it follows the chain. */
   async #hitNode(member: Member, act: NodeAct, name: string): Promise<string> {
     const { node } = member;
     // The counters of its actors end with the process: this is the last look at them.
-    await this.#until(`${name} cannot begin`, () => servingActors(member));
+    await this.#until(`${name} could not start`, () => servingActors(member));
     const { pid } = node.status;
     if (act.by === 'SIGSTOP') await this.#suspend(node, act.for_ms);
     else node.signal(act.by);
     const since_ms = performance.now();
     await this.#until(name, async () => {
       await servingActors(member);
-      if (act.by !== 'SIGSTOP' && node.status.pid === pid) throw new Error('the process has not ended');
+      if (act.by !== 'SIGSTOP' && node.status.pid === pid) throw new Error('the process has not exited');
       return this.#follows(act.node);
     });
     const after_ms = performance.now() - since_ms;
@@ -165,7 +165,7 @@ export class Chaos {
       try {
         const found = await look();
         if (found !== undefined) return found;
-        seen = 'it lives on';
+        seen = 'still running';
       } catch (error) {
         const { code, message } = toErrorRecord(error);
         seen = code === INTERNAL_ERROR ? message : `${code}: ${message}`;

@@ -29,7 +29,7 @@ export async function giveOrder(layout: LocalnetLayout, order: NodeOrder): Promi
 function notRunning(layout: LocalnetLayout): CodedError {
   return new CodedError(
     'LOCALNET_NOT_RUNNING',
-    `no local network runs in ${layout.directory}: start it with \`potoroo localnet --dir ${layout.directory}\``,
+    `No local network is running in ${layout.directory}. Start it with \`potoroo localnet --dir ${layout.directory}\``,
     { directory: layout.directory },
   );
 }

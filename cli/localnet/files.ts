@@ -88,13 +88,13 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
     if (hasCode(error, 'ENOENT')) {
       throw new CodedError(
         'LOCALNET_MISSING',
-        `${layout.directory} holds no local network: \`potoroo localnet --dir\` makes one`,
+        `${layout.directory} contains no local network. Create one with \`potoroo localnet --dir\`.`,
         { directory: layout.directory },
       );
     }
     throw new CodedError(
       'LOCALNET_UNREADABLE',
-      `${layout.status} is damaged (${toErrorRecord(error).message}): delete ${layout.directory} for a new network`,
+      `${layout.status} is corrupt (${toErrorRecord(error).message}). Delete ${layout.directory} to create a new network.`,
       { file: layout.status },
     );
   }

@@ -150,7 +150,7 @@ export class LocalNode<Status extends KeptNode = KeptNode> {
         else reason = `${notice.error.code}: ${notice.error.message}`;
       });
       const ended = (how: string): void => {
-        const why = reason || `it ended (${how}): ${lastWords(this.#status.log)}; see ${this.#status.log}`;
+        const why = reason || `exited (${how}): ${lastWords(this.#status.log)}; see ${this.#status.log}`;
         reject(
           new CodedError('NODE_START_FAILED', `node ${this.number}: ${why}`, {
             node: this.number,
@@ -171,7 +171,7 @@ export class LocalNode<Status extends KeptNode = KeptNode> {
     this.#deaths = systemClock.monotonic_ms() - this.#started_ms > QUIET_ms ? 1 : this.#deaths + 1;
     const wait_ms = Math.min(BACKOFF_CAP_ms, BACKOFF_ms * 2 ** (this.#deaths - 1));
     this.#set({ state: 'down', pid: null });
-    this.#options.note(`node ${this.number} ended (${how}): starting it again in ${wait_ms / 1000} s`);
+    this.#options.note(`node ${this.number} exited (${how}); restarting it in ${wait_ms / 1000} s`);
     this.#retry = setTimeout(() => {
       // Its end is handled by this function again; the caller of `start` is nobody here.
       this.start().catch(() => undefined);

@@ -178,7 +178,7 @@ describe('a running local network', () => {
     const { output, exit } = await run(layout.directory, '--blocks', '2', '--json');
     assert.equal(await exit, 1);
     assert.equal(JSON.parse(output.stdout).state_hashes_equal, false);
-    assert.match(output.stderr, /GUARANTEE_BROKEN: the chains differ: .* has another block 0/);
+    assert.match(output.stderr, /GUARANTEE_BROKEN: the chains differ: .* has a different block 0/);
   });
 
   it('starts a node again that died, and leaves one down that the user stopped', async () => {
@@ -231,7 +231,7 @@ describe('a running local network', () => {
     child.kill('SIGINT');
     assert.equal(await exit, 1);
     assert.deepEqual(states(), ['', '']);
-    assert.match(output.stdout, new RegExp(`the same chaos again: --chaos nodes --seed ${seed} on 2 validators`));
+    assert.match(output.stdout, new RegExp(`to repeat this chaos run: --chaos nodes --seed ${seed} on 2 validators`));
   });
 
   it('keeps its promise to check when chaos is interrupted', async () => {
@@ -240,7 +240,7 @@ describe('a running local network', () => {
     child.kill('SIGINT');
     assert.equal(await exit, 0, output.stderr);
     assert.match(output.stdout, /blocks and states equal on 2 nodes/);
-    assert.match(output.stdout, /every promise was kept/);
+    assert.match(output.stdout, /all checks passed/);
   });
 
   it('is refused a second time in one directory', async () => {

@@ -84,7 +84,7 @@ export class Localnet {
   member(number: number): Member {
     const [node, observer] = [this.#nodes[number - 1], this.#observers[number - 1]];
     if (node !== undefined && observer !== undefined) return { node, observer };
-    throw new CodedError('NODE_NUMBER', `there is no node ${number}: give a number from 1 to ${this.#nodes.length}`);
+    throw new CodedError('NODE_NUMBER', `There is no node ${number}. Use a number from 1 to ${this.#nodes.length}`);
   }
 
   /** Stops all nodes, in order if they follow. */

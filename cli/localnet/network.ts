@@ -103,14 +103,14 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   const differs = (option: string, is: unknown): CodedError =>
     new CodedError(
       'LOCALNET_MISMATCH',
-      `the network in ${layout.directory} was made with ${option} ${is || '""'}: leave the option out, or give another --dir`,
+      `The network in ${layout.directory} was created with ${option} ${is || '""'}. Omit the option, or use another --dir.`,
       { option, is },
     );
   if (validators !== undefined && validators !== status.validators) throw differs('--validators', status.validators);
   if (databaseUrl !== undefined && databaseUrl !== status.database_url) {
     throw differs('--database-url', withoutPassword(status.database_url));
   }
-  if (genesis !== undefined) throw differs('a genesis of its own, not with --genesis', genesis);
+  if (genesis !== undefined) throw differs('its own genesis, not with --genesis', genesis);
   const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
   if (unknown !== undefined) {
     throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
@@ -204,12 +204,12 @@ function readEntries(file: string): GenesisEntries {
   const source = { name: file, code: 'LOCALNET_GENESIS', maxBytes: ENTRIES_BYTES_MAX };
   const entries = parseJson(readText(source), source);
   const wrong = (reason: string): CodedError =>
-    new CodedError('LOCALNET_GENESIS', `${file} ${reason}: write {"leader_election": "sortition"}, for example`, {
+    new CodedError('LOCALNET_GENESIS', `${file} ${reason}. Example of a valid file: {"leader_election": "sortition"}`, {
       file,
     });
-  if (typeof entries !== 'object' || entries === null || Array.isArray(entries)) throw wrong('is no JSON object');
+  if (typeof entries !== 'object' || entries === null || Array.isArray(entries)) throw wrong('is not a JSON object');
   const own = ['chain_id', 'validators', 'accounts'].find((key) => Object.hasOwn(entries, key));
-  if (own !== undefined) throw wrong(`has ${own}, which a local network chooses itself`);
+  if (own !== undefined) throw wrong(`sets ${own}, which a local network generates itself`);
   return { name: file, values: entries as Record<string, unknown> };
 }
 

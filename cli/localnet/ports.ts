@@ -27,7 +27,7 @@ async function freePort(taken: ReadonlySet<number>): Promise<number> {
     const port = randomInt(FIRST_PORT, LAST_PORT + 1);
     if (!taken.has(port) && (await isFree(port))) return port;
   }
-  throw new CodedError('PORTS_EXHAUSTED', 'no free port was found on 127.0.0.1: end some programs that listen there');
+  throw new CodedError('PORTS_EXHAUSTED', 'No free port on 127.0.0.1. Stop some of the programs that listen there.');
 }
 
 export interface NodePorts {

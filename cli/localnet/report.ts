@@ -57,8 +57,8 @@ export function brokenGuarantees(parts: ReportParts): string[] {
   const lost = accepted - verdict.committed;
   return [
     ...(verdict.equal ? [] : [`the chains differ: ${verdict.difference}`]),
-    ...(lost > 0 ? [`${lost} accepted transactions are not exactly once on all nodes`] : []),
-    ...(verdict.repeated > 0 ? [`${verdict.repeated} transactions are committed more than once`] : []),
+    ...(lost > 0 ? [`${lost} accepted transactions were not committed exactly once on every node`] : []),
+    ...(verdict.repeated > 0 ? [`${verdict.repeated} transactions were committed more than once`] : []),
   ];
 }
 

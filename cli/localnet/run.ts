@@ -86,7 +86,7 @@ export async function runLocalnet(options: LocalnetOptions): Promise<number> {
 }
 
 function repeatText({ mode, seed }: ChaosChoice, network: Localnet): string {
-  return `the same chaos again: --chaos ${mode} --seed ${seed} on ${network.status.validators} validators`;
+  return `to repeat this chaos run: --chaos ${mode} --seed ${seed} on ${network.status.validators} validators`;
 }
 
 async function run(
@@ -116,7 +116,7 @@ async function run(
     // What was killed has to come back before anybody can say that nothing was lost.
     if (isInterrupted && chaos !== undefined) {
       screen.print(
-        'no more kills: waiting for what was hit last, then all nodes are compared (Ctrl-C again ends at once)',
+        'chaos stopped: waiting for the last recovery, then comparing all nodes (press Ctrl-C again to exit now)',
       );
       enough.abort();
       await Promise.race([work, ...failures]);
@@ -144,7 +144,7 @@ function failure({ failed }: Load | Chaos): Promise<never> {
 
 function interrupted(options: LocalnetOptions, screen: Screen): number {
   if (isEndless(options)) {
-    screen.print('stopping the nodes; started again, the network goes on where it is');
+    screen.print('stopping the nodes; the network resumes from here on the next start');
     return EXIT_OK;
   }
   screen.print('interrupted before the run was complete: nothing was checked');
@@ -212,9 +212,13 @@ async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal
       best = top;
       since = performance.now();
     } else if (performance.now() - since > STALL_ms) {
-      throw new CodedError('CHAIN_STALLED', `no block after ${top} for ${STALL_ms / 1_000} s: see the nodes' logs`, {
-        height: top,
-      });
+      throw new CodedError(
+        'CHAIN_STALLED',
+        `No block after height ${top} for ${STALL_ms / 1_000} s. See the node logs.`,
+        {
+          height: top,
+        },
+      );
     }
     await sleep(STEP_ms);
   }
@@ -236,18 +240,18 @@ async function conclude(options: LocalnetOptions, network: Localnet, run: Run, s
   const limit = sleep(HURRIED_CHECK_ms, 'late' as const, { ref: false });
   const parts = await (run.hurried ? Promise.race([check, limit]) : check);
   if (parts === 'late') {
-    throw new CodedError('INTERRUPTED', 'interrupted: the chain is too long to be checked in the time that is left');
+    throw new CodedError('INTERRUPTED', 'Interrupted: the chain is too long to check in the remaining time.');
   }
   const report = reportOf(parts);
   const broken = brokenGuarantees(parts);
-  if (run.load !== undefined && report.txs_submitted === 0) broken.push('no transaction of the load was accepted');
+  if (run.load !== undefined && report.txs_submitted === 0) broken.push('no load transaction was accepted');
   if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');
   const refused = Object.entries(parts.load.refused).map(([reason, count]) => `${reason} ${count}`);
   if (refused.length > 0) screen.print(`refused transactions: ${refused.join(', ')}`);
   for (const reason of broken) screen.print(`GUARANTEE_BROKEN: ${reason}`);
   if (options.json) printJson(report);
   else screen.printReport(report);
-  if (broken.length === 0) screen.print('every promise was kept: equal blocks and states on all nodes, nothing lost');
+  if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, nothing lost');
   return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
 }
 

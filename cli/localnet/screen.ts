@@ -40,18 +40,18 @@ export class Screen {
     const last = status.validators;
     const lines = [
       '',
-      `${last === 1 ? 'One validator runs' : `${last} validators run`} on this machine. Ctrl-C stops; started again, the network goes on.`,
+      `${last === 1 ? 'One validator is' : `${last} validators are`} running on this machine. Press Ctrl-C to stop. The network resumes on the next start.`,
       '',
       `Open in a browser: ${status.nodes[0]?.rpc_url}/`,
       '',
-      'Or try in another terminal, in this folder:',
+      'Or try these commands in another terminal, in this directory:',
       ...example.map((line) => `  ${line}`),
       `  ${program} status --node 1${there}`,
       ...(last > 1
         ? [`  ${program} localnet node kill ${last}${there}`, `  ${program} localnet node start ${last}${there}`]
         : []),
       `  curl ${status.nodes[0]?.rpc_url}/v1/health`,
-      ...(status.relays ? [`  ${exampleCall(status.relays)}    a relay: its servicer is paid`] : []),
+      ...(status.relays ? [`  ${exampleCall(status.relays)}    # sends a relay, for which a servicer is paid`] : []),
       '',
       `URLs, ports, logs and psql commands of the nodes: ${join(here, 'localnet.json')}`,
       '',
@@ -118,5 +118,5 @@ function footer(tps: number, load: Load | undefined): string {
 
 function loadText(load: Load): string {
   const { submitted, committed, skipped } = load.figures;
-  return `load: ${submitted} submitted, ${committed} committed${skipped > 0 ? `, ${skipped} skipped: the chain cannot follow` : ''}`;
+  return `load: ${submitted} submitted, ${committed} committed${skipped > 0 ? `, ${skipped} skipped: the chain cannot keep up` : ''}`;
 }

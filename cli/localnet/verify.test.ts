@@ -48,8 +48,8 @@ describe('the final check', () => {
     const differing = (change: Partial<BlockHashes>): BlockHashes[] =>
       good.map((row) => (row.height === 3 ? { ...row, ...change } : row));
     const against = (other: BlockHashes[]) => verifyChain([clientOf(good), clientOf(other)], { from: 0, to: 5 }, []);
-    assert.match((await against(differing({ block_hash: 'z' }))).difference, /another block 3/);
-    assert.match((await against(differing({ state_hash: 'z' }))).difference, /another state after block 3/);
+    assert.match((await against(differing({ block_hash: 'z' }))).difference, /a different block 3/);
+    assert.match((await against(differing({ state_hash: 'z' }))).difference, /a different state after block 3/);
     assert.match((await against(good.slice(0, 3))).difference, /no block 3/);
     assert.match((await against([])).difference, /no block 0/);
     assert.equal((await verifyChain([clientOf(good)], { from: 0, to: 9 }, [])).equal, false);

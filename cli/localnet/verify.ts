@@ -78,8 +78,8 @@ function differenceOf(rows: readonly (BlockHashes | undefined)[], clients: reado
   for (const [index, row] of rows.entries()) {
     const { url } = clients[index]!;
     if (row === undefined || row.height !== first.height) return `${url} has no block ${first.height}`;
-    if (row.block_hash !== first.block_hash) return `${url} has another block ${first.height}`;
-    if (row.state_hash !== first.state_hash) return `${url} has another state after block ${first.height}`;
+    if (row.block_hash !== first.block_hash) return `${url} has a different block ${first.height}`;
+    if (row.state_hash !== first.state_hash) return `${url} has a different state after block ${first.height}`;
   }
   return '';
 }

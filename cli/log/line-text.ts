@@ -35,11 +35,11 @@ const MAX_VALUE = 300;
 const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
   // The thread itself says it, too, with the stack.
   'actor died': ({ child, code, reason, decision }) =>
-    child === undefined ? 'ends of an error' : `${child} died (${code}: ${reason}): ${decision}`,
+    child === undefined ? 'exited with an error' : `${child} died (${code}: ${reason}): ${decision}`,
   'actor was ended': ({ child, code, reason, decision }) => `${child} was ended (${code}: ${reason}): ${decision}`,
   'actor serves again': ({ child, recovery_ms }) => `${child} serves again after ${recovery_ms} ms`,
   'peers with a proven key': ({ validators, others }) =>
-    `connected with ${validators} validators and ${others} other nodes`,
+    `connected to ${validators} validators and ${others} other nodes`,
 };
 
 /** One line of text for people; the stack of a defect follows in lines of its own. */

@@ -77,5 +77,5 @@ test('a defect is shown with its place', () => {
   say('fatal', 'rpc', 'actor died', {
     err: { type: 'TypeError', message: 'x is null', stack: 'TypeError: x is null\n    at f (a.js:1:1)' },
   });
-  assert.equal(lines[0], '12-18 03:05:09 FATAL rpc: ends of an error  err=x is null\n    at f (a.js:1:1)\n');
+  assert.equal(lines[0], '12-18 03:05:09 FATAL rpc: exited with an error  err=x is null\n    at f (a.js:1:1)\n');
 });

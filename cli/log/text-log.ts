@@ -17,7 +17,7 @@ export class TextLog {
 
   /** @param lost lines that were left out before this one: see LogRelay */
   take(json: string, lost = 0): void {
-    if (lost > 0) this.#write(`… ${lost} lines were left out: there are too many to show\n`);
+    if (lost > 0) this.#write(`… ${lost} lines omitted: too many to display\n`);
     const line = JSON.parse(json) as LogLine;
     if (line.msg === BLOCK_MESSAGE) {
       this.#blocks.take(line as BlockLine);

@@ -12,21 +12,26 @@ type JsonSchema = {
   enum?: unknown[];
   const?: unknown;
   properties?: Record<string, JsonSchema>;
+  required?: string[];
   items?: JsonSchema;
+  additionalProperties?: JsonSchema | boolean;
+  anyOf?: JsonSchema[];
+  oneOf?: JsonSchema[];
 };
 
-/** Every configuration key, from the schema that checks the file. */
+/** Lists every configuration key, from the schema that validates the file. */
 export async function configReference(): Promise<string> {
   const schema = nodeSchema();
   const sections: string[] = [];
   const single: string[][] = [];
   for (const [name, part] of Object.entries(schema.properties ?? {})) {
-    if (part.properties === undefined) single.push(row(name, part));
-    else sections.push(`## ${name}\n\n${table(HEAD, keys(part, name))}\n`);
+    if (part.properties === undefined) single.push(...rows(name, part, false));
+    else sections.push(`## ${name}\n\n${table(HEAD, nestedRows(name, part))}\n`);
   }
   return `${GENERATED}# Configuration
 
-Unknown keys are refused; every key has a default.
+These are the keys of \`config.json\`. Unknown keys are rejected. A key can be omitted unless it is marked as required.
+In a key, \`<name>\` stands for an entry of a map and \`[]\` for an element of a list.
 
 ${table(HEAD, single)}
 
@@ -42,23 +47,35 @@ function nodeSchema(): JsonSchema {
   return configJsonSchema() as JsonSchema;
 }
 
-function keys(schema: JsonSchema, path: string): string[][] {
-  return Object.entries(schema.properties ?? {}).flatMap(([name, part]) => {
-    const key = `${path}.${name}`;
-    if (part.properties !== undefined) return keys(part, key);
-    return [row(key, part)];
-  });
+/** The rows for a key and everything below it. A plain section gets no row of its own. */
+function rows(key: string, part: JsonSchema, isRequired: boolean): string[][] {
+  if (part.properties !== undefined) return nestedRows(key, part);
+  const standard = part.default === undefined ? '' : `\`${JSON.stringify(part.default)}\``;
+  const own = [`\`${key}\``, typeText(part), isRequired ? 'required' : standard, part.description ?? ''];
+  return [own, ...nestedRows(key, part)];
 }
 
-function row(key: string, part: JsonSchema): string[] {
-  const standard = part.default === undefined ? '' : `\`${JSON.stringify(part.default)}\``;
-  return [`\`${key}\``, typeText(part), standard, part.description ?? ''];
+/** The rows for the keys inside objects, maps, lists and unions, at any depth. */
+function nestedRows(key: string, part: JsonSchema): string[][] {
+  const { properties = {}, required = [], items, additionalProperties: values } = part;
+  return [
+    ...Object.entries(properties).flatMap(([name, inner]) => rows(`${key}.${name}`, inner, required.includes(name))),
+    ...(typeof values === 'object' ? nestedRows(`${key}.<name>`, values) : []),
+    ...(items === undefined ? [] : nestedRows(`${key}[]`, items)),
+    ...alternatives(part).flatMap((alternative) => nestedRows(key, alternative)),
+  ];
+}
+
+function alternatives({ anyOf, oneOf }: JsonSchema): JsonSchema[] {
+  return anyOf ?? oneOf ?? [];
 }
 
 function typeText(part: JsonSchema): string {
   if (part.const !== undefined) return JSON.stringify(part.const);
   if (part.enum !== undefined) return part.enum.map((one) => JSON.stringify(one)).join(', ');
   if (part.type === 'array') return `list of ${typeText(part.items ?? {})}`;
+  if (typeof part.additionalProperties === 'object') return `map of ${typeText(part.additionalProperties)}`;
+  if (alternatives(part).length > 0) return alternatives(part).map(typeText).join(' or ');
   const { minimum, maximum } = part;
   const from = minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? '' : `from ${minimum}`;
   const to = maximum === undefined || maximum === Number.MAX_SAFE_INTEGER ? '' : `to ${maximum}`;

@@ -12,8 +12,8 @@ export async function errorsReference(built: string): Promise<string> {
   }
   return `${GENERATED}# Error codes
 
-Codes are stable: scripts may depend on them, messages may change. An error reaches an operator or a client as its code,
-a message that says what to do, and data.
+Every error has a code, a message that says what to do, and optional data. Codes are stable, so scripts can depend on
+them. Messages may change.
 
 ${sections.join('\n')}`;
 }

@@ -26,7 +26,7 @@ export async function metricsReference(built: string): Promise<string> {
   }
   return `${GENERATED}# Metrics
 
-Served at \`/metrics\` of the telemetry actor. Every sample also has the label \`actor\`, the thread that it is from.
+The telemetry actor serves these metrics at \`/metrics\`. Every sample also has an \`actor\` label that names the thread it comes from.
 Names and labels are stable.
 
 ${sections.join('\n')}`;

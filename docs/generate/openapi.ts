@@ -9,7 +9,7 @@ import { rpcMetrics } from '../../actors/pocket/rpc/metrics.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 
-/** The document that a node serves at /v1/openapi.json. The API is built, but neither listens nor asks anybody. */
+/** Generates the document that a node serves at /v1/openapi.json. The API is constructed but never started. */
 export async function openapiReference(built: string): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(built, '..', 'package.json'), 'utf8')) as { version: string };
   const config = rpcConfigSchema.parse({});

@@ -338,7 +338,7 @@ describe('a home that is broken', { timeout: 240_000 }, () => {
       'unknown_key',
       (name) => new BrokenHome(node, name).edit('config.json', (text) => text.replace('"rpc":{', '"rpc":{"prot":1,')),
       'CONFIG_INVALID',
-      /config\.json: line 1: rpc\.prot is 1: .*remove it, or write one of host, port,/,
+      /config\.json: line 1: rpc\.prot is 1: .*Remove it, or use one of host, port,/,
     ],
     [
       'wrong_value',

@@ -17,18 +17,21 @@ export function processMetrics(registry: Registry): void {
     });
   gauge(
     'process_resident_memory_bytes',
-    'Resident memory of the node process, all threads; the database not included.',
+    'Resident memory of the node process, including all threads but not the database.',
     () => process.memoryUsage.rss(),
   );
-  gauge('process_start_time_seconds', 'When the process started, s since the epoch.', () => START_TIME_S);
-  gauge('process_open_fds', 'Open file descriptors of the process; 0 where the system does not tell.', openDescriptors);
-  cpuCounter('process_cpu_user_seconds_total', 'CPU time of the process in user mode, all threads.', 'user', registers);
-  cpuCounter(
-    'process_cpu_system_seconds_total',
-    'CPU time of the process in the kernel, all threads.',
-    'system',
-    registers,
+  gauge(
+    'process_start_time_seconds',
+    'Start time of the process, in seconds since the Unix epoch.',
+    () => START_TIME_S,
   );
+  gauge(
+    'process_open_fds',
+    'Open file descriptors of the process, or 0 if the system does not report them.',
+    openDescriptors,
+  );
+  cpuCounter('process_cpu_user_seconds_total', 'User CPU time of all threads of the process.', 'user', registers);
+  cpuCounter('process_cpu_system_seconds_total', 'System CPU time of all threads of the process.', 'system', registers);
 }
 
 function cpuCounter(name: string, help: string, kind: 'user' | 'system', registers: Registry[]): void {
@@ -59,12 +62,12 @@ export function traceMetrics(registry: Registry) {
   return {
     spans: new Counter({
       name: 'potoroo_telemetry_spans_total',
-      help: 'Spans of traces that were recorded; only where telemetry.trace_sample is above 0.',
+      help: 'Trace spans recorded. Present only if telemetry.trace_sample is above 0.',
       registers,
     }),
     lost: new Counter({
       name: 'potoroo_telemetry_spans_lost_total',
-      help: 'Spans that were lost, by reason: thread_full (more than a thread keeps for a second), collector (it did not take them).',
+      help: 'Trace spans dropped, by reason: thread_full (the buffer of a thread overflowed) or collector (the export failed).',
       labelNames: ['reason'] as const,
       registers,
     }),
@@ -78,24 +81,24 @@ export function telemetryMetrics(registry: Registry) {
   return {
     up: new Gauge({
       name: 'potoroo_actor_up',
-      help: '1 if the actor answered the last collection of metrics, 0 if it was seen before and did not.',
+      help: '1 if the actor responded to the last metrics collection, 0 if a known actor did not.',
       labelNames: ['actor'] as const,
       registers,
     }),
     missing: new Counter({
       name: 'potoroo_telemetry_missing_total',
-      help: 'Collections in which an actor seen before did not answer in time.',
+      help: 'Metrics collections in which a known actor did not respond in time.',
       labelNames: ['actor'] as const,
       registers,
     }),
     conflicts: new Counter({
       name: 'potoroo_telemetry_conflicts_total',
-      help: 'Metrics left out because two actors declare one name with different types.',
+      help: 'Metrics omitted because two actors declare the same name with different types.',
       registers,
     }),
     untracked: new Gauge({
       name: 'potoroo_telemetry_untracked_series',
-      help: 'Counters and buckets beyond the 10,000 that are added up over the lives of an actor: they begin at 0 when it is replaced.',
+      help: 'Counters and buckets beyond the limit of 10,000 that are preserved across actor restarts. They reset when their actor restarts.',
       registers,
     }),
     scrapes: new Counter({

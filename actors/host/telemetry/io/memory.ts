@@ -29,7 +29,10 @@ export class Memory {
       const { note } = await this.#main.ask('kept', {}, { timeout_ms: KEPT_TIMEOUT_ms });
       return note === null ? new Totals() : new Totals(noteSchema.parse(packr.unpack(note)));
     } catch (error) {
-      this.#log.warn({ code: toErrorRecord(error).code }, 'counts of former lives are lost: counters begin at 0');
+      this.#log.warn(
+        { code: toErrorRecord(error).code },
+        'cannot load the saved counter totals; counters restart at 0',
+      );
       return new Totals();
     }
   }
@@ -40,7 +43,11 @@ export class Memory {
       await this.#main.ask('keep', { note: this.#encode(totals) });
       this.#isKept = true;
     } catch (error) {
-      if (this.#isKept) this.#log.warn({ code: toErrorRecord(error).code }, 'counts are not kept for a next life');
+      if (this.#isKept)
+        this.#log.warn(
+          { code: toErrorRecord(error).code },
+          'cannot save the counter totals; they may reset if telemetry restarts',
+        );
       this.#isKept = false;
     }
   }
@@ -48,7 +55,7 @@ export class Memory {
   #encode(totals: Totals): Uint8Array {
     const { bytes, missing } = fitted(totals.note(), MAX_NOTE_BYTES, (note) => packr.pack(note));
     if (missing > 0 && !this.#saidTooLarge) {
-      this.#log.warn({ missing }, 'more counts than can be kept for a next life: some may begin at 0 then');
+      this.#log.warn({ missing }, 'too many counter totals to save; some may reset if telemetry restarts');
       this.#saidTooLarge = true;
     }
     return bytes;

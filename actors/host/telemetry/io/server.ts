@@ -37,7 +37,7 @@ export function createMetricsServer(served: Served): Server {
     },
     (request, response) => {
       answer(request, response, served).catch((error: unknown) => {
-        log.error({ err: error }, 'metrics not collected');
+        log.error({ err: error }, 'cannot collect metrics');
         sendError(response, 503, 'METRICS_UNAVAILABLE');
       });
     },
@@ -74,6 +74,6 @@ function send(response: ServerResponse, status: number, type: string, body: stri
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 export async function listen(server: Server, config: TelemetryConfig, log: Logger): Promise<void> {
   const url = await listenHttp(server, { ...config, section: 'telemetry' });
-  server.on('error', (error) => log.error({ err: error }, 'metrics server'));
-  log.info({ url: `${url}/metrics` }, 'metrics served');
+  server.on('error', (error) => log.error({ err: error }, 'metrics server error'));
+  log.info({ url: `${url}/metrics` }, 'metrics server listening');
 }

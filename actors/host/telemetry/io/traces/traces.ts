@@ -75,11 +75,11 @@ export class Traces {
     const { exporter, log, metrics } = this.#parts;
     try {
       await exporter?.(spans);
-      if (this.#isFailing) log.info('the collector takes traces again');
+      if (this.#isFailing) log.info('trace export has recovered');
       this.#isFailing = false;
     } catch (error) {
       metrics.lost.inc({ reason: 'collector' }, spans.length);
-      if (!this.#isFailing) log.warn({ error: toErrorRecord(error) }, 'the collector at otlp_url takes no traces');
+      if (!this.#isFailing) log.warn({ error: toErrorRecord(error) }, 'cannot export traces to telemetry.otlp_url');
       this.#isFailing = true;
     }
   }
