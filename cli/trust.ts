@@ -10,10 +10,10 @@ import { decodeText, parseJson } from '../runtime/input/text.ts';
 import { nodeErrorSchema } from './node-client.ts';
 import { usageError } from './terminal.ts';
 
-/** With a thousand validators a proof has 1 MB. */
+/** A proof for a thousand validators is about 1 MB. */
 const MAX_PROOF_BYTES = 8_000_000;
 
-/** What whoever checks something of the chain has from elsewhere. */
+/** Options that name the root of trust. */
 export interface TrustFlags {
   genesis?: string | undefined;
   trustedHeader?: string | undefined;
@@ -22,15 +22,17 @@ export interface TrustFlags {
   networkId?: string | undefined;
 }
 
-/** What the command line says to trust. @throws USAGE, FILE_UNUSABLE, GENESIS_*, PROOF_* */
+/** Reads the root of trust from the options. @throws USAGE, FILE_UNUSABLE, GENESIS_*, PROOF_* */
 export async function trustOf(flags: TrustFlags): Promise<Trust> {
   const { genesis, trustedHeader, trustedHash, validatorsHash, networkId } = flags;
   const given = [genesis, trustedHeader, trustedHash, validatorsHash].filter((one) => one !== undefined);
   if (given.length !== 1) {
-    throw usageError('say what to trust: one of --genesis, --trusted-header, --trusted-hash and --validators-hash');
+    throw usageError(
+      'specify what to trust: exactly one of --genesis, --trusted-header, --trusted-hash and --validators-hash',
+    );
   }
   if (networkId !== undefined && validatorsHash === undefined) {
-    throw usageError('--network-id goes with --validators-hash: what else is trusted names its network');
+    throw usageError('--network-id requires --validators-hash: the other options already identify the network');
   }
   if (genesis !== undefined) return trustGenesis(readGenesis(genesis).genesis);
   if (trustedHash !== undefined) return { kind: 'block', hash: hashOf('--trusted-hash', trustedHash) };
@@ -49,8 +51,8 @@ function hashOf(option: string, text: string): Uint8Array {
 }
 
 /**
- * Judges something of a height by what is trusted.
- * @throws what `judge` throws; where others decided the height, with what to trust instead
+ * Runs a verification of a height against the root of trust.
+ * @throws what `judge` throws; if the validator set differs, the message says what to trust instead
  */
 export function judged<T>(height: bigint, trust: Trust, { genesis }: TrustFlags, judge: () => T): T {
   try {
@@ -60,10 +62,10 @@ export function judged<T>(height: bigint, trust: Trust, { genesis }: TrustFlags,
     if (!isOfOthers || trust.kind === 'block') throw error;
     const whose =
       genesis !== undefined
-        ? 'those of the genesis file: they changed since then, or the proof is forged. Give an earlier proof that you ' +
-          'verified as --trusted-header, or the hash of the block, from someone you trust, as --trusted-hash'
-        : 'those that you trust: they changed in between, or the proof is forged. Verify a proof of the height first at ' +
-          'which they changed, or give the hash of the block, from someone you trust, as --trusted-hash';
+        ? 'those of the genesis file: the set has changed, or the proof is forged. Pass an earlier proof that you ' +
+          'verified as --trusted-header, or a block hash from a trusted source as --trusted-hash'
+        : 'those that you trust: the set has changed, or the proof is forged. First verify a proof of the height at ' +
+          'which it changed, or pass a block hash from a trusted source as --trusted-hash';
     throw new CodedError(
       (error as CodedError).code,
       `the validators of height ${height} are not ${whose}`,
@@ -80,7 +82,7 @@ export async function readProof(file: string): Promise<StateProof> {
   const refusal = nodeErrorSchema.safeParse(json);
   if (!refusal.success) return parseStateProof(json);
   const { code, message } = refusal.data;
-  throw new CodedError(code, `${nameOf(file)} has no proof but what a node said instead: ${message}`);
+  throw new CodedError(code, `${nameOf(file)} contains an error response from a node, not a proof: ${message}`);
 }
 
 /** @throws FILE_UNUSABLE, PROOF_TOO_LARGE */
@@ -94,7 +96,7 @@ async function readBytes(file: string): Promise<Uint8Array> {
       if (bytes > MAX_PROOF_BYTES) {
         throw new CodedError(
           'PROOF_TOO_LARGE',
-          `${nameOf(file)} has more than ${MAX_PROOF_BYTES} bytes: it is no proof`,
+          `${nameOf(file)} is too large to be a proof (more than ${MAX_PROOF_BYTES} bytes)`,
         );
       }
     }

@@ -100,7 +100,7 @@ describe('potoroo verify', () => {
     assert.equal(status, 0, stderr);
     assert.match(stdout, new RegExp(`^address +${toHex(address)}$`, 'm'));
     assert.match(stdout, new RegExp(`^amount +${10n ** 30n}$`, 'm'));
-    assert.match(stdout, /^verified +the proof holds$/m);
+    assert.match(stdout, /^verified +the proof is valid$/m);
     const json = verify(['2.json', '--genesis', 'genesis.json', '--json']);
     const { verified, height, decoded, network_id } = JSON.parse(json.stdout);
     assert.deepEqual([verified, height, network_id], [true, 2, TEST_NETWORK]);
@@ -157,7 +157,7 @@ describe('potoroo verify', () => {
     assert.equal(verify(['6.json', '--trusted-header', '4.json']).status, 0);
     const skipped = verify(['6.json', '--trusted-header', '2.json']);
     refused(skipped, 'LIGHT_VALIDATORS_UNKNOWN');
-    assert.match(skipped.stderr, /the height first at which they changed/);
+    assert.match(skipped.stderr, /First verify a proof of the height at which it changed/);
     refused(verify(['2.json', '--trusted-header', '4.json']), 'LIGHT_HEADER_INVALID');
   });
 

@@ -13,31 +13,33 @@ interface Flags extends TrustFlags {
 
 export function verifyCommand(): Command {
   return new Command('verify')
-    .description('Check a proof of the state without asking anybody; exit code 0 only if it holds')
-    .argument('<proof>', 'file with the answer of a /v1/proof route; - reads standard input')
-    .option('--genesis <file>', 'trust the validators of this genesis file: enough while they are the same')
-    .option('--trusted-header <file>', 'trust the header in this proof, which you verified before')
-    .option('--trusted-hash <hash>', 'trust the block with this hash: that of the proof')
-    .option('--validators-hash <hash>', 'trust validators by the hash of their set, which headers name')
-    .option('--network-id <id>', 'with --validators-hash: the proof must be of this network')
-    .option('--json', 'answer in JSON', false)
+    .description('Verify a state proof offline; exits with 0 only if it is valid')
+    .argument('<proof>', 'file with the response of a /v1/proof route; - reads standard input')
+    .option('--genesis <file>', 'trust the validator set in this genesis file; works until the set changes')
+    .option('--trusted-header <file>', 'trust the header in this previously verified proof')
+    .option('--trusted-hash <hash>', 'trust this hash for the block of the proof')
+    .option('--validators-hash <hash>', 'trust the validator set with this hash (val_set_hash in headers)')
+    .option('--network-id <id>', 'with --validators-hash: require this network ID')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Exactly one thing has to be trusted, and it must not come from whoever gave you the proof. From there on all is checked:
-that the trusted validators signed the header, that its tries make its state hash, and that the trie holds the value, or
-nothing at the key. A genesis file proves nothing of heights after its validators changed. Then verify a proof of the very
-height that changed them first (its val_set_hash and next_val_set_hash differ), and give that as --trusted-header; or
-compare the hash of the block with somebody you trust.
+Specify exactly one root of trust, and get it from a different source than the proof. The command checks
+that the trusted validators signed the header, that the trie roots match its state hash, and that the trie
+contains the value (or no value) at the key.
+
+A genesis file cannot verify heights after the validator set changed. In that case, first verify a proof of the
+height that changed the set (its val_set_hash and next_val_set_hash differ) and pass it as --trusted-header.
+Alternatively, get the block hash from a source that you trust.
 
 Examples:
   $ potoroo verify proof.json --genesis genesis.json
   $ potoroo verify later.json --trusted-header proof.json
   $ potoroo verify - --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201 --json < proof.json
 
-With --json a proof that does not hold is answered, too: {"verified":false,"code":...,"message":...}.
+With --json, an invalid proof prints {"verified":false,"code":...,"message":...}.
 
-A proof comes from a node:
+Get a proof from a node:
   $ curl -s http://127.0.0.1:50832/v1/proof/account -H 'content-type: application/json' \\
       -d '{"address": "0554f492a74730076d738a63bf7a4a8e581dbc15"}' > proof.json
 `,
@@ -79,5 +81,5 @@ function show(proven: Proven): void {
   // A parameter has a height of its own, that of its last change.
   const named = values.map(([name, value]) => [Object.hasOwn(rest, name) ? `value ${name}` : name, value] as const);
   for (const [name, value] of [...Object.entries(rest), ...named]) print(`${name.padEnd(17)}  ${value}`);
-  print('verified           the proof holds');
+  print('verified           the proof is valid');
 }

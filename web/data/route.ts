@@ -1,8 +1,8 @@
 import { plainHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
 /**
- * Addresses of the views: `#/VIEW/ID?page=N`. They stand behind the #, so that the page works below any path that a proxy gives
- * it, and a view that does not exist is no route of the API.
+ * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a proxy
+ * and never collides with an API route.
  */
 export interface Route {
   readonly view: string;
@@ -26,7 +26,7 @@ export function hrefOf(view: string, id: string | number | bigint = '', page = 1
   return page === 1 ? path : `${path}?page=${page}`;
 }
 
-/** Somebody may have typed it. */
+/** Tolerates malformed escapes in a typed URL. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -35,14 +35,14 @@ function decoded(text: string): string {
   }
 }
 
-/** Where a search leads; null: it looks like nothing that a chain has. */
+/** The route for a search term; null if the term has no known format. */
 export function searchTarget(typed: string): string | null {
   const text = typed.trim();
   const height = text.replace(/^#|[\s.,'’_]/g, '');
   if (/^\d{1,15}$/.test(height)) return hrefOf('block', BigInt(height));
   const hex = plainHex(text);
   if (/^[0-9a-f]{40}$/.test(hex)) return hrefOf('account', hex);
-  // Of a transaction or a block: the node knows.
+  // A transaction or block hash. The view asks the node which.
   if (/^[0-9a-f]{64}$/.test(hex)) return hrefOf('find', hex);
   if (/^[a-z]+(?:_[a-z]+)+$/.test(text)) return hrefOf('parameters', text);
   return null;

@@ -5,7 +5,7 @@ import { ApiError } from './asking.ts';
 /** File of the light client, beside this one. The build knows its name. */
 declare const LIGHT_CLIENT: string;
 
-/** What a browser believes of a network: the header that it verified last, and since when it goes on from one to the next. */
+/** The last header that this browser verified on a network, and when its chain of trust started. */
 export interface Trusted {
   /** Canonical bytes, hex. */
   readonly header: string;
@@ -35,8 +35,8 @@ export function proofOf(address: string): Promise<ProofDocument> {
 }
 
 /**
- * Has the light client check a proof, on a thread of its own. What it believed then is what the next one is judged by.
- * @param blockHash of the block of the proof, from somebody who is trusted; empty: the last header, or genesis
+ * Verifies a proof in a worker. Its header becomes the root of trust for the next proof.
+ * @param blockHash trusted hash of the proof's block; empty to use the last verified header, or genesis
  * @throws ApiError with the code of the light client
  */
 export async function verify(address: string, proof: ProofDocument, blockHash: string): Promise<Proven> {

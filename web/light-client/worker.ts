@@ -15,8 +15,8 @@ import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 
 /**
- * The light client in a browser, on a thread of its own: the very library that programs use (docs/develop/light-client.md). It
- * answers one question.
+ * Runs the light client library (docs/develop/light-client.md) in a web worker. Each worker
+ * verifies one proof.
  */
 
 /** Names of the files of kernels beside this one, by those of the build. */
@@ -37,7 +37,7 @@ export interface Question {
 export interface Proven {
   /** uPOKT. */
   readonly amount: string;
-  /** Canonical bytes of the header that is believed now, hex. */
+  /** Canonical bytes of the newly trusted header, hex. */
   readonly header: string;
   readonly state_hash: string;
   /** Root of the trie of accounts. */

@@ -14,7 +14,8 @@ interface ChartProps {
 }
 
 const HEIGHT_px = 132;
-const LABEL_MARGIN_S = 24;
+/** Labels of the time axis, in seconds before the right edge. */
+const X_LABELS_S = [100, 60, 20];
 const CHARACTER_PX = 7;
 /** Whole steps only: fractions would round to the same label. */
 const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
@@ -78,10 +79,9 @@ function optionsOf(width: number, range: () => [number, number], text: (value: n
       {
         ...axis,
         size: 22,
-        space: 95,
         grid: { show: false },
-        // A label at the right edge would be cut.
-        values: (_plot, ticks) => ticks.map((at) => (range()[1] - at < LABEL_MARGIN_S ? '' : clockTime(at * 1_000))),
+        splits: () => X_LABELS_S.map((age) => range()[1] - age),
+        values: () => X_LABELS_S.map((age) => `−${age} s`),
       },
       {
         ...axis,

@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../../runtime/protocol.ts';
 
-/** The HTTP API. It is talked to over HTTP only; no actor sends to it. */
+/** The HTTP API. It serves HTTP clients only and accepts no messages from other actors. */
 export const rpcProtocol = defineProtocol('rpc', {});
 export type RpcProtocol = typeof rpcProtocol;

@@ -1,12 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
-/** Admits work up to a limit, counted in pieces or bytes, and refuses the rest at once: there is no queue. */
+/** Limits concurrent work, counted in items or bytes. Excess work is rejected immediately, never queued. */
 export class Gate {
   #used = 0;
   readonly #limit: number;
   readonly #key: string;
 
-  /** @param key configuration key of the limit, named to whoever is refused */
+  /** @param key configuration key of the limit, named in the error message */
   constructor(limit: number, key: string) {
     this.#limit = limit;
     this.#key = key;
@@ -16,11 +16,11 @@ export class Gate {
     return this.#used;
   }
 
-  /** Takes a share and returns what gives it back; giving back twice counts once. @throws RPC_BUSY */
+  /** Reserves capacity and returns an idempotent release function. @throws RPC_BUSY */
   enter(cost = 1): () => void {
-    // A single piece over the limit passes when nothing else is in work: it could otherwise never pass.
+    // An item larger than the limit is admitted when nothing else is in flight. Otherwise it could never run.
     if (this.#used > 0 && this.#used + cost > this.#limit) {
-      throw new CodedError('RPC_BUSY', `too much in work (${this.#key} is ${this.#limit}): repeat shortly`, {
+      throw new CodedError('RPC_BUSY', `Too many requests in flight (${this.#key} = ${this.#limit}). Retry shortly.`, {
         limit: this.#limit,
       });
     }
@@ -32,7 +32,7 @@ export class Gate {
     };
   }
 
-  /** Runs a piece of work inside the gate. @throws RPC_BUSY */
+  /** Runs work within the limit. @throws RPC_BUSY */
   async run<T>(work: () => Promise<T>): Promise<T> {
     const leave = this.enter();
     try {

@@ -9,25 +9,25 @@ const death = z.strictObject({
   report: z.string().nullable().describe('Name of its crash report.'),
 });
 
-/** A part of the node; null: it has no present life. */
+/** An actor's statistics. Values are null while it is not running. */
 export const actorFigures = z.strictObject({
   name: z.string(),
   group: z.string(),
   phase: z.string().describe('starting, readying, running, waiting, resting, down or ended.'),
   restarts: z.int(),
-  uptime_s: figure('Of its present life.'),
-  recovery_ms: figure('From its last death until it served again.'),
+  uptime_s: figure('Time since the actor last started.'),
+  recovery_ms: figure('Time from the last crash until the actor was ready again.'),
   last_death: death.nullable(),
-  mailbox: figure('Messages that wait for their handlers.'),
-  delay_ms: figure('Longest delay of its event loop in the last seconds.'),
-  cpu: figure('Processor cores in use, over the last ten seconds.'),
+  mailbox: figure('Queued messages.'),
+  delay_ms: figure('Maximum recent event loop delay.'),
+  cpu: figure('CPU cores in use, averaged over the last ten seconds.'),
   memory_bytes: figure('Heap and external memory.'),
   heap_bytes: figure('V8 heap in use.'),
   external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
 });
 export const actorsOfNodeAnswer = z
   .strictObject({ actors: z.array(actorFigures) })
-  .describe('Parts of the node, in start order. Extension of V1.');
+  .describe('Actors of the node, in start order. Extension of V1.');
 
 const historySample = z.strictObject({
   time_ms: z.int().describe("The node's clock, in ms since the epoch."),

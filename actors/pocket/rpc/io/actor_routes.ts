@@ -23,7 +23,7 @@ export function actorRoutes(app: FastifyInstance, queries: Queries): void {
       {
         schema: {
           tags: ['query'],
-          summary: `All of type ${type} at a height, whatever their status, by page.`,
+          summary: `List actors of type ${type} at a height, in any status.`,
           body: heightPageRequest,
           response: { 200: actorsAnswer(many), ...FAILURES },
         },
@@ -41,7 +41,7 @@ export function actorRoutes(app: FastifyInstance, queries: Queries): void {
       {
         schema: {
           tags: ['query'],
-          summary: `One of type ${type} at a height.`,
+          summary: `Get an actor of type ${type} at a height.`,
           body: addressHeightRequest,
           response: { 200: actorAnswer, ...FAILURES },
         },

@@ -47,7 +47,7 @@ export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
     {
       schema: {
         tags: ['client'],
-        summary: 'Submit one transaction. On 503 and 504 submit the same bytes again.',
+        summary: 'Submit one transaction. After a 503 or 504, resubmit the same bytes.',
         body: broadcastRequest,
         response: { 200: submitAnswer, ...FAILURES },
       },
@@ -60,7 +60,7 @@ export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
       bodyLimit: parts.maxBodyBytes,
       schema: {
         tags: ['client'],
-        summary: 'Submit up to 1000 transactions. On 503 and 504 submit the same bytes again. Extension of V1.',
+        summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
         body: broadcastBatchRequest,
         response: { 200: submitBatchAnswer, ...FAILURES },
       },

@@ -76,7 +76,7 @@ export class Database {
 }
 
 function silent(limit_ms: number): CodedError {
-  return new CodedError('DATABASE_UNAVAILABLE', `the database did not answer within ${limit_ms} ms: repeat later`);
+  return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limit_ms} ms: retry later`);
 }
 
 /** SQLSTATE of the statement timeout, and of a transaction timeout that the server has besides. */
@@ -91,10 +91,10 @@ function databaseError(error: unknown): unknown {
   if (error instanceof CodedError) return error;
   const { code, message } = toErrorRecord(error);
   if (TIMEOUTS.includes(code)) {
-    return new CodedError('QUERY_TIMEOUT', 'the query ran longer than rpc.statement_timeout_ms: ask for less');
+    return new CodedError('QUERY_TIMEOUT', 'the query ran longer than rpc.statement_timeout_ms: request less data');
   }
   if (error instanceof Refusal || AWAY.test(code)) {
-    return new CodedError('DATABASE_UNAVAILABLE', `the database is not available (${code}): repeat later`, {
+    return new CodedError('DATABASE_UNAVAILABLE', `the database is not available (${code}): retry later`, {
       code,
       message,
     });

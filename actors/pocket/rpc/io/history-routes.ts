@@ -14,7 +14,7 @@ function about(summary: string, body: z.ZodType, answer: z.ZodType) {
   return { schema: { tags: ['query'], summary, body, response: { 200: answer, ...FAILURES } } };
 }
 
-/** Routes for those who leaf through the chain, the latest first. */
+/** Paginated routes for explorers. */
 export function historyRoutes(
   app: FastifyInstance,
   database: Database,
@@ -33,11 +33,7 @@ export function historyRoutes(
 
   app.post<{ Body: z.infer<typeof blocksRequest> }>(
     '/v1/query/blocks',
-    about(
-      'Blocks without their contents, by page, with who signed them. Extension of V1.',
-      blocksRequest,
-      blocksAnswer,
-    ),
+    about('List block summaries with their signers. Extension of V1.', blocksRequest, blocksAnswer),
     async ({ body: { page, per_page, sort } }) => {
       const { blocks_from, latest } = await queries.extent();
       const total_blocks = Number(latest - blocks_from) + 1;
@@ -53,18 +49,18 @@ export function historyRoutes(
   );
   app.post<{ Body: z.infer<typeof latestRequest> }>(
     '/v1/query/txs',
-    about('The latest committed transactions, by page. Extension of V1.', latestRequest, accountTxsAnswer),
+    about('List committed transactions, newest first. Extension of V1.', latestRequest, accountTxsAnswer),
     ({ body }) => transactions(null, body),
   );
   app.post<{ Body: z.infer<typeof historyRequest> }>(
     '/v1/query/account_txs',
-    about('The latest transactions that an account sent or received, by page.', historyRequest, accountTxsAnswer),
+    about('List the transactions that an account sent or received, newest first.', historyRequest, accountTxsAnswer),
     ({ body: { address, ...page } }) => transactions(address, page),
   );
   app.post<{ Body: z.infer<typeof historyRequest> }>(
     '/v1/query/balances',
     about(
-      'Balances that an account had, by page: one for each block that changed it. Extension of V1.',
+      'List the balance history of an account: one entry per block that changed it. Extension of V1.',
       historyRequest,
       balancesAnswer,
     ),

@@ -19,7 +19,7 @@ import { RPC_ERRORS } from '../errors.ts';
 import type { Figures } from './live/figures.ts';
 import type { Recorder } from './live/recorder.ts';
 
-/** Reports are files: however many ask, they are read once a second. */
+/** Report files are read at most once per second. */
 const CACHE_MS = 1_000;
 
 interface InsideParts {
@@ -31,7 +31,7 @@ interface InsideParts {
   readonly crashes: string;
 }
 
-/** Routes about the node from inside, for its operator: how its actors are, and what they died of. */
+/** Diagnostic routes for the operator: actor status, recent figures and crash reports. */
 export function insideRoutes(app: FastifyInstance, { clock, config, figures, recorder, crashes }: InsideParts): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const onRequest = async ({ headers }: FastifyRequest): Promise<void> => {
@@ -44,20 +44,16 @@ export function insideRoutes(app: FastifyInstance, { clock, config, figures, rec
     schema: { tags: ['node'], summary, response: { 200: answer, 403: errorAnswer, 503: errorAnswer } },
   });
 
-  app.get(
-    '/v1/node/actors',
-    about('How the parts of the node are. Extension of V1.', actorsOfNodeAnswer),
-    async () => ({
-      actors: await figures.actors(),
-    }),
-  );
+  app.get('/v1/node/actors', about('Get the status of each actor. Extension of V1.', actorsOfNodeAnswer), async () => ({
+    actors: await figures.actors(),
+  }));
   app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyAnswer), async () => ({
     samples: await recorder.history(),
   }));
-  app.get('/v1/node/crashes', about('Crash reports that are kept. Extension of V1.', crashesAnswer), () => reports());
+  app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesAnswer), () => reports());
   app.get<{ Params: { name: string } }>(
     '/v1/node/crashes/:name',
-    about('One crash report, without secrets. Extension of V1.', crashAnswer),
+    about('Get a crash report, with secrets redacted. Extension of V1.', crashAnswer),
     async ({ params }) => reportOf(crashes, params.name),
   );
 }
@@ -81,7 +77,7 @@ function reportOf(directory: string, name: string): unknown {
     return redacted(readRecord(directory, name, crashReportSchema).content);
   } catch (error) {
     const code = toErrorRecord(error).code as keyof typeof RPC_ERRORS;
-    // What it says besides is where the home of the node is.
+    // The original message would reveal the path of the home directory.
     throw code in RPC_ERRORS ? new CodedError(code, RPC_ERRORS[code]) : error;
   }
 }

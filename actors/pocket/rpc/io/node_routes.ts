@@ -38,7 +38,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
     {
       schema: {
         tags: ['node'],
-        summary: 'Liveness, readiness, and what is missing. Answers 200 while the node lives.',
+        summary: 'Get liveness, readiness and current problems. Returns 200 as long as the node runs.',
         response: { 200: healthAnswer },
       },
     },
@@ -49,7 +49,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
     {
       schema: {
         tags: ['node'],
-        summary: 'Readiness: 200 if the node follows the chain, else 503. Extension of V1.',
+        summary: 'Readiness probe. Returns 200 if the node is ready, otherwise 503. Extension of V1.',
         response: { 200: healthAnswer, 503: healthAnswer },
       },
     },
@@ -63,7 +63,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
     {
       schema: {
         tags: ['node'],
-        summary: 'Version of the software.',
+        summary: 'Get the software version.',
         response: { 200: { description: 'Version.', content: { 'text/plain': { schema: { type: 'string' } } } } },
       },
       // The one answer that is not JSON.
@@ -77,7 +77,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
     {
       schema: {
         tags: ['node'],
-        summary: 'Software version and Git commit. Extension of V1.',
+        summary: 'Get the software version and Git commit. Extension of V1.',
         response: { 200: buildAnswer },
       },
     },
@@ -89,7 +89,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
     {
       schema: {
         tags: ['consensus'],
-        summary: 'Height, round and step.',
+        summary: 'Get the consensus height, round and step.',
         response: { 200: consensusStateAnswer, 503: errorAnswer },
       },
     },
@@ -101,7 +101,11 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
   app.get(
     '/v1/p2p/peers',
     {
-      schema: { tags: ['p2p'], summary: 'Peers. Extension of V1.', response: { 200: peersAnswer, 503: errorAnswer } },
+      schema: {
+        tags: ['p2p'],
+        summary: 'List peers. Extension of V1.',
+        response: { 200: peersAnswer, 503: errorAnswer },
+      },
     },
     async () => {
       const answer = await peers();
@@ -119,7 +123,7 @@ function genesisRoute(app: FastifyInstance, genesis: string): void {
     {
       schema: {
         tags: ['node'],
-        summary: 'The genesis file, byte for byte; its SHA-256 is the ETag. Extension of V1.',
+        summary: 'Get the genesis file, byte for byte. The ETag is its SHA-256. Extension of V1.',
         response: {
           200: { description: 'Genesis file.', content: { 'application/json': { schema: { type: 'object' } } } },
         },

@@ -67,6 +67,6 @@ async function send(
 }
 
 function missing(name: string): CodedError {
-  const hint = name === 'index.html' ? 'the page is not built: run `npm run build`' : 'load the page anew';
+  const hint = name === 'index.html' ? 'the page is not built: run `npm run build`' : 'reload the page';
   return new CodedError('ROUTE_NOT_FOUND', `the web page has no file ${name}: ${hint}`);
 }

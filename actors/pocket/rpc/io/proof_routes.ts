@@ -22,7 +22,7 @@ const FAILURES = { 400: errorAnswer, 404: errorAnswer, 410: errorAnswer, 503: er
 
 /** Schema of a proof route. */
 function about(summary: string, body: z.ZodType) {
-  const text = `${summary} \`potoroo verify\` checks the answer without a node. Extension of V1.`;
+  const text = `${summary} \`potoroo verify\` verifies the response offline. Extension of V1.`;
   return { schema: { tags: ['proof'], summary: text, body, response: { 200: stateProofJsonSchema, ...FAILURES } } };
 }
 
@@ -37,12 +37,12 @@ export function proofRoutes(app: FastifyInstance, persistence: Peer<PersistenceP
 
   app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
     '/v1/proof/account',
-    about('An account at a height, with its proof.', addressHeightRequest),
+    about('Get an account at a height, with its proof.', addressHeightRequest),
     ({ body }) => prove({ height: body.height, tree: 'account', key: fromHex(body.address) }),
   );
   app.post<{ Body: z.infer<typeof actorHeightRequest> }>(
     '/v1/proof/actor',
-    about('A staked actor at a height, with its proof.', actorHeightRequest),
+    about('Get a staked actor at a height, with its proof.', actorHeightRequest),
     ({ body }) => {
       const { tree } = ACTOR_KINDS.find(({ name }) => name === body.actor_type)!;
       return prove({ height: body.height, tree, key: fromHex(body.address) });
@@ -50,7 +50,7 @@ export function proofRoutes(app: FastifyInstance, persistence: Peer<PersistenceP
   );
   app.post<{ Body: z.infer<typeof claimHeightRequest> }>(
     '/v1/proof/claim',
-    about('A claim that is not settled at a height, with its proof.', claimHeightRequest),
+    about('Get an open claim at a height, with its proof.', claimHeightRequest),
     ({ body: { servicer, application, service, session_height: sessionHeight, height } }) => {
       const place = { servicer: fromHex(servicer), application: fromHex(application), service, sessionHeight };
       return prove({ height, tree: 'claim', key: claimKey(place) });
@@ -58,12 +58,12 @@ export function proofRoutes(app: FastifyInstance, persistence: Peer<PersistenceP
   );
   app.post<{ Body: z.infer<typeof sessionHeightRequest> }>(
     '/v1/proof/session',
-    about('A session that is not settled at a height, with its proof.', sessionHeightRequest),
+    about('Get an unsettled session at a height, with its proof.', sessionHeightRequest),
     ({ body }) => prove({ height: body.height, tree: 'session', key: sessionKey(body.session_height) }),
   );
   app.post<{ Body: z.infer<typeof paramHeightRequest> }>(
     '/v1/proof/param',
-    about('A governance parameter at a height, with its proof.', paramHeightRequest),
+    about('Get a governance parameter at a height, with its proof.', paramHeightRequest),
     ({ body }) => prove({ height: body.height, tree: 'params', key: new TextEncoder().encode(body.param_name) }),
   );
 }

@@ -46,19 +46,19 @@ export function queryRoutes(app: FastifyInstance, queries: Queries, utility: Pee
 }
 
 function chainRoutes(app: FastifyInstance, queries: Queries): void {
-  app.get('/v1/query/height', about('Latest committed height.', heightAnswer), async () => ({
+  app.get('/v1/query/height', about('Get the latest committed height.', heightAnswer), async () => ({
     height: await queries.tip(),
   }));
   app.get<{ Querystring: z.infer<typeof hashesQuery> }>(
     '/v1/query/tx_hashes',
-    about('Block, state and transaction hashes of a range of heights. Extension of V1.', hashesAnswer, {
+    about('List block, state and transaction hashes for a range of heights. Extension of V1.', hashesAnswer, {
       querystring: hashesQuery,
     }),
     (request) => queries.hashes(request.query.from, request.query.to),
   );
   app.post<{ Body: z.infer<typeof blockRequest> }>(
     '/v1/query/block',
-    about('A block.', blockAnswer, { body: blockRequest }),
+    about('Get a block by height or hash.', blockAnswer, { body: blockRequest }),
     async ({ body: { height, hash } }) => {
       const block = hash === undefined ? await queries.block(height) : await queries.blockByHash(hash);
       return renderBlock(block.header, block.transactions, block.commitQc);
@@ -66,7 +66,7 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof heightPageRequest> }>(
     '/v1/query/block_txs',
-    about('Transactions of a block, by page.', blockTxsAnswer, { body: heightPageRequest }),
+    about('List the transactions of a block.', blockTxsAnswer, { body: heightPageRequest }),
     async ({ body }) => {
       const height = await queries.resolveBlock(body.height);
       const total_txs = await queries.transactionCount(height);
@@ -78,7 +78,7 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof hashRequest> }>(
     '/v1/query/tx',
-    about('A committed transaction.', txAnswer, { body: hashRequest }),
+    about('Get a committed transaction by hash.', txAnswer, { body: hashRequest }),
     async (request) => {
       const row = await queries.transaction(request.body.hash);
       return renderIndexed(row, await queries.fees(row.height));
@@ -89,7 +89,7 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
 function stateRoutes(app: FastifyInstance, queries: Queries): void {
   app.get(
     '/v1/query/all_chain_params',
-    about('Every governance parameter at the latest height.', paramsAnswer),
+    about('List all governance parameters at the latest height.', paramsAnswer),
     async () => {
       const rows = await queries.params();
       return rows.map((row) => ({ parameter_name: row.name, parameter_value: row.value }));
@@ -97,7 +97,7 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof paramHeightRequest> }>(
     '/v1/query/param',
-    about('A governance parameter at a height.', paramAnswer, { body: paramHeightRequest }),
+    about('Get a governance parameter at a height.', paramAnswer, { body: paramHeightRequest }),
     async ({ body }) => {
       const { value, height } = await queries.param(body.param_name, body.height);
       return { parameter_name: body.param_name, parameter_value: value, height };
@@ -105,12 +105,12 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof heightRequest> }>(
     '/v1/query/supported_chains',
-    about('Relay chains that a servicer serves at a height.', supportedChainsAnswer, { body: heightRequest }),
+    about('List the relay chains that have a servicer at a height.', supportedChainsAnswer, { body: heightRequest }),
     async ({ body }) => ({ supported_chains: await queries.supportedChains(body.height) }),
   );
   app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
     '/v1/query/account',
-    about('An account at a height.', accountAnswer, { body: addressHeightRequest }),
+    about('Get an account at a height.', accountAnswer, { body: addressHeightRequest }),
     async (request) => {
       const address = request.body.address;
       return { address, coins: [upokt(await queries.balance(address, request.body.height))] };
@@ -118,14 +118,14 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
     '/v1/query/balance',
-    about('A balance at a height.', balanceAnswer, { body: addressHeightRequest }),
+    about('Get a balance at a height.', balanceAnswer, { body: addressHeightRequest }),
     async (request) => ({
       balance: await queries.balance(request.body.address, request.body.height),
     }),
   );
   app.post<{ Body: z.infer<typeof heightRequest> }>(
     '/v1/query/supply',
-    about('Pools and sums at a height.', supplyAnswer, { body: heightRequest }),
+    about('Get pool balances and total supply at a height.', supplyAnswer, { body: heightRequest }),
     async (request) => {
       const { pools, accounts } = await queries.supply(request.body.height);
       const total = pools.reduce((sum, pool) => sum + BigInt(pool.amount), 0n);
@@ -141,7 +141,7 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
 function mempoolRoute(app: FastifyInstance, queries: Queries, utility: Peer<UtilityProtocol>): void {
   app.post<{ Body: z.infer<typeof pageRequest> }>(
     '/v1/query/unconfirmed_txs',
-    about('Transactions in the mempool, oldest first, by page.', unconfirmedTxsAnswer, { body: pageRequest }),
+    about('List the transactions in the mempool, oldest first.', unconfirmedTxsAnswer, { body: pageRequest }),
     async ({ body }) => {
       const { transactions, total } = await utility.ask('pending', { page: body.page, perPage: body.per_page });
       const { total_pages } = pageOf(body.page, body.per_page, total);

@@ -19,11 +19,11 @@ import { isWebSocketRequest } from './live/upgrades.ts';
 const SMALL_BODY_BYTES = 64 * 1024;
 /** Largest size of all headers together. */
 const HEADER_BYTES = 8 * 1024;
-/** Requests on one connection before it is closed, so that load balancers can move it. */
+/** Requests per connection. Closing it lets a load balancer rebalance. */
 const REQUESTS_PER_SOCKET = 10_000;
 /** Longest error text sent to a client. */
 const MESSAGE_LENGTH = 500;
-/** What a refused client waits before it repeats, in seconds. */
+/** The Retry-After header, in seconds. */
 const RETRY_AFTER_S = '1';
 const JSON_TYPE = 'application/json; charset=utf-8';
 
@@ -110,7 +110,7 @@ async function listenOn(app: FastifyInstance, config: RpcConfig, port: number): 
   }
 }
 
-/** Lets requests in work end, then cuts what is left. */
+/** Drains in-flight requests, then closes the remaining connections. */
 export async function close(app: FastifyInstance, { clock, config }: ServerParts): Promise<void> {
   const cancel = clock.after(config.drain_timeout_ms, () => app.server.closeAllConnections());
   await app.close();
@@ -122,7 +122,7 @@ const BODILESS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Its answer has no end: it has limits of its own, and takes nobody's place. */
+    /** A streaming route. It has its own limits and does not count as a request in flight. */
     readonly isLasting?: boolean;
   }
 }
@@ -181,7 +181,7 @@ function validator(schema: z.ZodType) {
   };
 }
 
-/** Codes of fastify that mean something to a client, with ours. */
+/** Maps Fastify's client errors to API codes. */
 const FASTIFY_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
   FST_ERR_CTP_INVALID_MEDIA_TYPE: 'UNSUPPORTED_MEDIA_TYPE',
   FST_ERR_CTP_BODY_TOO_LARGE: 'BODY_TOO_LARGE',
@@ -193,7 +193,7 @@ const FASTIFY_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
   FST_ERR_ASYNC_CONSTRAINT: 'BAD_HTTP',
 };
 
-/** Codes of other actors for what passes by itself, with ours. */
+/** Maps transient error codes of other actors to API codes. */
 const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
   INTAKE_FULL: 'BACKPRESSURE',
   JOURNAL_FULL: 'BACKPRESSURE',
@@ -211,7 +211,7 @@ function sendError(parts: ServerParts, reply: FastifyReply, error: unknown): Fas
     return sendRetryLater(reply, { code, message });
   }
   if (!reply.request.raw.complete) {
-    // Closed while its client still writes, a connection is reset, and takes the answer with it.
+    // Closing a connection while the client is still writing resets it, and the response is lost.
     if (isWorthDraining(reply.request, parts.config)) reply.removeHeader('connection');
     else reply.header('connection', 'close');
   }
@@ -228,7 +228,7 @@ function isWorthDraining({ headers }: FastifyRequest, { max_buffered_bytes }: Rp
   return declared <= max_buffered_bytes;
 }
 
-/** What of an error a client may see. Details of defects stay in the log. */
+/** The part of an error that a client may see. Details of internal errors go only to the log. */
 function clientError(error: unknown): { code: string; message: string } {
   const record = toErrorRecord(error);
   if (Object.hasOwn(RPC_ERRORS, record.code) && record.code !== INTERNAL_ERROR) return record;
@@ -243,7 +243,7 @@ function clientError(error: unknown): { code: string; message: string } {
   return { code: INTERNAL_ERROR, message: RPC_ERRORS.INTERNAL_ERROR };
 }
 
-/** Bytes that are no HTTP request never reach a route: the answer is written by hand. */
+/** Malformed HTTP never reaches a route, so the response is written directly to the socket. */
 function answerNonHttp(error: Error & { code?: string }, socket: Socket): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy();

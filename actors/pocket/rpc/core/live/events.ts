@@ -6,7 +6,7 @@ import { actorFigures } from '../node-answers.ts';
 export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;
 export type EventName = (typeof EVENTS)[number];
 
-/** Those about this node and not about the chain: not for strangers. */
+/** Diagnostic events. They describe this node, not the chain, and are not public. */
 export const ABOUT_THE_NODE: readonly EventName[] = ['actor', 'node'];
 
 const block = z
@@ -14,13 +14,17 @@ const block = z
     event: z.literal('block'),
     height: integer('Height.'),
     block_hash: hex('Hash of the block.'),
-    state_hash: hex('State after it.'),
+    state_hash: hex('State hash after the block.'),
     timestamp_ms: integer('Time of the block, ms since the epoch.'),
     proposer: hex('Address.'),
-    transactions: z.int().describe('How many it has.'),
+    transactions: z.int().describe('Number of transactions.'),
     size_bytes: z.int(),
-    round: z.int().describe('In which it was decided.'),
-    signers: z.int().describe('Validators whose votes decided it.'),
+    round: z.int().describe('Round in which the block was decided.'),
+    signers: z
+      .int()
+      .describe(
+        'Number of votes in the first quorum that this node received. `/v1/query/blocks` has the final signers.',
+      ),
   })
   .describe('A block was committed. The last event of its height.');
 
@@ -28,14 +32,14 @@ const transaction = z
   .strictObject({
     event: z.literal('transaction'),
     height: integer('Height.'),
-    index: z.int().describe('Place in the block.'),
+    index: z.int().describe('Index in the block.'),
     hash: hex('SHA3-256 of the transaction.'),
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),
-    recipient: hex('Receiver of a payment, offender of evidence, else empty.'),
-    amount: z.string().nullable().describe('uPOKT of a payment or stake, base 10.'),
-    code: z.int().describe('0, or the code with which it failed.'),
-    error: z.string().describe('Reason of a failure, else empty.'),
+    recipient: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
+    amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10.'),
+    code: z.int().describe('0 on success, otherwise the error code.'),
+    error: z.string().describe('Error message. Empty on success.'),
   })
   .describe('A transaction was committed.');
 
@@ -43,12 +47,12 @@ const staked = z.strictObject({ address: hex('20 bytes.'), staked_amount: z.stri
 const validators = z
   .strictObject({
     event: z.literal('validators'),
-    height: integer('Height whose block changed them; they decide from the next height on.'),
+    height: integer('Height of the block that changed the set. The new set applies from the next height.'),
     joined: z.array(staked),
     left: z.array(hex('Address.')),
-    changed: z.array(staked).describe('Those with another stake.'),
+    changed: z.array(staked).describe('Validators whose stake changed.'),
   })
-  .describe('Other validators decide from now on.');
+  .describe('The validator set changed.');
 
 const consensus = z
   .strictObject({
@@ -58,7 +62,7 @@ const consensus = z
     step: z.int().describe('1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE.'),
     leader: hex('Address.'),
   })
-  .describe('Consensus entered a step. One at the beginning.');
+  .describe('Consensus entered a step. The current step is also sent on connection.');
 
 const actor = z
   .strictObject({
@@ -66,10 +70,10 @@ const actor = z
     name: z.string(),
     group: z.string(),
     phase: z.string().describe('starting, readying, running, waiting, resting, down or ended.'),
-    reason: z.string().describe('Code of its last death, or empty.'),
+    reason: z.string().describe('Error code of its last crash, or empty.'),
     restarts: z.int(),
   })
-  .describe('A part of the node is in another phase or another life. All of them at the beginning.');
+  .describe('An actor changed phase or restarted. One event per actor is also sent on connection.');
 
 const node = z
   .strictObject({
@@ -90,17 +94,17 @@ const node = z
       .number()
       .nullable()
       .describe("Time from the latest block's timestamp until this node committed it. Null during sync."),
-    memory_bytes: z.int().describe('Of the whole process.'),
+    memory_bytes: z.int().describe('Resident memory of the process.'),
     actors: z.array(actorFigures),
   })
-  .describe('Once a second: how the node is. null: not known at the moment.');
+  .describe('Node status, sent every second. Unknown values are null.');
 
 const end = z
   .strictObject({
     event: z.literal('end'),
     code: z.string(),
     message: z.string(),
-    from: integer('Height to go on from.').nullable(),
+    from: integer('Height to resume from.').nullable(),
   })
   .describe('The node closes the subscription.');
 

@@ -6,15 +6,17 @@ import type { TransactionFilter } from './wish.ts';
 const events = z
   .string()
   .transform((text) => text.split(',') as EventName[])
-  .refine((names) => names.every((name) => EVENTS.includes(name)), { error: `must be of ${EVENTS.join(', ')}` })
-  .meta({ type: 'string', description: `Some of ${EVENTS.join(', ')}, by commas.`, default: 'block' });
+  .refine((names) => names.every((name) => EVENTS.includes(name)), {
+    error: `must be a comma-separated list of ${EVENTS.join(', ')}`,
+  })
+  .meta({ type: 'string', description: `Comma-separated list of ${EVENTS.join(', ')}.`, default: 'block' });
 
 /** What a client subscribes to. */
 export const subscribeQuery = z
   .strictObject({
     events: events.optional(),
-    from: queryHeight('First height whose events are sent; left out: the next.').optional(),
-    sender: hexOf(20, 'Only transactions of this signer.').optional(),
+    from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
+    sender: hexOf(20, 'Only transactions from this signer.').optional(),
     recipient: hexOf(20, 'Only transactions to this address.').optional(),
     type: z
       .string()
@@ -23,7 +25,7 @@ export const subscribeQuery = z
       .describe('Only transactions of this message type.'),
   })
   .refine((query) => query.events === undefined || query.events.includes('transaction') || !isFiltered(query), {
-    error: 'must have transaction where sender, recipient or type is given',
+    error: 'must include transaction when sender, recipient or type is given',
     path: ['events'],
   })
   .transform((query) => ({ ...query, events: query.events ?? [isFiltered(query) ? 'transaction' : 'block'] }));

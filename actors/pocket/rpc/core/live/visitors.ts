@@ -2,15 +2,15 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 
 const IPV4 = /^\d+\.\d+\.\d+\.\d+$/;
 
-/** Who asks, as the headers of a request tell. */
+/** The Host and Origin headers of a request. */
 export interface Visitor {
   readonly host: string | undefined;
   readonly origin: string | undefined;
 }
 
 /**
- * Keeps web pages of strangers away from what a browser would show them: a WebSocket asks for no permission by CORS, and a
- * name that was pointed at 127.0.0.1 makes a foreign page one of this very host. A program sends no Origin and is not kept.
+ * Rejects foreign web pages. CORS does not apply to WebSockets, and DNS rebinding can make a foreign page look
+ * same-origin. Clients other than browsers send no Origin header and are accepted.
  * @param allowed `rpc.cors_origins`
  * @throws ORIGIN_FORBIDDEN
  */
@@ -18,21 +18,21 @@ export function checkPage({ host, origin }: Visitor, allowed: readonly string[])
   if (origin === undefined || allowed.includes('*') || allowed.includes(origin)) return;
   const isOwn = URL.canParse(origin) && new URL(origin).host === hostOf(host)?.host;
   if (isOwn && isKnown(host, allowed)) return;
-  throw forbidden(`web pages of ${origin} may not do this: name it in rpc.cors_origins of the node`);
+  throw forbidden(`Origin ${origin} is not allowed. Add it to rpc.cors_origins.`);
 }
 
 /**
- * Checks that a request for what concerns this node alone names the node as its operator would.
+ * Protects node diagnostics from DNS rebinding by checking the Host header.
  * @throws ORIGIN_FORBIDDEN
  */
 export function checkHost({ host }: Visitor, allowed: readonly string[]): void {
   if (allowed.includes('*') || isKnown(host, allowed)) return;
   throw forbidden(
-    `the node does not know itself as ${host}: ask by its IP address, or name the page in rpc.cors_origins`,
+    `Host ${host} is not allowed. Use the node's IP address, or add the page's origin to rpc.cors_origins.`,
   );
 }
 
-/** An IP address, a name without a dot, which nobody can have in public, or a host of an allowed page. */
+/** True for an IP address, a name without a dot (which cannot be registered publicly), or the host of an allowed origin. */
 function isKnown(host: string | undefined, allowed: readonly string[]): boolean {
   const url = hostOf(host);
   if (url === null) return false;

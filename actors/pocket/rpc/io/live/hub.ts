@@ -15,7 +15,7 @@ import type { Figures } from './figures.ts';
 import { framed, type Transport } from './frames.ts';
 import { type Outlet, Subscriber } from './subscriber.ts';
 
-/** How often clients are looked at, and told how the node is. */
+/** Interval of liveness checks and `node` events. */
 const TICK_ms = 1_000;
 /** Proxies close connections that are silent for a minute or less. */
 const TICKS_PER_BEAT = 15;
@@ -29,11 +29,11 @@ interface HubParts {
   readonly figures: Figures;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly maxWaiting_bytes: number;
-  /** At stop: time for clients to take leave. */
+  /** Time for clients to disconnect during shutdown. */
   readonly drain_ms: number;
 }
 
-/** What a step of consensus is told with. */
+/** A consensus step. */
 interface Step {
   readonly height: bigint;
   readonly round: number;
@@ -41,7 +41,7 @@ interface Step {
   readonly leader: string;
 }
 
-/** Everybody who follows the node. Each thing is looked up and encoded once, however many want it, and not at all for nobody. */
+/** All subscribers. Each event is loaded and encoded once, and only if someone has subscribed to it. */
 export class Hub {
   readonly #parts: HubParts;
   readonly #feed: Feed;
@@ -58,7 +58,7 @@ export class Hub {
 
   /** Serves a client until it leaves or is cut off. @param next first height that it gets */
   async join(wish: Wish, outlet: Outlet, next: bigint): Promise<void> {
-    // It left while it was being let in.
+    // The client disconnected during the handshake.
     if (outlet.socket.destroyed) return;
     const { clock, metrics, maxWaiting_bytes } = this.#parts;
     const subscriber: Subscriber = new Subscriber({
@@ -70,7 +70,7 @@ export class Hub {
     });
     this.#subscribers.add(subscriber);
     metrics.subscribers.set(this.#subscribers.size);
-    // The node began to stop while it was being let in.
+    // Shutdown started during the handshake.
     if (this.#isClosed) return this.close();
     if (this.#subscribers.size === 1) this.#tickSoon();
     subscriber.heard(this.#tip);
@@ -107,7 +107,7 @@ export class Hub {
     this.#tell({ event: 'actor', name, group, phase, reason, restarts });
   }
 
-  /** Takes leave of everybody: the node stops. */
+  /** Ends all subscriptions for shutdown. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTick();
@@ -124,7 +124,7 @@ export class Hub {
     this.#feed.clear();
   }
 
-  /** What changes seldom, or in a moment, is told at the beginning, too. */
+  /** Sends the current state to a new subscriber. */
   async #greet(subscriber: Subscriber): Promise<void> {
     const { consensus, figures, state } = this.#parts;
     const say = (event: LiveEvent): void => subscriber.send(framed(subscriber.transport, event));
@@ -144,9 +144,9 @@ export class Hub {
     await Promise.all([...subscriber.wish.events].map((event) => greetings[event]?.().catch(this.#passes)));
   }
 
-  /** A part of the node restarts, or is busy: the next second brings the next try. */
+  /** An actor or the database is restarting or busy. The next tick retries. */
   readonly #passes = (error: unknown): void => {
-    this.#parts.log.debug({ error: toErrorRecord(error) }, 'subscribers are told less for a moment');
+    this.#parts.log.debug({ error: toErrorRecord(error) }, 'skipped an update for subscribers');
   };
 
   #isWanted(event: EventName): boolean {
@@ -179,11 +179,11 @@ export class Hub {
     for (const subscriber of this.#subscribers) {
       waiting_bytes += subscriber.waiting_bytes;
       subscriber.look(isBeat);
-      // What it could not be told before, because the database was away.
+      // Retries heights that could not be loaded while the database was unavailable.
       subscriber.heard(this.#tip);
     }
     metrics.subscriberBytes.set(waiting_bytes);
-    // Consensus tells of new heights; where it is silent, the database is asked.
+    // Consensus reports new heights. Polling the database covers lost reports.
     this.knownTip().catch(this.#passes);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});
     if (this.#isWanted('node')) figures.node().then((event) => this.#tell(event), this.#passes);

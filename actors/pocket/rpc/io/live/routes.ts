@@ -18,12 +18,13 @@ import { SUBSCRIBE_PATH, Upgrades } from './upgrades.ts';
 type Query = z.infer<typeof subscribeQuery>;
 
 const ANSWER = {
-  description: 'Server-sent events, each with one of these as its data. A WebSocket gets the same, one JSON text each.',
+  description:
+    'Server-sent events whose data is one of these objects. A WebSocket receives each object as one text message.',
   content: { 'text/event-stream': { schema: liveEvent } },
 };
 const FAILURES = { 400: errorAnswer, 403: errorAnswer, 404: errorAnswer, 503: errorAnswer };
 
-/** The route of those who follow the node. */
+/** The subscription route. */
 export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
   const upgrades = new Upgrades(app);
   const gate = new Gate(config.max_subscribers, 'rpc.max_subscribers');
@@ -31,12 +32,12 @@ export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, qu
   app.get<{ Querystring: Query }>(
     SUBSCRIBE_PATH,
     {
-      // A request for the head alone would never end.
+      // A HEAD request would never finish.
       exposeHeadRoute: false,
       config: { isLasting: true },
       schema: {
         tags: ['node'],
-        summary: 'What happens, as it happens: a WebSocket, or server-sent events. Extension of V1.',
+        summary: 'Subscribe to events over WebSocket or server-sent events. Extension of V1.',
         querystring: subscribeQuery,
         response: { 200: ANSWER, ...FAILURES },
       },
@@ -44,7 +45,7 @@ export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, qu
     async (request, reply) => {
       const wish = admitted(request, config);
       reply.raw.once('close', gate.enter());
-      // How the node is can be followed without its database, too.
+      // Diagnostic events do not need the database.
       const next = isOfChain(wish) ? await beginning(request, await hub.knownTip(), queries) : 0n;
       const hasPosition = request.query.from !== undefined || lastEventHeight(request.raw) !== null;
       const outlet = await openOutlet(reply, upgrades, isOfChain(wish) && !hasPosition ? next - 1n : null);
@@ -53,26 +54,27 @@ export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, qu
   );
 }
 
-/** What the client wants, if it may have it. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
+/** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
 function admitted({ headers, query }: FastifyRequest<{ Querystring: Query }>, { cors_origins, page }: RpcConfig): Wish {
   const visitor = { host: headers.host, origin: headers.origin };
   checkPage(visitor, cors_origins);
   const { events, from: _, ...filter } = query;
   if (ABOUT_THE_NODE.some((event) => events.includes(event))) {
-    if (!page) throw new CodedError('INVALID_REQUEST', `events: ${ABOUT_THE_NODE.join(' and ')} are off (rpc.page)`);
+    if (!page)
+      throw new CodedError('INVALID_REQUEST', `events: ${ABOUT_THE_NODE.join(' and ')} are disabled (rpc.page)`);
     checkHost(visitor, cors_origins);
   }
   return { events: new Set(events), filter };
 }
 
-/** The first height that a client gets. One that is not committed yet is waited for. @throws BLOCK_NOT_FOUND */
+/** The first height to send. It may be in the future. @throws BLOCK_NOT_FOUND */
 async function beginning(
   { raw, query }: FastifyRequest<{ Querystring: Query }>,
   tip: bigint,
   queries: Queries,
 ): Promise<bigint> {
   const last = lastEventHeight(raw);
-  // Whoever connects again repeats the query of the first time.
+  // A reconnecting EventSource repeats its original query, so the header takes precedence.
   const from = last === null ? (query.from ?? tip + 1n) : last + 1n;
   if (from <= tip) await queries.committed(from);
   return from;
@@ -82,7 +84,7 @@ async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: 
   const { raw } = reply.request;
   const { socket } = raw;
   reply.hijack();
-  // Silence is normal here; who is gone is found out by signs of life.
+  // An idle subscription is normal. Heartbeats detect dead clients.
   socket.setTimeout(0);
   if (upgrades.wants(raw)) {
     reply.raw.statusCode = 101;
