@@ -66,7 +66,7 @@ describe('the process of a node', () => {
       const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
       return /block committed/.test(text) && /p2p listening/.test(text) ? text.trimEnd().split('\n') : undefined;
     });
-    const told = lines.map((line) => JSON.parse(line)).find(({ msg }) => msg === 'connecting anew, with other peers');
+    const told = lines.map((line) => JSON.parse(line)).find(({ msg }) => msg === 'peer list changed; reconnecting');
     assert.deepEqual(told.peers, peers);
     node.kill('SIGTERM');
     assert.deepEqual(await ended, [0, null], said.output);

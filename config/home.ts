@@ -4,7 +4,7 @@ import { CodedError } from '../runtime/errors.ts';
 import { writeWhole } from '../runtime/whole-file.ts';
 import type { NodeConfigInput } from './schema.ts';
 
-/** Where things lie in the home of a node. All paths are absolute. */
+/** The paths inside a node home. All paths are absolute. */
 export interface HomeLayout {
   readonly home: string;
   readonly config: string;
@@ -14,13 +14,13 @@ export interface HomeLayout {
   readonly validatorKey: string;
   readonly signer: string;
   readonly logs: string;
-  /** Reports of actors that died, newest kept. */
+  /** Crash reports. Only the newest are kept. */
   readonly crashes: string;
   /** Requests that killed an actor twice. */
   readonly deadLetters: string;
   /** Snapshots of the state, for nodes that are far behind. */
   readonly snapshots: string;
-  /** What is true only while the node runs. */
+  /** Files that are valid only while the node runs. */
   readonly run: string;
   /** Lock that one process at a time holds. */
   readonly lock: string;
@@ -28,17 +28,17 @@ export interface HomeLayout {
   readonly nodeFile: string;
   readonly rpcAddress: string;
   readonly metricsAddress: string;
-  /** Keys of the servicers that are served from here, and of the gateway. */
+  /** Keys of this home's servicers and gateway. */
   readonly servicerKeys: string;
   readonly gatewayKeys: string;
-  /** What was served and is not settled, and the earnings. */
+  /** Unsettled relays, and the earnings. */
   readonly relays: string;
   readonly relaysAddress: string;
   readonly gatewayAddress: string;
-  /** Of a servicer or a gateway in a process of its own. */
+  /** For a servicer or gateway that runs as a separate process. */
   partMetricsAddress(part: string): string;
   partLock(part: string): string;
-  /** Unix socket of `potoroo actor`, 0600; the node file names another place where this path is too long for one. */
+  /** Unix socket of `potoroo actor`, 0600; if this path is too long for a socket, the node file has the actual path. */
   readonly adminSocket: string;
 }
 
@@ -72,7 +72,7 @@ export function homeLayout(directory: string): HomeLayout {
   };
 }
 
-/** @param genesis text that the home is to get. @throws HOME_EXISTS */
+/** @param genesis the text of the new home's genesis file @throws HOME_EXISTS */
 export function requireNoHome(layout: HomeLayout, genesis: string): void {
   const { home } = layout;
   if (existsSync(layout.config)) {
@@ -86,8 +86,8 @@ export function requireNoHome(layout: HomeLayout, genesis: string): void {
 }
 
 /**
- * Makes the home of a node. config.json comes last: a directory with one is a complete home. Without a validator key, the one
- * that lies there already is its own.
+ * Creates a node home. config.json is written last, so a directory that has it is complete. If no validator key is given,
+ * the existing one is used.
  * @throws HOME_EXISTS
  */
 export function createHome(
@@ -96,7 +96,7 @@ export function createHome(
 ): HomeLayout {
   const layout = homeLayout(directory);
   requireNoHome(layout, parts.genesis);
-  // Not 0700: the embedded database may run as another user, which must be able to pass.
+  // Not 0700: the embedded database may run as another user, which must be able to traverse the directory.
   mkdirSync(layout.home, { recursive: true });
   for (const secret of [layout.keys, layout.signer]) mkdirSync(secret, { recursive: true, mode: 0o700 });
   for (const open of [layout.logs, layout.run]) mkdirSync(open, { recursive: true });
@@ -106,7 +106,7 @@ export function createHome(
   return layout;
 }
 
-/** Replaces config.json; a reader sees the old or the new one. For the owner only: `database.url` may hold a password. */
+/** Replaces config.json atomically. Only the owner can read it, because `database.url` may contain a password. */
 export function writeConfig(layout: HomeLayout, config: NodeConfigInput): void {
   writeWhole(layout.config, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }

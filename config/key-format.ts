@@ -13,7 +13,7 @@ import { CodedError } from '../runtime/errors.ts';
 import { parseJson } from '../runtime/input/text.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
 
-/** How a new key file protects its seed. Unencrypted is for networks that are thrown away. */
+/** How a new key file protects its seed. Unencrypted keys are meant for test networks. */
 export type Protection = { readonly password: string } | { readonly unencrypted: true };
 
 /** 128 MiB and about half a second per guess (OWASP's first choice for scrypt). Part of version 1: never read from a file. */
@@ -78,7 +78,7 @@ export async function encodeKeyFile(seed: Uint8Array, protection: Protection): P
 }
 
 /**
- * The seed in the file, after a check that public key and address are really its own.
+ * The seed in the file, after checking that the public key and address match it.
  * @throws CodedError KEY_PASSWORD_MISSING, KEY_PASSWORD_WRONG, KEY_FILE_INVALID
  */
 export async function openSeed(file: KeyFile, path: string, passwords: readonly string[]): Promise<Uint8Array> {
@@ -146,12 +146,12 @@ function isAuthentic(decipher: DecipherGCM): boolean {
 
 type ClearFields = Pick<KeyFile, 'version' | 'address' | 'publicKey'>;
 
-/** What stands in clear, bound to the ciphertext so that nobody can put another address over a key. */
+/** The plaintext fields, authenticated with the ciphertext so that the address cannot be swapped. */
 function boundText({ version, address, publicKey }: ClearFields): Buffer {
   return Buffer.from(`potoroo key ${version} ${address} ${publicKey}`);
 }
 
-/** The same characters typed on another system may be other code points; NFKC makes them one password. */
+/** Another system may encode the same characters as different code points. NFKC normalises them. */
 function deriveKey(password: string, salt: Uint8Array): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(password.normalize('NFKC'), salt, KEY_BYTES, SCRYPT, (error, key) => {

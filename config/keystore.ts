@@ -15,7 +15,7 @@ import { passwordsIn } from './password-text.ts';
 /** What a key file shows without a password. */
 export interface KeyInfo {
   readonly path: string;
-  /** The file name without its ending. */
+  /** The file name without its extension. */
   readonly name: string;
   /** 40 hex digits. */
   readonly address: string;
@@ -32,7 +32,7 @@ export interface LoadedKey extends KeyInfo {
 export interface KeyListing {
   /** In the order of their names. */
   readonly keys: readonly KeyInfo[];
-  /** Files that end in .json and are no usable key files, with the reason. */
+  /** Files that end in .json but are not usable key files, with the reason. */
   readonly broken: readonly { readonly path: string; readonly error: ErrorRecord }[];
 }
 
@@ -45,11 +45,11 @@ export type CreateKeyOptions = Protection & {
 
 const ENDING = '.json';
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
-/** A key file has some 500 bytes; nothing that is larger is read into memory. */
+/** A key file is about 500 bytes. Files above this limit are not read. */
 const FILE_BYTES_MAX = 16 * 1024;
 
 /**
- * Writes a key file of mode 0600 in the directory, which is made with mode 0700 where it is absent.
+ * Writes a key file of mode 0600 in the directory, which is created with mode 0700 if necessary.
  * @throws CodedError KEY_EXISTS, KEY_NAME_INVALID, KEY_PASSWORD_MISSING, SEED_INVALID
  */
 export async function createKey(directory: string, options: CreateKeyOptions): Promise<KeyInfo> {
@@ -67,7 +67,7 @@ export async function createKey(directory: string, options: CreateKeyOptions): P
   return { path, name, address, publicKey: toHex(publicKey), encrypted: 'password' in options };
 }
 
-/** Gives a key another name. A crash in between leaves it under both. @throws KEY_EXISTS, KEY_NAME_INVALID, KEY_FILE_* */
+/** Renames a key. A crash can leave it under both names. @throws KEY_EXISTS, KEY_NAME_INVALID, KEY_FILE_* */
 export async function renameKey({ path }: KeyInfo, name: string): Promise<KeyInfo> {
   const fresh = join(dirname(path), checkedName(name) + ENDING);
   await writeSecretFile(fresh, await readKeyText(path));
@@ -75,7 +75,7 @@ export async function renameKey({ path }: KeyInfo, name: string): Promise<KeyInf
   return readKeyInfo(fresh);
 }
 
-/** Protects a key in another way; a crash leaves the former file or the new one. @throws KEY_PASSWORD_MISSING */
+/** Atomically changes the encryption of a key. @throws KEY_PASSWORD_MISSING */
 export async function protectKey({ path, seed }: LoadedKey, protection: Protection): Promise<KeyInfo> {
   writeWhole(path, await encodeKeyFile(seed, protection), 0o600);
   await syncDirectory(dirname(path));
@@ -98,7 +98,7 @@ function checkedName(name: string): string {
   );
 }
 
-/** The keys of a directory; none where it does not exist. No password is needed. */
+/** Lists the keys in a directory, which need not exist. No password is needed. */
 export async function listKeys(directory: string): Promise<KeyListing> {
   const keys: KeyInfo[] = [];
   const broken: { path: string; error: ErrorRecord }[] = [];
@@ -119,7 +119,7 @@ export async function readKeyInfo(path: string): Promise<KeyInfo> {
 }
 
 /**
- * Opens a key with the first of the passwords that fits. They are not looked at where the file is unencrypted.
+ * Decrypts a key with the first password that works. Passwords are ignored if the file is unencrypted.
  * @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID, KEY_PASSWORD_MISSING, KEY_PASSWORD_WRONG
  */
 export async function loadKey(path: string, ...passwords: readonly string[]): Promise<LoadedKey> {
@@ -128,7 +128,7 @@ export async function loadKey(path: string, ...passwords: readonly string[]): Pr
   return { ...infoOf(file, path, basename(path)), seed };
 }
 
-/** What may open a key, from a file that nobody else may read. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS */
+/** Reads the candidate passwords from a private file. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS */
 export async function readPasswords(path: string): Promise<string[]> {
   return passwordsIn(await readSecret(path), path);
 }
@@ -161,7 +161,7 @@ async function readKeyText(path: string): Promise<string> {
   return decodeText(await readSecret(path), { name: path, code: 'KEY_FILE_INVALID' });
 }
 
-/** The content of a file that nobody else may read. It is opened once, so that what is checked is what is read. */
+/** Reads a private file. It is opened only once, so it cannot be swapped between the permission check and the read. */
 async function readSecret(path: string): Promise<Uint8Array> {
   const handle = await openKeyFile(path);
   try {
@@ -187,8 +187,8 @@ async function openKeyFile(path: string): Promise<FileHandle> {
 }
 
 /**
- * Writes a new file of mode 0600. Durable before it returns: a key whose address has been told to others must not vanish with
- * the power. @throws KEY_EXISTS
+ * Writes a new file of mode 0600. The file is synced before this returns, so that a key whose address has been shared
+ * survives a power failure. @throws KEY_EXISTS
  */
 export async function writeSecretFile(path: string, text: string): Promise<void> {
   let handle: FileHandle;
@@ -222,7 +222,7 @@ async function syncDirectory(path: string): Promise<void> {
 }
 
 /**
- * All keys of a directory, to sign with. @param passwordFile empty where none of them is encrypted
+ * Loads all keys of a directory for signing. @param passwordFile empty if no key is encrypted
  * @throws KEYS_MISSING, KEY_FILE_*, KEY_PASSWORD_*
  */
 export async function loadKeys(directory: string, passwordFile: string): Promise<LoadedKey[]> {

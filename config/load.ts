@@ -7,7 +7,7 @@ import { shownValue } from '../runtime/secrets.ts';
 import { homeLayout } from './home.ts';
 import { type NodeConfig, nodeConfigSchema } from './schema.ts';
 
-/** Some hundred peers have 10 kB. */
+/** A configuration with a few hundred peers is about 10 kB. */
 const CONFIG_BYTES_MAX = 1_000_000;
 const UNREADABLE = 'CONFIG_UNREADABLE';
 
@@ -19,7 +19,7 @@ export function loadConfig(home: string): NodeConfig {
   return absolutePaths(loadFile(home, nodeConfigSchema), homeLayout(home).home);
 }
 
-/** The config.json of a home, by its schema. @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
+/** Loads a home's config.json with the given schema. @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
 export function loadFile<T>(
   home: string,
   schema: z.ZodType<T>,
@@ -50,7 +50,7 @@ export function readConfigText(name: string): string {
   }
 }
 
-/** Checks the text of a config.json; `name` is how messages call the file. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
+/** Checks the text of a config.json; `name` is the file name for messages. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
 export function parseConfig(text: string, name = 'config.json'): NodeConfig {
   return parseBy(nodeConfigSchema, text, name);
 }
@@ -84,7 +84,7 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   };
 }
 
-/** Names the key, its value, and what to write instead: the schema's description is the best advice there is. */
+/** Builds an error that names the key and its value, with the schema's description as advice. */
 function invalid(schema: z.ZodType, name: string, text: string, json: unknown, issue: z.core.$ZodIssue): CodedError {
   const unknownKey = issue.code === 'unrecognized_keys' ? issue.keys[0]! : null;
   const path = unknownKey === null ? issue.path : [...issue.path, unknownKey];

@@ -1,4 +1,4 @@
-/** Runs dependency-cruiser and fails as well if it saw no modules: a gate that looks at nothing stays green. */
+/** Runs dependency-cruiser. Also fails if it saw too few modules, because a check of nothing always passes. */
 import { cruise } from 'dependency-cruiser';
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config';
 import configuration from '../.dependency-cruiser.mjs';

@@ -1,6 +1,6 @@
 /**
- * Refuses a lock file that does not pin everything: an entry without `integrity` is installed unseen, whatever it is. npm
- * leaves it out when it writes the file over an older install. Addresses belong to the registry of who installs.
+ * Checks that the lock files pin every package. An entry without `integrity` is installed unverified, and npm omits the field
+ * when it writes the file over an older install. `resolved` URLs are refused, because each user has their own registry.
  */
 import { readFileSync } from 'node:fs';
 
@@ -17,7 +17,7 @@ const faults = FILES.flatMap((file) => {
 });
 for (const fault of faults) console.error(fault);
 if (faults.length > 0) {
-  console.error('write it anew: delete node_modules and these entries, then run `npm install --package-lock-only`');
+  console.error('To regenerate it, delete node_modules and these entries, then run `npm install --package-lock-only`');
   process.exit(1);
 }
 console.error(`lock files: ${FILES.length}, every package with its hash`);

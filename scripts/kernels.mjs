@@ -1,7 +1,7 @@
 /**
- * Compiles the WebAssembly kernels, wasm/assembly/NAME.ts, into wasm/build/NAME.BUILD.wasm, where that is not done yet.
- * The build is one and the same for one source everywhere: its digests are in wasm/kernels.sha256. Run by itself, this
- * fails where they differ; `--write` takes the present ones.
+ * Compiles the WebAssembly kernels, wasm/assembly/NAME.ts, into wasm/build/NAME.BUILD.wasm, if they are out of date.
+ * The build is reproducible, and wasm/kernels.sha256 records its digests. Run directly, this script
+ * fails if they differ. `--write` updates the file.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const output = join(root, 'wasm', 'build');
 const digestsFile = join(root, 'wasm', 'kernels.sha256');
 
-/** Kernels and their builds: a plain one runs everywhere, relaxed SIMD pays where it multiplies. */
+/** Kernels and their builds: the plain build runs everywhere, and relaxed SIMD speeds up multiplication. */
 const KERNELS = {
   ed25519: ['plain', 'simd', 'relaxed'],
   hash: ['plain', 'simd'],
@@ -24,7 +24,7 @@ const KERNELS = {
 const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => ({ kernel, build })));
 const fileOf = ({ kernel, build }) => `${kernel}.${build}.wasm`;
 
-/** In this process: the compiler needs longer to get going than for a kernel. @throws what the compiler says */
+/** Compiles in this process, because starting the compiler takes longer than compiling a kernel. @throws compiler errors */
 async function compile({ kernel, build }) {
   const { default: asc } = await import('assemblyscript/asc');
   const parameters = [`wasm/assembly/${kernel}.ts`, '--config', 'asconfig.json', '--target', build, '--baseDir', root];
@@ -32,11 +32,11 @@ async function compile({ kernel, build }) {
   const { error, stderr } = await asc.main([...parameters, '--outFile', outFile]);
   const said = stderr.toString();
   if (error) throw new Error(`${said}${kernel}, ${build}: ${error.message}`);
-  // It also says that its last pass could have been shorter, which nobody can do anything about.
+  // Print warnings only. The compiler also emits a harmless note about its last optimisation pass.
   if (said.includes('WARNING')) process.stderr.write(said);
 }
 
-/** Compiles what is older than the sources. @throws what the compiler says */
+/** Compiles the kernels that are older than their sources. @throws compiler errors */
 export async function buildKernels() {
   mkdirSync(output, { recursive: true });
   generateField();
@@ -61,7 +61,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     writeFileSync(digestsFile, digests());
   } else if (readFileSync(digestsFile, 'utf8') !== digests()) {
     console.error(
-      `the kernels are not those of wasm/kernels.sha256: \`npm run kernels\` takes the present ones\n${digests()}`,
+      `The kernels do not match wasm/kernels.sha256. If the change is intended, run \`npm run kernels\`.\n${digests()}`,
     );
     process.exit(1);
   } else {

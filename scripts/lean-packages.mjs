@@ -1,6 +1,6 @@
 /**
- * What bundles need of packages whose main file loads much more: messages in fifty languages, proxies, gateways. Each thread would
- * read and run all of it when it starts. An import that is missing here fails the build.
+ * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty locales,
+ * proxy agents and more at start-up. Importing a name that is not listed here fails the build.
  */
 const NEEDED = [
   [/[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/, { en: './en.js' }],
@@ -14,7 +14,7 @@ const NEEDED = [
       Registry: './lib/registry.js',
     },
   ],
-  // Of what Fastify and its plugins load for tests and for documents that nobody asks for.
+  // Fastify and its plugins load these for test injection and YAML output, which we do not use.
   [/[\\/]light-my-request[\\/]index\.js$/, {}],
   [/[\\/]yaml[\\/]dist[\\/]index\.js$/, {}],
 ];

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Folders of what is made from the rest. */
+/** Directories of generated files. */
 const MADE = ['node_modules', 'build', 'results'];
 
-/** When a file, or the newest file in a folder, was modified; 0 where there is none. */
+/** The modification time of a file, or of the newest file in a directory. 0 if the path does not exist. */
 export function newest_ms(path) {
   if (!existsSync(path)) return 0;
   const status = statSync(path);

@@ -1,6 +1,6 @@
 /**
- * Bundles the packages that compiled sources import into dist/node_modules, where these find them first. Tests start hundreds of
- * processes and threads, and each would read up to 700 modules of packages: half of the time that it runs.
+ * Bundles the packages that compiled sources import into dist/node_modules, where Node resolves them first. Tests start hundreds of
+ * processes and threads, and each would otherwise spend half of its time loading up to 700 modules.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,21 +8,21 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { PARTS, writtenEntries } from './bundle.mjs';
 
-/** Not packages, for browsers, what looks for files of its own beside itself, and what a bundler has to read otherwise than Node. */
+/** Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves differently. */
 const UNBUNDLED = /^(node:|potoroo\/|buffer\/$|piscina$|playwright-core$|jsonc-parser$)/;
 
-/** An import as the compiler writes it, by the name of a package. */
+/** An import of a package, as the compiler emits it. */
 const IMPORT = /^(?:import|export|\}).*? from ["']([^"'.][^"']*)["'];|import\('([^'.$][^']*)'\)/gm;
 
-/** Packages in CommonJS have names that nobody can import. */
+/** CommonJS packages can export names that are not valid in an import. */
 const IDENTIFIER = /^(?!__esModule$)[\w$]+$/;
 
-/** Property tests draw the same values in every run, unless SEED asks for others: what has passed once must not fail by chance. */
+/** Property tests draw the same values in every run, unless SEED is set, so that they never fail at random. */
 const SETUP = {
   'fast-check': `import { configureGlobal } from 'fast-check'; configureGlobal({ seed: Number(process.env.SEED ?? 1) });`,
 };
 
-/** Writes dist/node_modules/ unless it is there, of the same packages. */
+/** Writes dist/node_modules/ unless it is up to date. */
 export async function bundlePackages(root, dist) {
   const folder = join(dist, 'node_modules');
   const modules = importedBy(dist);
@@ -58,7 +58,7 @@ export async function bundlePackages(root, dist) {
   writeFileSync(record, made);
 }
 
-/** What compiled sources import of packages, sorted. */
+/** The package modules that the compiled sources import, sorted. */
 function importedBy(dist) {
   const modules = new Set();
   for (const file of readdirSync(dist, { recursive: true })) {

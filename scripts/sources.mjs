@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 
 const project = JSON.parse(readFileSync(new URL('../tsconfig.json', import.meta.url), 'utf8'));
 
-/** Folders of the TypeScript sources: those of tsconfig.json. */
+/** The source directories, from tsconfig.json. */
 export const FOLDERS = project.include;
 
-/** Folders and files that the build reads. */
+/** Directories and files that the build reads. */
 export const SOURCES = [
   ...FOLDERS,
   'scripts',

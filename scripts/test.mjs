@@ -13,23 +13,23 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const filters = process.argv.slice(2);
 
 /**
- * Networks that keep all processors busy: one after the other. Two at once take longer than that, because rounds that time out make more
+ * These networks saturate all cores, so they run one at a time. Running two at once is slower, because timed-out rounds add
  * work.
  */
 const BUSY = 'test/cluster';
-/** Whole nodes that wait as much as they compute: three at a time. */
+/** These tests run whole nodes but are idle half of the time, so three run at once. */
 const CALM = 'test/node';
 
-/** Cores and formats do no I/O, so their tests may share a process: to start one takes longer than most of them. */
+/** Cores and formats do no I/O, so their tests can share a process. Starting one takes longer than most of these tests. */
 const PURE = /\/(core|chain)\//;
 const SHARED_PROCESSES = 4;
 
-/** The slowest file, whole networks on a busy machine, takes five minutes: what takes longer hangs, and is named. */
+/** The slowest file takes five minutes on a busy machine. A file that reaches this limit is hanging. */
 const TIMEOUT_ms = 900_000;
 
 /**
- * Node 20 reads the certificates of this variable whenever it starts, for 0.15 s, and the tests start 600 processes. The one that needs
- * them, npm, finds them in EXTRA_CERTIFICATES.
+ * Node 20 spends 0.15 s on these certificates at every start, and the tests start 600 processes. Only npm needs
+ * them, and gets them through EXTRA_CERTIFICATES.
  */
 const { NODE_EXTRA_CA_CERTS: EXTRA_CERTIFICATES, ...environment } = process.env;
 const env = { ...environment, EXTRA_CERTIFICATES };
@@ -49,7 +49,7 @@ async function run(files, concurrency) {
     '--test-reporter=spec',
     `--test-concurrency=${concurrency}`,
     `--test-timeout=${TIMEOUT_ms}`,
-    // To read the maps of all modules costs a whole run half a minute: it names compiled lines, a run of parts those of the sources.
+    // Source maps would add half a minute to a full run, so only filtered runs use them.
     ...(filters.length > 0 ? ['--enable-source-maps'] : []),
     ...files,
   ];
@@ -57,7 +57,7 @@ async function run(files, concurrency) {
   return code ?? 1;
 }
 
-/** Files that import these, in turn. */
+/** Distributes the files over a few wrapper modules, each of which runs in one process. */
 function shared(files) {
   const folder = join(root, 'dist', 'shared-tests');
   mkdirSync(folder, { recursive: true });
@@ -79,7 +79,7 @@ const inFolder = (folder) => files.filter((file) => folderOf(file) === folder);
 const isPure = (file) => PURE.test(`${folderOf(file)}/`);
 const others = files.filter((file) => ![BUSY, CALM].includes(folderOf(file)) && !isPure(file));
 const codes = [
-  // Two more than there are processors: many of them wait, for a process to start or for a peer to give up.
+  // Two more than the core count, because many tests wait for a process to start or a peer to time out.
   await run([...shared(files.filter(isPure)), ...others], availableParallelism() + 2),
   await run(inFolder(BUSY), 1),
   await run(inFolder(CALM), 3),

@@ -2,25 +2,25 @@ import type { NodeConfig } from '../../config/schema.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/child-spec.ts';
 
-/** This file's own extension: `.js` when compiled, `.ts` where Node runs the sources. */
+/** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
-/** Time for an actor to start and to get ready: persistence waits for a database that is coming up. */
+/** Time for an actor to start and become ready. Persistence may have to wait for its database. */
 const START_TIMEOUT_ms = 120_000;
 
-/** Time for an actor's graceful stop; Ctrl-C must end a node in seconds. */
+/** Time for an actor to shut down gracefully. Ctrl-C must stop a node within seconds. */
 const SHUTDOWN_ms = 2_500;
 
-/** A group that serves people and not the chain tries again after this, ms: long enough for a port to be freed. */
+/** Back-off of a non-critical group, long enough for a busy port to be released. */
 const REST_ms = 30_000;
 
 /**
- * Space for new objects of those actors that need less than most, MB. Every thread fills what it is given in the end, and frees the
- * frames that it has read only then.
+ * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation, and
+ * only then frees the frames that it has read.
  */
 const YOUNG_HEAP_mb: Readonly<Record<string, number>> = { signer: 3, telemetry: 3, consensus: 3, p2p: 6, rpc: 6 };
 
-/** @param folder of the actor, below `actors/`. @param dependents who holds state derived from it */
+/** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
   folder: string,
@@ -32,7 +32,7 @@ export function childSpec(
   return {
     name,
     module: new URL(`actors/${folder}/index${EXTENSION}`, BUILT).href,
-    // The sources have no bundles beside them, the build has.
+    // Bundles exist only in the build output.
     ...(EXTENSION === '.js' ? { bundle: bundle.href } : {}),
     config,
     restart: 'permanent',
@@ -48,7 +48,7 @@ export function childSpec(
   };
 }
 
-/** A group whose end is not that of the node: it rests when it died too often, and tries again. */
+/** A non-critical group. After too many crashes it backs off and retries instead of stopping the node. */
 export function restingGroup(
   { supervision }: Pick<NodeConfig, 'supervision'>,
   name: string,

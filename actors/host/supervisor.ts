@@ -9,25 +9,25 @@ import { systemRandom } from '../../runtime/random.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
 
-/** What the process of a node gives to its actors. */
+/** What the node process provides to its actors. */
 export interface Surroundings {
   /** Absolute path of the node's home. */
   readonly home: string;
   /** Version of this software. */
   readonly version: string;
   readonly log: Logger;
-  /** Shows the log of all threads to people; absent: each writes JSON lines where the configuration says. */
+  /** Formats the log of all threads as text. If absent, each thread writes JSON lines to the configured destination. */
   readonly relay?: LogRelay | undefined;
 }
 
-/** Undefined where no traces are recorded: nothing of them is loaded then. */
+/** Returns undefined if tracing is off. No tracing code is loaded in that case. */
 function tracingOptions({ trace_sample }: NodeConfig['telemetry']): TracingOptions | undefined {
   if (trace_sample === 0) return undefined;
   const epoch_us = (performance.timeOrigin + performance.now()) * 1_000 - Number(process.hrtime.bigint() / 1_000n);
   return { sample: trace_sample, process: randomBytes(4).toString('hex'), epoch_us };
 }
 
-/** The supervisor of a node, which keeps its reports in the home. */
+/** Creates a node's supervisor, which writes its crash reports to the home. */
 export function supervisorOf(
   groups: readonly GroupSpec[],
   { log: { level, file }, telemetry }: Pick<NodeConfig, 'log' | 'telemetry'>,

@@ -24,26 +24,26 @@ import type { UtilityStart } from './utility/config.ts';
 
 export interface NodeOptions extends Surroundings {
   readonly config: NodeConfig;
-  /** Settles when the node is not wanted any more: a start that waits for something ends then. */
+  /** Resolves when shutdown is requested. A start that is still waiting is then aborted. */
   readonly stopping?: Promise<void>;
 }
 
-/** A node that runs. */
+/** A running node. */
 export interface RunningNode {
-  /** Settles when the node cannot go on, with the reason. */
+  /** Resolves with the reason when the node fails permanently. */
   readonly failed: Promise<CodedError>;
-  /** The database in use, for people with psql; without a password of an operator's own server. */
+  /** The URL of the database, for use with psql. It contains no password. */
   readonly databaseUrl: string;
   /** In start order. */
   status(): ActorStatus[];
   /**
-   * Has one actor die; the supervisor replaces it. Resolves when that is ordered, not when it is back.
+   * Crashes one actor, which the supervisor then restarts. Resolves without waiting for the restart.
    * @throws ACTOR_UNKNOWN, ACTOR_DOWN
    */
   kill(actor: string, by?: Fault): Promise<void>;
-  /** Stops one actor in order and starts it anew, with its dependents; resolves when it serves. @throws ACTOR_UNKNOWN */
+  /** Gracefully restarts one actor and its dependents. Resolves when it is ready. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
-  /** Follows what of a configuration can change while the node runs: the log, opened anew, and the peers that are dialled. */
+  /** Applies the settings that can change at run time (log level and peers), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
   /** Stops the actors in reverse order, then the embedded database. */
   stop(): Promise<void>;
@@ -84,20 +84,20 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   };
 }
 
-/** An actor that is told other peers is replaced with them, as after any death: that is tried and quick. */
+/** Changing the peers restarts the p2p actor. That is fast and uses the same path as crash recovery. */
 function reloader(supervisor: Supervisor, { config, log }: NodeOptions, genesis: Genesis): RunningNode['reload'] {
   let { p2p } = config;
   return async (next) => {
     await supervisor.renewLog(next.log.level);
     if (isDeepStrictEqual(next.p2p.peers, p2p.peers)) return;
     p2p = { ...p2p, peers: next.p2p.peers };
-    log.info({ peers: p2p.peers }, 'connecting anew, with other peers');
+    log.info({ peers: p2p.peers }, 'peer list changed; reconnecting');
     await supervisor.restart('p2p', { p2p, genesis } satisfies P2pStart);
   };
 }
 
 /**
- * A node restarts its signer by itself and has nobody to ask for a password; found out before a database is made.
+ * The signer restarts unattended, so an encrypted key needs a password file. This is checked before the database is created.
  * @throws KEY_PASSWORD_MISSING, KEY_FILE_*
  */
 async function checkKey({ key_file: path, password_file }: NodeConfig['signer']): Promise<void> {
@@ -105,20 +105,20 @@ async function checkKey({ key_file: path, password_file }: NodeConfig['signer'])
   if (!encrypted || password_file !== '') return;
   throw new CodedError(
     'KEY_PASSWORD_MISSING',
-    `${path} is encrypted: write its password into a file of mode 0600 and name that in config.json, "signer": {"password_file": "…"}, or run \`potoroo signer serve\` elsewhere (docs/operate/signer.md).`,
+    `${path} is encrypted. Put its password in a file with mode 0600 and set "signer": {"password_file": "…"} in config.json, or run \`potoroo signer serve\` elsewhere (docs/operate/signer.md).`,
     { path },
   );
 }
 
-/** What the configuration of actors is derived from besides the node's own. */
+/** Inputs to the actors' configuration that do not come from config.json. */
 export interface Derived {
   readonly genesisFile: GenesisFile;
   readonly databaseUrl: string;
 }
 
 /**
- * The actors in start order. Who holds state derived from another is its dependent. A node that votes does not end
- * because its API or its metrics cannot go on: these are groups of their own, which rest and try again.
+ * The supervision tree, in start order. An actor whose state derives from another is that actor's dependent. A failing API
+ * or metrics server must not stop a validator, so these have their own groups, which back off and retry.
  */
 export function groups(
   { config, home, version }: NodeOptions,
@@ -135,7 +135,7 @@ export function groups(
       networkId: genesis.networkId,
       validators: genesisValidators(genesis).list,
     }),
-    // The mempool is what the journal and the committed state imply: it is built anew with them.
+    // The mempool derives from the journal and the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
       { database, genesis, relaysFrom, snapshots: homeLayout(home).snapshots },

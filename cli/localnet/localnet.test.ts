@@ -265,6 +265,6 @@ describe('a running local network', () => {
     writeFileSync(join(layout.home(2), 'crash'), 'no such library');
     const again = await run(layout.directory);
     assert.equal(await again.exit, 1);
-    assert.match(again.output.stderr, /node 2: it ended \(exit code 1\): Error: no such library; see .*node\.log/);
+    assert.match(again.output.stderr, /node 2: exited \(exit code 1\): Error: no such library; see .*node\.log/);
   });
 });

@@ -11,7 +11,7 @@ import type { Traces } from './io/traces/traces.ts';
 import { telemetryMetrics, traceMetrics } from './metrics.ts';
 import { type TelemetryProtocol, telemetryProtocol } from './protocol.ts';
 
-/** Listens once the former life's counts are there: a scraper never sees a counter without them. */
+/** Loads the saved totals before it listens, so that a scraper never sees a counter reset. */
 function start(context: Context<TelemetryProtocol, TelemetryConfig>): Behaviour<TelemetryProtocol> {
   const { clock, config, log } = context;
   const metrics = telemetryMetrics(context.metrics);
@@ -36,7 +36,7 @@ function start(context: Context<TelemetryProtocol, TelemetryConfig>): Behaviour<
   };
 }
 
-/** Nothing of it is loaded where no traces are recorded. */
+/** Loads the tracing code only if tracing is enabled. */
 async function openTraces({
   clock,
   config,

@@ -56,7 +56,7 @@ function openDescriptors(): number {
   }
 }
 
-/** Metrics of traces; a node that records none has none. */
+/** Tracing metrics, registered only if tracing is enabled. */
 export function traceMetrics(registry: Registry) {
   const registers = [registry];
   return {

@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../../runtime/protocol.ts';
 
-/** Metrics of all threads over HTTP. It asks every actor's built-in `metrics`; no actor sends to it. */
+/** Serves the metrics of all threads over HTTP. It calls each actor's built-in `metrics` request and receives no messages. */
 export const telemetryProtocol = defineProtocol('telemetry', {});
 export type TelemetryProtocol = typeof telemetryProtocol;

@@ -4,8 +4,8 @@ const count = z.number().min(0);
 const position = z.int().min(0);
 
 /**
- * What telemetry leaves for its next life. Tables and rows, because names repeat thousands of times: a row is the
- * position of the actor, that of the metric, what else names the series, the count of former lives, that of the present.
+ * The checkpoint that telemetry saves for its next incarnation. Names repeat thousands of times, so rows refer to tables. A row
+ * holds the actor index, the metric index, the series key, the earlier total and the current count.
  */
 export const noteSchema = z.strictObject({
   version: z.literal(1),
@@ -16,18 +16,18 @@ export const noteSchema = z.strictObject({
 
 export type Note = z.infer<typeof noteSchema>;
 
-/** An encoded note, and how many rows had no room in it. */
+/** An encoded checkpoint, and the number of rows that did not fit. */
 interface Fitted {
   readonly bytes: Uint8Array;
   readonly missing: number;
 }
 
-/** Encodes as much of a note as the limit allows, in the order of its rows. */
+/** Encodes as many leading rows of a checkpoint as fit within the limit. */
 export function fitted(note: Note, limit_bytes: number, encode: (note: Note) => Uint8Array): Fitted {
   for (let rows = note.rows; ; ) {
     const bytes = encode({ ...note, rows });
     if (bytes.length <= limit_bytes || rows.length === 0) return { bytes, missing: note.rows.length - rows.length };
-    // Rows are of different lengths: a little less than the average allows is tried until it fits.
+    // Rows differ in length, so this retries with slightly fewer than the average size predicts.
     rows = rows.slice(0, Math.floor((rows.length * limit_bytes * 0.95) / bytes.length));
   }
 }

@@ -2,8 +2,8 @@ import type { Observation } from '../../../../runtime/actor.ts';
 import type { Note } from './note.ts';
 
 /**
- * Series that are added up over the lives of their actors. A node has some 800; beyond the bound a series is shown
- * as its actor's present life counts it, and begins again at 0 with the next one.
+ * The maximum number of series that are preserved across actor restarts. A node has about 800. A series beyond the limit
+ * shows only the count of the current incarnation.
  */
 const MAX_SERIES = 10_000;
 
@@ -13,28 +13,28 @@ type Value = Metric['values'][number] & { readonly metricName?: string };
 
 /** One counter, or one bucket, sum or count. */
 interface Series {
-  /** What the lives before the present one counted. */
+  /** The total of all earlier incarnations. */
   base: number;
-  /** What the present one had counted when it was last seen. */
+  /** The last observed value of the current incarnation. */
   last: number;
 }
 
 interface Actor {
   incarnation: number;
-  /** By the metric's name, then by the rest of what names a series. */
+  /** Keyed by metric name, then by series key. */
   readonly metrics: Map<string, Map<string, Series>>;
 }
 
 /**
- * What the actors have counted in all their lives. A replaced actor counts from 0 again; here its present life is added
- * to what was last seen of the former ones, so that what is exposed never falls.
+ * Counter totals across actor restarts. A restarted actor counts from 0, so its values are added to the last values
+ * observed from its earlier incarnations. Exposed counters therefore never decrease.
  */
 export class Totals {
   readonly #actors = new Map<string, Actor>();
   #series = 0;
   #refused = 0;
 
-  /** Takes up what a former life of telemetry knew. */
+  /** Restores the totals that an earlier incarnation of telemetry saved. */
   constructor(note?: Note) {
     for (const [name, incarnation] of note?.actors ?? []) this.#actors.set(name, { incarnation, metrics: new Map() });
     for (const [actor, metric, key, base, last] of note?.rows ?? []) {
@@ -50,12 +50,12 @@ export class Totals {
     return [...this.#actors.keys()];
   }
 
-  /** Series of the last observations that did not fit. */
+  /** The number of series in the last observations that exceeded the limit. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Adds to everything that only grows what former lives have counted; gauges and quantiles stay as they are. */
+  /** Adds the earlier totals to every monotonic series. Gauges and quantiles are unchanged. */
   add(observations: readonly Observation[]): Observation[] {
     this.#refused = 0;
     return observations.map((observation) => {
@@ -65,7 +65,7 @@ export class Totals {
     });
   }
 
-  /** All that a next life of telemetry must know, what cannot be counted anew first. */
+  /** Builds the checkpoint for the next incarnation of telemetry. Values that cannot be observed again come first. */
   note(): Note {
     const actors: Note['actors'] = [];
     const metrics = new Map<string, number>();
@@ -77,12 +77,12 @@ export class Totals {
         for (const [key, { base, last }] of series) rows.push([actor, metrics.get(family)!, key, base, last]);
       }
     }
-    // Former lives are gone; the present one will be asked again, unless it dies as well.
+    // Earlier incarnations are gone. The current one can be observed again, unless it also crashes.
     rows.sort(([, , , a], [, , , b]) => Number(b > 0) - Number(a > 0));
     return { version: 1, actors, metrics: [...metrics.keys()], rows };
   }
 
-  /** The actor with the life that was observed as the present one. */
+  /** Returns the actor's entry, with the observed incarnation as the current one. */
   #present({ actor: name, incarnation }: Observation): Actor {
     const known = this.#actors.get(name);
     if (!known) {
@@ -111,7 +111,7 @@ export class Totals {
       one.last = value.value;
       return one.base === 0 ? value : { ...value, value: one.base + one.last };
     });
-    // What only former lives have counted: the present one has not come to it.
+    // Series that the current incarnation has not created yet.
     for (const [key, one] of series) {
       if (!seen.has(key)) sums.push(sampleOf(metric.name, key, one.base + one.last));
     }
@@ -138,7 +138,7 @@ function familyOf(actor: Actor, name: string): Map<string, Series> {
   return series;
 }
 
-/** The present life has become a former one. */
+/** Moves the counts of the current incarnation into the earlier totals. */
 function bury(one: Series): void {
   one.base += one.last;
   one.last = 0;
@@ -147,11 +147,11 @@ function bury(one: Series): void {
 function onlyGrows(metric: Metric, value: Value): boolean {
   const type = String(metric.type);
   if (type === 'counter' || type === 'histogram') return true;
-  // Of a summary, the quantiles have no name of their own.
+  // The quantiles of a summary have no name of their own.
   return type === 'summary' && value.metricName !== undefined;
 }
 
-/** What names a series besides actor and metric: the ending of its own name and its labels, in one order always. */
+/** The key of a series within its metric: its name suffix and its sorted labels. */
 function keyOf(metric: string, { metricName = metric, labels }: Value): string {
   const key: unknown[] = [metricName.slice(metric.length)];
   for (const name of Object.keys(labels).sort()) key.push(name, labels[name]);

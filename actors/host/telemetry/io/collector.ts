@@ -11,18 +11,18 @@ interface CollectorParts {
   readonly config: TelemetryConfig;
   readonly metrics: TelemetryMetrics;
   readonly observe: () => Promise<Observation[]>;
-  /** Of this life and the former ones. */
+  /** Totals across all incarnations. */
   readonly totals: Totals;
-  /** Hands the totals over for the next life. */
+  /** Saves the totals for the next incarnation. */
   readonly keep: () => Promise<void>;
 }
 
-/** Actor names that are remembered to notice one that is missing; a node has about ten. */
+/** The number of actor names that are tracked to detect a missing actor. A node has about ten. */
 const MAX_TARGETS = 64;
 
 /**
- * Collects the metrics of all threads, once for everybody who asks within `cache_ms`. Whoever does not answer in
- * time is left out: a stuck actor must not make the others invisible.
+ * Collects the metrics of all threads, and caches the result for `cache_ms`. An actor that does not respond in
+ * time is omitted, so that a stuck actor cannot hide the others.
  */
 export function collector(parts: CollectorParts): () => Promise<string> {
   const { clock, config, metrics, totals } = parts;
@@ -39,9 +39,9 @@ export function collector(parts: CollectorParts): () => Promise<string> {
     noteTargets(known, observations, metrics);
     const sums = totals.add(observations);
     metrics.untracked.set(totals.refused);
-    // First kept, then shown: what a scraper has seen, the next life must know of.
+    // Save before responding: the next incarnation must know every value that a scraper has seen.
     await parts.keep();
-    // The process counts as long as there is anybody to show it: it is the same in every life.
+    // Process metrics survive actor restarts and need no totals.
     const node: Observation = { actor: 'node', incarnation: 1, metrics: await own.getMetricsAsJSON() };
     const { text, conflicts } = exposition([node, ...sums]);
     if (conflicts > 0) metrics.conflicts.inc(conflicts);
@@ -62,7 +62,7 @@ export function collector(parts: CollectorParts): () => Promise<string> {
   };
 }
 
-/** Answers nothing rather than late; an observation that fails is as one that does not come. */
+/** Gives up at the timeout. A failed observation is treated as a missing one. */
 function withDeadline(clock: Clock, limit_ms: number, observations: Promise<Observation[]>): Promise<Observation[]> {
   return new Promise((resolve) => {
     const cancel = clock.after(limit_ms, () => resolve([]));

@@ -6,12 +6,12 @@ import { MAX_NOTE_BYTES, type MainProtocol } from '../../../../runtime/main-prot
 import { fitted, noteSchema } from '../core/note.ts';
 import { Totals } from '../core/totals.ts';
 
-/** The main thread does little; where it is late for so long, the machine is overloaded. */
+/** The main thread is mostly idle. If it takes this long, the machine is overloaded. */
 const KEPT_TIMEOUT_ms = 5_000;
 
 const packr = new Packr({ useRecords: false });
 
-/** What telemetry must not forget when it dies, in the care of the main thread. */
+/** Stores the counter totals in the main thread, where they survive a crash of telemetry. */
 export class Memory {
   readonly #main: Peer<MainProtocol>;
   readonly #log: Logger;
@@ -23,7 +23,7 @@ export class Memory {
     this.#log = log;
   }
 
-  /** What a former life has left; nothing where it cannot be had. */
+  /** Loads the saved totals. Returns empty totals if they are unavailable. */
   async recall(): Promise<Totals> {
     try {
       const { note } = await this.#main.ask('kept', {}, { timeout_ms: KEPT_TIMEOUT_ms });
@@ -37,7 +37,7 @@ export class Memory {
     }
   }
 
-  /** Hands over what is known. Resolves when the main thread has it, or when it cannot be had of it. */
+  /** Saves the totals. A failure is logged and does not reject. */
   async keep(totals: Totals): Promise<void> {
     try {
       await this.#main.ask('keep', { note: this.#encode(totals) });

@@ -13,18 +13,18 @@ const HEADER_BYTES = 8 * 1024;
 const REQUEST_TIMEOUT_MS = 5_000;
 const KEEP_ALIVE_MS = 30_000;
 const JSON_TYPE = 'application/json; charset=utf-8';
-/** The id of a trace follows. */
+/** Followed by a trace id. */
 const TRACES = '/traces/';
 
 interface Served {
   /** Text of /metrics. */
   collect(): Promise<string>;
-  /** Undefined where none are recorded. */
+  /** Undefined if tracing is off. */
   readonly traces: Traces | undefined;
   readonly log: Logger;
 }
 
-/** Serves /metrics, /health and /traces. A request that fails is answered; none ends the actor. */
+/** Serves /metrics, /health and /traces. A failed request gets an error response and never crashes the actor. */
 export function createMetricsServer(served: Served): Server {
   const { log } = served;
   const server = createServer(
@@ -49,7 +49,7 @@ export function createMetricsServer(served: Served): Server {
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, { collect, traces }: Served): Promise<void> {
-  // A body is of no use here and is not waited for.
+  // Request bodies are ignored.
   request.resume();
   if (request.method !== 'GET' && request.method !== 'HEAD') return sendError(response, 405, 'METHOD_NOT_ALLOWED');
   const [path] = (request.url ?? '').split('?');
