@@ -218,7 +218,7 @@ const REPORT: CrashReport = {
   memory: { heap_bytes: 34e6, heap_limit_bytes: 1_074e6, external_bytes: 2e6, process_rss_bytes: 300e6 },
   blamed: 'ask commit from utility',
   messages: [{ at: '2026-01-02T03:04:00.000Z', from: 'p2p', message: 'tell vote', inHand: true }],
-  decision: 'replaced at once',
+  decision: 'restarted immediately',
 };
 const LETTER = {
   version: 1,
@@ -261,7 +261,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     const warnings = stderr.trimEnd().split('\n');
     assert.equal(warnings.length, 2, stderr);
     for (const line of warnings)
-      assert.match(line, /^warning REPORT_UNREADABLE: .*(cut|later)\.json is damaged or of another/);
+      assert.match(line, /^warning REPORT_UNREADABLE: .*(cut|later)\.json is damaged or from another/);
     const [first] = JSON.parse((await actor('report', '--home', home, '--json')).stdout);
     assert.deepEqual([first.id, first.actor, first.code], ['b-consensus-4', 'consensus', 'ACTOR_STALLED']);
   });
@@ -274,7 +274,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
       /^memory +heap 34 MB of 1074 MB, external 2\.0 MB, process 300 MB$/m,
       /^ +2026-01-02T03:04:00\.000Z {2}p2p {2}tell vote {2}in hand$/m,
       /^ {2}at y \(z\.ts:1:2\)$/m,
-      /^decision +replaced at once$/m,
+      /^decision +restarted immediately$/m,
     ]) {
       assert.match(stdout, part);
     }

@@ -20,7 +20,7 @@ interface KillFlags extends Flags {
 
 export function actorCommand(): Command {
   return new Command('actor')
-    .description('Look at the actors of a node, kill and restart them, read why they died')
+    .description('Inspect, kill and restart the actors of a node, and read their crash reports')
     .addHelpText('after', '\nExample:\n  $ potoroo actor list --node 1\n')
     .addCommand(listCommand())
     .addCommand(treeCommand())
@@ -32,8 +32,8 @@ export function actorCommand(): Command {
 
 function listCommand(): Command {
   return withNode(new Command('list'))
-    .description('The actors of a running node: state, restarts, last death, memory')
-    .option('--json', 'answer in JSON', false)
+    .description('List the actors of a running node with their state, restarts, last crash and memory')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExamples:\n  $ potoroo actor list --node 1\n  $ potoroo actor list --home ./node --json\n')
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
@@ -44,8 +44,8 @@ function listCommand(): Command {
 
 function treeCommand(): Command {
   return withNode(new Command('tree'))
-    .description('Groups of a running node, their actors, and who is replaced with whom')
-    .option('--json', 'answer in JSON', false)
+    .description('Show the supervision tree of a running node: groups, actors and their dependents')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo actor tree --node 1\n')
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
@@ -56,15 +56,15 @@ function treeCommand(): Command {
 
 function killCommand(): Command {
   return withNode(new Command('kill'))
-    .description('Make an actor die, to see the node replace it')
+    .description('Kill an actor to test that the node restarts it')
     .argument('<actor>', 'name of the actor')
     .addOption(
-      new Option('--by <fault>', 'end its thread from outside, or what the actor is to do')
+      new Option('--by <fault>', 'how to kill it: terminate its thread, or inject a fault')
         .choices(FAULTS)
         .default('terminate'),
     )
-    .option('--wait', 'wait until it serves again', false)
-    .option('--json', 'answer in JSON', false)
+    .option('--wait', 'wait until it is running again', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
@@ -83,7 +83,7 @@ async function kill(name: string, flags: KillFlags): Promise<void> {
   await admin.kill(name, flags.by);
   if (!flags.wait) {
     if (flags.json) printJson({ actor: name, by: flags.by, incarnation: before });
-    else print(`${name}, incarnation ${before}: ${flags.by} is ordered; --wait waits until it serves again`);
+    else print(`${name}, incarnation ${before}: sent ${flags.by}. Use --wait to wait for the restart`);
     return;
   }
   const actor = await untilServing(admin, name, { after: before, limit_ms: SERVING_LIMIT_ms });
@@ -94,22 +94,22 @@ async function kill(name: string, flags: KillFlags): Promise<void> {
   } else {
     print(`${name} died by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
     const since = recovery_ms === null ? '' : `, ${duration(recovery_ms)} after its death`;
-    print(`incarnation ${incarnation} serves ${duration(after_ms)} after the order${since}`);
+    print(`incarnation ${incarnation} is running ${duration(after_ms)} after the command${since}`);
   }
 }
 
 function restartCommand(): Command {
   return withNode(new Command('restart'))
-    .description('Stop an actor in order and start it again, with its dependents; waits until it serves')
+    .description('Restart an actor and its dependents gracefully, and wait until they are running')
     .argument('<actor>', 'name of the actor')
-    .option('--json', 'answer in JSON', false)
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo actor restart rpc --home ./node\n')
     .action(async (name: string, flags: Flags) => {
       const admin = client(flags);
       await admin.restart(name);
       const { incarnation } = findActor(await admin.status(), name);
       if (flags.json) printJson({ actor: name, incarnation });
-      else print(`${name} serves again, incarnation ${incarnation}`);
+      else print(`${name} is running again, incarnation ${incarnation}`);
     });
 }
 

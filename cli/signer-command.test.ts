@@ -113,12 +113,12 @@ describe('potoroo signer', () => {
     const out = join(directory, 'of-a-copy.json');
     assert.match(signer('export', '--home', copied.home, '--out', out).stderr, /error SIGNER_RECORD_COPIED/);
     assert.equal(existsSync(out), false, 'what imports it could not tell that it is of a copy');
-    assert.match(signer('accept', '--home', copied.home).stderr, /error USAGE: give --sole-signer/);
+    assert.match(signer('accept', '--home', copied.home).stderr, /error USAGE: pass --sole-signer/);
     assert.match(signer('accept', '--home', copied.home, '--sole-signer').stderr, /error SIGNER_RISK.*--height/);
     const tooLow = signer('accept', '--home', copied.home, '--sole-signer', '--height', '39');
-    assert.match(tooLow.stderr, /error SIGNER_RISK.*signed at height 40/);
+    assert.match(tooLow.stderr, /error SIGNER_RISK.*signature at height 40/);
     const tooEarly = signer('accept', '--home', copied.home, '--sole-signer', '--unsigned-from', '40');
-    assert.match(tooEarly.stderr, /error SIGNER_RISK.*signed at height 40.*from 41 on/);
+    assert.match(tooEarly.stderr, /error SIGNER_RISK.*signed at height 40.*at least 41/);
     const accepted = signer('accept', '--home', copied.home, '--sole-signer', '--height', '50', '--json');
     assert.equal(accepted.status, 0, accepted.stderr);
     const { verdict, floor } = JSON.parse(accepted.stdout);

@@ -36,18 +36,18 @@ const MAX_ALLOWED = 16;
 const PEER_ID = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
 
 /** Named in full, because nothing else stands between the operator and a forked chain. */
-const SOLE_SIGNER = 'I made sure that no other process signs with this key: two that do can fork the chain';
+const SOLE_SIGNER = 'confirm that no other process signs with this key (two signers can fork the chain)';
 
 export function signerCommand(): Command {
   return new Command('signer')
-    .description('Look at what a validator key has signed, move it to another machine, run it in a process of its own')
+    .description("Inspect or move a validator's safety record, or run a remote signer")
     .addHelpText(
       'after',
       `
 Examples:
   $ potoroo signer status --home ./node
-  $ potoroo signer export --home ./node --out ./promises.json    on the old machine, with the node stopped for good
-  $ potoroo signer import ./promises.json --home ./node          on the new one, before its first start
+  $ potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node permanently
+  $ potoroo signer import ./record.json --home ./node          on the new machine, before the first start
 `,
     )
     .addCommand(statusCommand())
@@ -59,8 +59,8 @@ Examples:
 
 function statusCommand(): Command {
   return withNode(new Command('status'))
-    .description('What the key of a home has signed last, and whether it would sign; the node may run')
-    .option('--json', 'answer in JSON', false)
+    .description('Show what the validator key last signed and whether it can sign. The node may be running')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       '\nExamples:\n  $ potoroo signer status --node 1\n  $ potoroo signer status --home ./node --json\n',
@@ -79,40 +79,40 @@ function statusCommand(): Command {
 
 function exportCommand(): Command {
   return withNode(new Command('export'))
-    .description('Write what the key has promised to a file, without the key; the node must be stopped')
-    .requiredOption('--out <file>', 'file to write; must not exist')
-    .option('--json', 'answer in JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo signer export --home ./node --out ./promises.json\n')
+    .description('Export the safety record, without the key. The node must be stopped')
+    .requiredOption('--out <file>', 'file to write (must not exist)')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo signer export --home ./node --out ./record.json\n')
     .action(async (flags: ExportFlags) => {
       const { state } = await withRecord(flags, (file, owner) => exportRecord(file, owner, flags.out));
       const { height, round, step } = state;
       if (flags.json) printJson({ out: flags.out, height, round, step });
-      else print(`${flags.out}: all that was signed up to height ${height}, round ${round}`);
-      note('Whatever this home signs from now on is not in the file: do not start it again with this key.');
+      else print(`${flags.out}: exported everything signed up to height ${height}, round ${round}`);
+      note('Do not start this home with this key again: the export would not contain what it signs.');
     });
 }
 
 function importCommand(): Command {
   return withNode(new Command('import'))
-    .description('Add what an export knows to the record of a home; nothing is lowered. The node must be stopped')
-    .argument('<file>', 'what `potoroo signer export` has written')
-    .option('--yes', 'do not ask whether the other signer is stopped', false)
+    .description('Merge an export into the safety record, keeping the higher position. The node must be stopped')
+    .argument('<file>', 'file written by `potoroo signer export`')
+    .option('--yes', 'skip the confirmation that the other signer is stopped', false)
     .option('--sole-signer', SOLE_SIGNER, false)
-    .option('--json', 'answer in JSON', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Without --sole-signer, a record that is a copy, or that lacks a vote of the key which was seen on the chain, is left as it is.
+Without --sole-signer, the import is refused if the local record is a copy or lacks a vote that was seen on the chain.
 
 Examples:
-  $ potoroo signer import ./promises.json --home ./node
-  $ potoroo signer import ./promises.json --home ./node --yes --sole-signer
+  $ potoroo signer import ./record.json --home ./node
+  $ potoroo signer import ./record.json --home ./node --yes --sole-signer
 `,
     )
     .action(async (name: string, flags: ImportFlags) => {
       await withRecord(flags, async (file, owner) => {
         const exported = readExport(name, owner);
-        if (!flags.yes && !(await confirm('Is the signer that this is from stopped, and will it stay so?'))) {
+        if (!flags.yes && !(await confirm('Is the signer that this export came from permanently stopped?'))) {
           throw usageError('nothing was imported');
         }
         importRecord(file, owner, exported, flags.soleSigner);
@@ -123,29 +123,29 @@ Examples:
 
 function acceptCommand(): Command {
   return withNode(new Command('accept'))
-    .description('Take a record that was refused as copied or stale; its key signs again once the chain is past it')
+    .description('Accept a safety record that was refused as copied or stale. Signing resumes at a later height')
     .option('--sole-signer', SOLE_SIGNER, false)
-    .option('--height <height>', 'height that the network has reached; for a copied, stale or new record', heightIn)
+    .option('--height <height>', 'current height of the network, for a copied, stale or new record', heightIn)
     .addOption(
-      new Option('--unsigned-from <height>', 'height from which on the key has signed nothing, on your word')
+      new Option('--unsigned-from <height>', 'confirm that the key has signed nothing at or above this height')
         .argParser(firstHeightIn)
         .conflicts('height'),
     )
-    .option('--json', 'answer in JSON', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Nothing is signed up to the height after the one given, or after the last at which the key was seen to vote. Where the
-network cannot decide that height without this key, it waits for ever, unless you can say that nothing was signed there:
---unsigned-from. If that is wrong, the key signs twice.
+Signing resumes two heights after --height, or after the last vote seen from the key: the height in between may
+already be in progress. If the network cannot decide that height without this key, it stays halted. In that case use
+--unsigned-from, but only if you are certain that the key signed nothing there. Otherwise it double-signs.
 
 Examples:
   $ potoroo signer accept --home ./node --sole-signer --height 81250
-  $ potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network stands still after 81250
+  $ potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network is halted after 81250
 `,
     )
     .action(async (flags: AcceptFlags) => {
-      if (!flags.soleSigner) throw usageError(`give --sole-signer if you can say: ${SOLE_SIGNER}`);
+      if (!flags.soleSigner) throw usageError(`pass --sole-signer to ${SOLE_SIGNER}`);
       await withRecord(flags, (file, owner) => {
         acceptRecord(file, owner, { reached: flags.height, unsignedFrom: flags.unsignedFrom });
         showStatus(recordStatus(file, owner), file, flags.json);
@@ -156,21 +156,21 @@ Examples:
 function serveCommand(): Command {
   return withNode(new Command('serve'))
     .description(
-      'Hold the key and the record in a process of its own and sign for a node, over Noise, until interrupted',
+      'Run a remote signer that holds the key and safety record and signs for a node over an encrypted connection',
     )
     .option('--listen <host:port>', 'address to listen on', listenAddress, '/ip4/127.0.0.1/tcp/26659')
     .requiredOption(
       '--allow <peer id>',
-      'node that may ask; may be given several times, one of them is served',
+      'peer id of a node that may connect (repeatable; one node is served at a time)',
       allowed,
     )
-    .option('--password-file <file>', 'file whose first line is the password of the key (default: asks for it)')
-    .option('--json', 'tell the addresses in JSON', false)
+    .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')
+    .option('--json', 'print the addresses as JSON', false)
     .addHelpText(
       'after',
       `
-The home needs config.json, genesis.json, the validator key and the record; the node needs none of the last two. The node's
-peer id towards its signer is in its log, and in \`potoroo signer status\` on its home.
+The signer's home needs config.json, genesis.json, the validator key and the safety record. The node needs neither
+the key nor the record. To get the peer id for --allow, run \`potoroo signer status\` on the node's home or see its log.
 
 Examples:
   $ potoroo signer serve --home ./signer --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
@@ -196,20 +196,19 @@ function listenAddress(text: string): string {
   const [, six, four, port] = /^(?:\[([0-9a-f:]+)\]|([\d.]+)):(\d{1,5})$/i.exec(text) ?? [];
   const version = isIP(six ?? four ?? '');
   if (version === 0 || Number(port) > 65_535) {
-    throw new InvalidArgumentError('Write an address and a port, for example 127.0.0.1:26659 or [::1]:26659.');
+    throw new InvalidArgumentError('Expected an address and a port, for example 127.0.0.1:26659 or [::1]:26659.');
   }
   return `/ip${version}/${six ?? four}/tcp/${port}`;
 }
 
 function allowed(id: string, before: string[] = []): string[] {
-  if (!PEER_ID.test(id))
-    throw new InvalidArgumentError('Write the peer id of a node: 12D3KooW and 44 more characters.');
+  if (!PEER_ID.test(id)) throw new InvalidArgumentError('Expected a peer id: 12D3KooW followed by 44 characters.');
   if (before.length >= MAX_ALLOWED) throw new InvalidArgumentError(`At most ${MAX_ALLOWED} nodes can be allowed.`);
   return [...before, id];
 }
 
 function heightIn(text: string): bigint {
-  if (!/^\d{1,18}$/.test(text)) throw new InvalidArgumentError('Write a whole number.');
+  if (!/^\d{1,18}$/.test(text)) throw new InvalidArgumentError('Expected a whole number.');
   return BigInt(text);
 }
 

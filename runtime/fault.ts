@@ -31,5 +31,5 @@ const DEEDS: Readonly<Record<Exclude<Fault, 'terminate'>, () => void>> = {
 };
 
 function injected(fault: string): CodedError {
-  return new CodedError('FAULT_INJECTED', `an operator asked for this death (${fault})`, { fault });
+  return new CodedError('FAULT_INJECTED', `fault injected by an operator (${fault})`, { fault });
 }

@@ -19,7 +19,7 @@ const HOP_BUCKETS_S = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0
 export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): HostMetrics {
   const hop = new Histogram({
     name: 'potoroo_actor_hop_seconds',
-    help: 'Time from sending a message in another actor to the start of its handler here, by sender',
+    help: 'Time from when another actor sends a message until its handler starts, by sender',
     labelNames: ['from'] as const,
     buckets: HOP_BUCKETS_S,
     registers: [registry],
@@ -32,7 +32,7 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
   });
   const dropped = new Counter({
     name: 'potoroo_actor_messages_dropped_total',
-    help: 'Messages not delivered, by lane and reason: the peer was down, its window and waiting room were full, the asker had given up, or the frame was of a former life',
+    help: 'Undelivered messages, by lane and reason: the receiver was down, its window and queue were full, the request had expired, or the frame belonged to an earlier incarnation',
     labelNames: ['lane', 'reason'] as const,
     registers: [registry],
   });
@@ -84,7 +84,7 @@ export function threadMetrics(registry: Registry): void {
   delay.enable();
   new Gauge({
     name: 'potoroo_thread_event_loop_lag_seconds',
-    help: 'How late the event loop ran since the last scrape, by quantile: a high p99 delays votes',
+    help: 'Event loop delay since the last scrape, by quantile. A high p99 delays votes',
     labelNames: ['quantile'] as const,
     registers: [registry],
     collect() {
@@ -97,7 +97,7 @@ export function threadMetrics(registry: Registry): void {
   });
   new Gauge({
     name: 'potoroo_thread_cpu_seconds',
-    help: 'CPU time that the thread has used since it began, without garbage collection and I/O in helper threads',
+    help: 'CPU time of the thread since it started, excluding garbage collection and I/O on helper threads',
     registers: [registry],
     collect() {
       this.set(threadCpu_s());
@@ -105,7 +105,7 @@ export function threadMetrics(registry: Registry): void {
   });
   new Gauge({
     name: 'potoroo_thread_memory_bytes',
-    help: 'Memory of one thread: its V8 heap in use, the heap limit, and ArrayBuffers outside of the heap',
+    help: 'Memory of the thread: V8 heap in use, heap limit, and ArrayBuffers outside the heap',
     labelNames: ['kind'] as const,
     registers: [registry],
     collect() {

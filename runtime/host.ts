@@ -269,7 +269,7 @@ export class ActorHost {
         const answer = target
           ? target.ask(OP.ask, index, lane, body, { timeout_ms, trace: options?.trace ?? '' })
           : Promise.reject(
-              new CodedError('ACTOR_RESTARTED', `${protocol.name} is down; ask again`, { peer: protocol.name }),
+              new CodedError('ACTOR_RESTARTED', `${protocol.name} is down. Retry shortly.`, { peer: protocol.name }),
             );
         return answer as Promise<never>;
       },

@@ -301,9 +301,9 @@ function mayWait(lane: Lane, send: SendLane, weight: number): boolean {
 }
 
 function restarted(peer: string): CodedError {
-  return new CodedError('ACTOR_RESTARTED', `${peer} was restarted before it answered; ask again`, { peer });
+  return new CodedError('ACTOR_RESTARTED', `${peer} restarted before it responded. Retry the request.`, { peer });
 }
 
 function full(peer: string): CodedError {
-  return new CodedError('MAILBOX_FULL', `${peer} has more work than it can take; slow down and ask again`, { peer });
+  return new CodedError('MAILBOX_FULL', `${peer} is overloaded. Slow down and retry.`, { peer });
 }

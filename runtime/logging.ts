@@ -31,7 +31,7 @@ export function createLog(actor: string, { level, file }: LogOptions): Logger {
     if (lost === 0) return;
     const lines = lost;
     lost = 0;
-    log.warn({ lines }, 'the log could not be written for a while, and these lines of it are lost');
+    log.warn({ lines }, 'log lines were lost because the log was temporarily unwritable');
   });
   if (file !== undefined) files.set(log, destination);
   return log;
@@ -73,6 +73,6 @@ export function reopen(file: Destination, log: Logger): void {
   try {
     file.reopen();
   } catch (error) {
-    log.error({ err: error }, 'the file of the log cannot be opened anew: the former one is written on');
+    log.error({ err: error }, 'cannot reopen the log file: continuing with the previous one');
   }
 }

@@ -33,7 +33,7 @@ export class Quarantine {
       this.#told.add(fingerprint);
       this.#notify({ notice: 'deadLetter', fingerprint, body: packed(body), text: readable(body) });
     }
-    return new CodedError('DEAD_LETTER', 'this request killed the actor twice; it is not tried again for now', {
+    return new CodedError('DEAD_LETTER', 'This request crashed the actor twice and is temporarily refused.', {
       wait_ms: Math.ceil(until_ms - now_ms),
     });
   }

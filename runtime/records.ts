@@ -88,7 +88,9 @@ export function readRecord<T>(directory: string, id: string, schema: z.ZodType<T
     return { id: name, path, content: schema.parse(JSON.parse(readFileSync(path, 'utf8'))) };
   } catch (error) {
     if (hasCode(error, 'ENOENT')) throw missing(directory, id);
-    throw new CodedError('REPORT_UNREADABLE', `${path} is damaged or of another version: ${reasonOf(error)}`, { path });
+    throw new CodedError('REPORT_UNREADABLE', `${path} is damaged or from another version: ${reasonOf(error)}`, {
+      path,
+    });
   }
 }
 
@@ -103,7 +105,10 @@ function namesIn(directory: string): string[] {
 }
 
 function missing(directory: string, id: string): CodedError {
-  return new CodedError('REPORT_MISSING', `${directory} has no ${id}: leave it out for a list`, { directory, id });
+  return new CodedError('REPORT_MISSING', `${directory} has no ${id}: omit the id to list all entries`, {
+    directory,
+    id,
+  });
 }
 
 function reasonOf(error: unknown): string {

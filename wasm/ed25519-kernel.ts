@@ -213,7 +213,7 @@ export function withEd25519Kernel<Result>(work: (kernel: Ed25519Kernel) => Resul
     return work(kernel);
   } catch (error) {
     kernel = undefined;
-    const message = 'The Ed25519 kernel failed in the midst of its work; the next call gets a new one.';
+    const message = 'The Ed25519 kernel failed during a call. The next call uses a new instance.';
     throw new CodedError('KERNEL_FAILED', message, { reason: (error as Error).message }, { cause: error });
   }
 }

@@ -66,7 +66,10 @@ export function publicKeyOf(seed: Uint8Array): Uint8Array {
 
 function importSeed(seed: Uint8Array): KeyObject {
   if (seed.length !== SEED_BYTES) {
-    throw new CodedError('SEED_INVALID', `An Ed25519 seed has ${SEED_BYTES} bytes, this one has ${seed.length}.`);
+    throw new CodedError(
+      'SEED_INVALID',
+      `An Ed25519 seed must be ${SEED_BYTES} bytes, but this one has ${seed.length}.`,
+    );
   }
   const name = Buffer.from(seed).toString('base64url');
   const known = privateKeys.get(name);

@@ -101,7 +101,7 @@ test('a trap says where', () => {
     (error) =>
       isTrap(error) &&
       hasCode(error, 'KERNEL_TRAP') &&
-      /^the kernel broke off in hash\.hashEqual\(/.test((error as Error).message),
+      /^WebAssembly kernel trapped in hash\.hashEqual\(/.test((error as Error).message),
   );
 });
 

@@ -97,7 +97,7 @@ function reporting(context: { kernel: string; build: Build; call: string }, call
     } catch (error) {
       if (!isTrap(error)) throw error;
       const where = `${context.kernel}.${context.call}(${parameters.join(', ')})`;
-      const message = `the kernel broke off in ${where}: ${(error as Error).message}`;
+      const message = `WebAssembly kernel trapped in ${where}: ${(error as Error).message}`;
       throw new CodedError(KERNEL_TRAP, message, { ...context, parameters }, { cause: error });
     }
   };

@@ -40,7 +40,7 @@ export function relayDifficulty(
   kernel: HashKernel = hashKernel(),
 ): RelayVerdicts {
   if (target.length !== DIGEST_BYTES) {
-    throw new CodedError('TARGET_INVALID', `A target has ${DIGEST_BYTES} bytes, not ${target.length}.`);
+    throw new CodedError('TARGET_INVALID', `A target must be ${DIGEST_BYTES} bytes, not ${target.length}.`);
   }
   const relays = offsets.length - 1;
   const digests = new Uint8Array(DIGEST_BYTES * relays);

@@ -185,7 +185,7 @@ function requirePacked({ spec }: TrieKernel, entries: PackedEntries): void {
   const isWhole = keys.length === count * keyBytes && values.length === count * valueBytes;
   const hasWeights = weights === undefined || weights.length === count;
   if (isWhole && hasWeights && (spec.hashesPaths || keyBytes >= spec.pathBytes)) return;
-  throw new CodedError('TRIE_KEY_INVALID', 'Packed entries have not the sizes that they tell of.', {
+  throw new CodedError('TRIE_KEY_INVALID', 'The packed entries do not match their declared sizes.', {
     count,
     keyBytes,
     valueBytes,

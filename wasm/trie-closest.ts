@@ -41,14 +41,14 @@ export interface CompactClosestProof {
  */
 export function askClosest(spec: TrieSpec, proof: ClosestProof): Question {
   const { path, depth, closestPath, closestValueHash, closestProof } = proof;
-  if (path.length !== spec.pathBytes) throw malformed(`its path has not ${spec.pathBytes} bytes`);
+  if (path.length !== spec.pathBytes) throw malformed(`its path is not ${spec.pathBytes} bytes long`);
   checkLevel(spec, depth, spec.pathBits);
   for (const flip of proof.flippedBits) checkLevel(spec, flip, depth);
   checkProof(spec, closestProof);
   if (closestValueHash === null) {
     return { proof: closestProof, path, leaf: null, isVoid: !isEmptyTrieProof(spec, proof) };
   }
-  if (closestPath.length !== spec.pathBytes) throw malformed(`its closest path has not ${spec.pathBytes} bytes`);
+  if (closestPath.length !== spec.pathBytes) throw malformed(`its closest path is not ${spec.pathBytes} bytes long`);
   if (spec.sum && closestValueHash.length < TOTALS_BYTES) throw malformed('its closest value has no weight and count');
   const leaf = [LEAF_PREFIX, closestPath, closestValueHash];
   return { proof: closestProof, path: closestPath, leaf, isVoid: !isHonestWalk(spec, proof) };

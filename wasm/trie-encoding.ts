@@ -66,12 +66,12 @@ export function checkEncoding(spec: TrieSpec, encoding: Uint8Array): void {
       parseLeaf(spec, encoding);
       return;
     case INNER:
-      if (encoding.length !== innerBytes(spec)) throw malformed('the sibling data is an inner node of a wrong size');
+      if (encoding.length !== innerBytes(spec)) throw malformed('the sibling data is an inner node of the wrong size');
       return;
     case EXTENSION: {
       const [, start, end] = encoding as unknown as [number, number, number];
       if (encoding.length !== extensionBytes(spec) || start >= end || end >= spec.pathBits) {
-        throw malformed('the sibling data is an extension of a wrong size or span');
+        throw malformed('the sibling data is an extension of the wrong size or span');
       }
       return;
     }

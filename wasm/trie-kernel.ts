@@ -219,7 +219,9 @@ export class TrieKernel implements ProofHasher {
     if (answer === FULL) throw this.#full();
     if (answer !== OF_ANOTHER_SHARD) return;
     const { shardBits, shardIndex } = this.spec;
-    throw new CodedError('TRIE_KEY_INVALID', `A key is not of shard ${shardIndex} of 2^${shardBits}.`, { shardIndex });
+    throw new CodedError('TRIE_KEY_INVALID', `A key does not belong to shard ${shardIndex} of 2^${shardBits}.`, {
+      shardIndex,
+    });
   }
 
   /** Gives up the update that was begun. */
@@ -262,7 +264,7 @@ export class TrieKernel implements ProofHasher {
   findEach(root: number, keys: Uint8Array, keyBytes: number): number[] {
     const count = keys.length / keyBytes;
     if (!Number.isInteger(count) || keyBytes > HASHED_HERE_BYTES) {
-      throw new CodedError('TRIE_KEY_INVALID', 'Packed keys have not the size that they tell of.', { keyBytes });
+      throw new CodedError('TRIE_KEY_INVALID', 'The packed keys do not match their declared size.', { keyBytes });
     }
     const places: number[] = [];
     if (count === 0 || root === 0) return places;

@@ -50,9 +50,9 @@ export function compactProof(spec: TrieSpec, proof: Proof): CompactProof {
 export function expandProof(spec: TrieSpec, compact: CompactProof): Proof {
   const { numSideNodes, bitMask } = compact;
   if (!Number.isInteger(numSideNodes) || numSideNodes < 0 || numSideNodes > spec.pathBits) {
-    throw malformed('its number of side nodes is not possible', { numSideNodes });
+    throw malformed('its number of side nodes is out of range', { numSideNodes });
   }
-  if (bitMask.length !== Math.ceil(numSideNodes / 8)) throw malformed('its bit mask has a wrong length');
+  if (bitMask.length !== Math.ceil(numSideNodes / 8)) throw malformed('its bit mask has the wrong length');
   const sideNodes: Uint8Array[] = [];
   let used = 0;
   for (let i = 0; i < numSideNodes; i++) {
@@ -60,6 +60,6 @@ export function expandProof(spec: TrieSpec, compact: CompactProof): Proof {
     if (node === undefined) throw malformed('side nodes are missing');
     sideNodes.push(node);
   }
-  if (used !== compact.sideNodes.length) throw malformed('it has side nodes that its bit mask does not tell of');
+  if (used !== compact.sideNodes.length) throw malformed('it has more side nodes than its bit mask declares');
   return { sideNodes, nonMembershipLeafData: compact.nonMembershipLeafData, siblingData: compact.siblingData };
 }

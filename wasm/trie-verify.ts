@@ -68,7 +68,7 @@ function askAbsence(spec: TrieSpec, path: Uint8Array, proof: Proof): Question {
   const leafData = proof.nonMembershipLeafData;
   if (leafData === null) return { proof, path, leaf: null, isVoid: false };
   const leaf = parseLeaf(spec, leafData);
-  if (equalBytes(leaf.path, path)) throw malformed('its leaf data is the leaf of the very key');
+  if (equalBytes(leaf.path, path)) throw malformed('its leaf data is the leaf of the queried key');
   // A trie built by an adversary could hold a leaf in another leaf's place; such a leaf shows nothing about this key.
   const isVoid = firstDifference(leaf.path, path) < proof.sideNodes.length;
   return { proof, path, leaf: [leafData], isVoid };
@@ -90,7 +90,7 @@ function totalsOf({ weight = 0n, count = 1n }: Claim): Uint8Array {
 export function checkProof(spec: TrieSpec, { sideNodes, nonMembershipLeafData, siblingData }: Proof): void {
   if (sideNodes.length > spec.pathBits) throw malformed('it has more side nodes than the trie has levels');
   for (const node of sideNodes) {
-    if (node.length !== spec.digestBytes) throw malformed(`a side node has not ${spec.digestBytes} bytes`);
+    if (node.length !== spec.digestBytes) throw malformed(`a side node is not ${spec.digestBytes} bytes long`);
   }
   if (nonMembershipLeafData !== null) parseLeaf(spec, nonMembershipLeafData);
   if (siblingData !== null && sideNodes.length > 0) checkEncoding(spec, siblingData);

@@ -130,7 +130,7 @@ export class SparseMerkleTrie {
 
   /** @throws CodedError TRIE_RELEASED */
   #held(): number {
-    if (this.#released) throw new CodedError('TRIE_RELEASED', 'This trie was released: its nodes are gone.');
+    if (this.#released) throw new CodedError('TRIE_RELEASED', 'This trie was released and cannot be used.');
     return this.#root;
   }
 
@@ -211,7 +211,10 @@ export class SparseMerkleTrie {
 
   #requireWhole(): void {
     if (this.#kernel.spec.shardBits === 0) return;
-    throw new CodedError('TRIE_OPTIONS_INVALID', 'A shard has no proofs of its own: the levels above are not in it.');
+    throw new CodedError(
+      'TRIE_OPTIONS_INVALID',
+      'A shard cannot produce proofs, because it does not contain the upper levels of the trie.',
+    );
   }
 
   /**

@@ -124,7 +124,7 @@ export class VerifyPool {
       this.#pendingSignatures + signatures > PENDING_SIGNATURES_MAX || this.#pendingBytes + bytes > PENDING_BYTES_MAX;
     if (full) {
       this.#counts.refused += signatures;
-      throw new CodedError('VERIFY_QUEUE_FULL', 'Too many signatures wait for verification; send less, or later.', {
+      throw new CodedError('VERIFY_QUEUE_FULL', 'Too many signatures are waiting for verification. Retry shortly.', {
         pending: this.#pendingSignatures,
         refused: signatures,
         limit: PENDING_SIGNATURES_MAX,
@@ -146,7 +146,7 @@ export class VerifyPool {
       return await this.#runOnce(task);
     } catch (error) {
       if (this.#closed) throw closed();
-      const message = 'Two threads died over the same signatures; see the log for the reason.';
+      const message = 'Two threads crashed on the same batch of signatures. See the log for the reason.';
       throw new CodedError('VERIFY_POOL_FAILED', message, { signatures: task.length }, { cause: error });
     }
   }
@@ -171,5 +171,5 @@ function tasksOf(items: readonly SignedMessage[], threads: number): SignedMessag
 }
 
 function closed(): CodedError {
-  return new CodedError('VERIFY_POOL_CLOSED', 'The pool that verifies signatures has been closed.');
+  return new CodedError('VERIFY_POOL_CLOSED', 'The signature verification pool is closed.');
 }

@@ -14,16 +14,16 @@ interface ReportFlags extends Flags {
 
 export function reportCommand(): Command {
   return withNode(new Command('report'))
-    .description('Crash reports of a node, which need not run: all, or the newest of an actor')
-    .argument('[actor]', 'whose newest report is shown')
-    .option('--id <file>', 'show this one')
-    .option('--json', 'answer in JSON', false)
+    .description("List crash reports, or show an actor's newest one. The node may be stopped")
+    .argument('[actor]', 'show the newest report of this actor')
+    .option('--id <file>', 'show the report with this id')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
 Examples:
-  $ potoroo actor report --node 1                a list, newest first
-  $ potoroo actor report consensus --node 1      the newest of consensus
+  $ potoroo actor report --node 1                list all reports, newest first
+  $ potoroo actor report consensus --node 1      show the newest report of consensus
 `,
     )
     .action(showReports);
@@ -52,9 +52,9 @@ function showReports(actor: string | undefined, flags: ReportFlags): void {
 
 export function deadLettersCommand(): Command {
   return withNode(new Command('dead-letters'))
-    .description('Requests that killed an actor twice and were put aside: all, or one with its body')
-    .argument('[id]', 'show this one')
-    .option('--json', 'answer in JSON', false)
+    .description('List requests that were quarantined for crashing an actor twice, or show one with its body')
+    .argument('[id]', 'show the dead letter with this id')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo actor dead-letters --node 1\n')
     .action((id: string | undefined, flags: Flags) => {
       const { deadLetters } = homeOf(flags);

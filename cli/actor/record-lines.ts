@@ -46,7 +46,7 @@ function memoryText(memory: CrashReport['memory']): string {
 
 function messageLines({ messages }: CrashReport): string[] {
   if (messages.length === 0) return [];
-  const rows = messages.map(({ at, from, message, inHand }) => ['', at, from, message, inHand ? 'in hand' : '']);
+  const rows = messages.map(({ at, from, message, inHand }) => ['', at, from, message, inHand ? 'in progress' : '']);
   return ['last messages, newest last', ...columnLines(rows, [0, 1, 2, 3, 4])];
 }
 
@@ -69,7 +69,7 @@ export function letterLines({ path, content: letter }: Filed<DeadLetter>): strin
     ...fields([
       ['id', letter.id],
       ['message', `${letter.message}, from ${letter.from} to ${letter.actor}`],
-      ['put aside', letter.time],
+      ['quarantined', letter.time],
       ...letter.deaths.map(({ time, code }, index) => [index === 0 ? 'deaths' : '', `${time}  ${code}`] as const),
       ['file', path],
     ]),
@@ -84,7 +84,7 @@ function bodyText({ text, body }: DeadLetter): string {
   if (text === null && body === null) return 'not kept';
   const whole = text ?? `base64 of msgpack: ${body}`;
   if (whole.length <= MAX_BODY_CHARACTERS) return whole;
-  return `${whole.slice(0, MAX_BODY_CHARACTERS)}\n… ${whole.length} characters in all: --json prints them`;
+  return `${whole.slice(0, MAX_BODY_CHARACTERS)}\n… ${whole.length} characters in total: use --json to print them all`;
 }
 
 function fields(rows: readonly (readonly [string, string])[]): string[] {

@@ -32,7 +32,7 @@ export async function recordOwner({ config, genesis }: SignerHome): Promise<Reco
   if (remote !== '') {
     throw new CodedError(
       'SIGNER_ELSEWHERE',
-      `this node's signer is another process, at ${remote}: run the command there, with the home that \`potoroo signer serve\` is run on`,
+      `this node uses a remote signer at ${remote}. Run the command there, on the home that \`potoroo signer serve\` uses`,
       { remote },
     );
   }

@@ -54,9 +54,9 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
     if (options.json) printJson({ validator: toHex(address), network: networkId, addresses });
     else for (const one of addresses) print(one);
     note(
-      `signer of validator ${toHex(address)} on ${networkId}; write one of these addresses as signer.remote of the node`,
+      `signer of validator ${toHex(address)} on ${networkId}; set the node's signer.remote to one of these addresses`,
     );
-    log.info({ validator: toHex(address), addresses, allowed: [...options.allowed] }, 'the signer serves');
+    log.info({ validator: toHex(address), addresses, allowed: [...options.allowed] }, 'signer is listening');
     try {
       await ending.end;
     } finally {

@@ -79,7 +79,7 @@ export function statusLines(status: RecordStatus): string[] {
     ['used by', used_by === null ? 'nobody' : processName(used_by, used_on)],
     ['last signed', height === 0n ? 'nothing' : `height ${height}, round ${round}, ${STEPS[step]}`],
     ['locked on', lock === null ? 'nothing' : `block ${lock.block} of round ${lock.round}`],
-    ['signs', floor === 0n ? 'wherever the rules allow' : `from height ${floor + 1n} on`],
+    ['signs', floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`],
     ['verdict', VERDICTS[status.verdict](status)],
   ];
   return fields.map(([name, value]) => `${name.padEnd(12)} ${value}`);
@@ -87,7 +87,7 @@ export function statusLines(status: RecordStatus): string[] {
 
 const VERDICTS: Record<Verdict, (status: RecordStatus) => string> = {
   ready: ({ bound }) => (bound ? 'ready' : 'ready; the next start binds it to this machine and file'),
-  new: () => 'new: right only if this key has never signed on this network',
+  new: () => 'new: safe only if this key has never signed on this network',
   copied: ({ copied }) =>
     `refused: ${copied === 'machine' ? 'bound to another machine' : 'a copy, or restored from a backup'} (SIGNER_RECORD_COPIED)`,
   stale: ({ stale }) =>

@@ -37,7 +37,7 @@ export function readExport(name: string, owner: RecordOwner): Exported {
   if (equalBytes(address, owner.address) && networkId === owner.networkId) return exported;
   throw new CodedError(
     'SIGNER_RECORD_FOREIGN',
-    `${name} is of validator ${toHex(address)} on network ${networkId}, this home of ${toHex(owner.address)} on ${owner.networkId}: import it where that key is`,
+    `${name} belongs to validator ${toHex(address)} on network ${networkId}, but this home has ${toHex(owner.address)} on ${owner.networkId}. Import it into the home that has that key`,
     { file: name, address: toHex(address), networkId },
   );
 }
@@ -78,7 +78,7 @@ export function acceptRecord(path: string, owner: RecordOwner, word: OperatorsWo
   }
   if (found.copied !== null && reached === undefined) {
     throw risk(
-      'the record was copied, so it does not tell how far its key has signed: give --height, the height that the network has reached (`potoroo query height`)',
+      'the record is a copy, so it does not show how far the key has signed. Pass --height with the current height of the network (`potoroo query height`)',
       { path },
     );
   }
@@ -92,13 +92,13 @@ function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: O
   const isDoubtful = copied !== null || stale !== null || fresh;
   if (!isDoubtful && (reached !== undefined || (unsignedFrom !== undefined && floor === 0n))) {
     throw risk(
-      'there is nothing to accept: the record is no copy, not stale, and not new, and a height would only keep its key silent. Start the node',
+      'there is nothing to accept: the record is not copied, stale or new, and a height would only delay signing. Start the node',
       { height },
     );
   }
   if (reached !== undefined && reached < height) {
     throw risk(
-      `the key has signed at height ${height} itself: give --height ${height}, or what the network has reached`,
+      `the record shows a signature at height ${height}. Pass --height ${height} or the current height of the network`,
       {
         height,
       },
@@ -125,13 +125,13 @@ function checkRiskless(path: string, exported: Exported): void {
   const found = RecordFile.look(path);
   const stale = found?.stored.guard.stale ?? exported.guard.stale;
   const reason = found?.copied
-    ? 'the record here is a copy'
+    ? 'the local record is a copy'
     : stale
-      ? 'a vote of the key was seen that is in neither'
+      ? 'the key has a vote that is in neither record'
       : '';
   if (reason === '') return;
   throw risk(
-    `${reason}: another signer may use this key, and two of them fork the chain. Make sure that none runs, then give --sole-signer`,
+    `${reason}: another signer may be using this key, which can fork the chain. Make sure that none is running, then pass --sole-signer`,
     { path },
   );
 }

@@ -40,7 +40,9 @@ export function readBytes(fd: number, { name, code, maxBytes }: UserFile): Buffe
     if (read === 0) return Buffer.concat(chunks);
     size += read;
     if (size > maxBytes)
-      throw new CodedError(code, `${name} has more than ${maxBytes} bytes: it is another file`, { file: name });
+      throw new CodedError(code, `${name} has more than ${maxBytes} bytes: check that it is the right file`, {
+        file: name,
+      });
     chunks.push(chunk.subarray(0, read));
   }
 }

@@ -23,7 +23,7 @@ export function decodeText(bytes: Uint8Array, source: Source): string {
   } catch {
     const readable = new TextDecoder(encoding).decode(bytes);
     const place = placeIn(readable, readable.indexOf('\ufffd'));
-    throw textError(source, place, `is no ${encoding.toUpperCase()}: save the file as UTF-8`);
+    throw textError(source, place, `is not valid ${encoding.toUpperCase()}: save the file as UTF-8`);
   }
 }
 
@@ -65,7 +65,7 @@ function checkNames(text: string, source: Source): void {
         throw textError(
           source,
           { line: line + 1, column: column + 1 },
-          `has ${JSON.stringify(name)} again: remove one`,
+          `repeats the key ${JSON.stringify(name)}: remove one`,
         );
       }
       names.add(name);
@@ -74,19 +74,19 @@ function checkNames(text: string, source: Source): void {
 }
 
 const CAUSES: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
-  InvalidSymbol: 'has something that is no JSON value: texts stand in straight double quotes',
-  InvalidNumberFormat: 'has no valid number',
+  InvalidSymbol: 'has an invalid JSON value: strings need straight double quotes',
+  InvalidNumberFormat: 'has an invalid number',
   PropertyNameExpected: 'needs a name in double quotes, and no comma before a closing brace',
   ValueExpected: 'needs a value, and no comma before a closing bracket',
   ColonExpected: 'needs a colon',
   CommaExpected: 'needs a comma',
   CloseBraceExpected: 'needs a closing brace',
   CloseBracketExpected: 'needs a closing bracket',
-  EndOfFileExpected: 'has more after the end of the JSON',
-  InvalidCommentToken: 'has a comment, which JSON has not',
-  UnexpectedEndOfString: 'has a text without its closing double quote',
-  InvalidEscapeCharacter: 'has a backslash that begins no escape: write it twice',
-  InvalidCharacter: 'has a control character inside a text: escape it',
+  EndOfFileExpected: 'has extra text after the end of the JSON',
+  InvalidCommentToken: 'has a comment, which JSON does not allow',
+  UnexpectedEndOfString: 'has a string without a closing double quote',
+  InvalidEscapeCharacter: 'has an invalid escape sequence: write a backslash twice',
+  InvalidCharacter: 'has a control character inside a string: escape it',
 };
 
 function firstFault(text: string, source: Source): CodedError {

@@ -66,7 +66,7 @@ export class DeathRecords {
     this.#metrics.deadLetters.inc({ actor });
     this.#options.log.error(
       { child: actor, id, request: message, from },
-      'a request killed its actor twice: put aside',
+      'quarantined a request that crashed its actor twice',
     );
   }
 

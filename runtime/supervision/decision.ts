@@ -14,18 +14,18 @@ export type Decision = { readonly words: string } & (
 /** Decides by the policy of the actor and of its group; counts the death if it was self-inflicted. */
 export function decide(child: Child, death: Death, now_ms: number): Decision {
   const { spec, group, budget } = child;
-  if (!isRestarted(spec.restart, death)) return { action: 'leave', words: `not started again (${spec.restart})` };
-  if (!death.selfInflicted) return { action: 'replace', wait_ms: 0, words: 'replaced at once' };
+  if (!isRestarted(spec.restart, death)) return { action: 'leave', words: `not restarted (${spec.restart})` };
+  if (!death.selfInflicted) return { action: 'replace', wait_ms: 0, words: 'restarted immediately' };
   const { deaths, exceeded, wait_ms } = budget.count(now_ms);
   if (!exceeded) {
-    const when = wait_ms === 0 ? 'at once' : `after ${wait_ms} ms`;
-    return { action: 'replace', wait_ms, words: `replaced ${when}: death ${deaths} within the period` };
+    const when = wait_ms === 0 ? 'immediately' : `after ${wait_ms} ms`;
+    return { action: 'replace', wait_ms, words: `restarted ${when}: crash ${deaths} within the period` };
   }
   if (group.exceeded.action === 'escalate') {
-    return { action: 'surrender', reason: tooMany(child, deaths, death), words: `the node ends: ${deaths} deaths` };
+    return { action: 'surrender', reason: tooMany(child, deaths, death), words: `the node exits: ${deaths} crashes` };
   }
   const { rest_ms } = group.exceeded;
-  return { action: 'rest', rest_ms, words: `group ${group.name} rests for ${rest_ms} ms: ${deaths} deaths` };
+  return { action: 'rest', rest_ms, words: `group ${group.name} backs off for ${rest_ms} ms: ${deaths} crashes` };
 }
 
 function isRestarted(policy: RestartPolicy, death: Death): boolean {
@@ -36,7 +36,7 @@ function tooMany({ spec, group }: Child, deaths: number, { reason }: Death): Cod
   const { period_ms } = group.intensity;
   return new CodedError(
     'INTENSITY_EXCEEDED',
-    `${spec.name} died ${deaths} times within ${period_ms} ms, last of ${reason.code}: ${reason.message}`,
+    `${spec.name} died ${deaths} times within ${period_ms} ms, most recently with ${reason.code}: ${reason.message}`,
     { actor: spec.name, deaths, period_ms },
   );
 }

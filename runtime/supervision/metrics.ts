@@ -9,37 +9,37 @@ export function supervisorMetrics(registry: Registry) {
   return {
     restarts: new Counter({
       name: 'potoroo_actor_restarts_total',
-      help: 'Replacements of an actor, by the actor that was replaced and the error code of the death that caused it',
+      help: 'Actor restarts, by actor and by the error code that caused them',
       labelNames: ['actor', 'reason'] as const,
       registers,
     }),
     recovery: new Histogram({
       name: 'potoroo_actor_recovery_seconds',
-      help: 'Time from the death of an actor until its next life served',
+      help: 'Time from the death of an actor until it was running again',
       labelNames: ['actor'] as const,
       buckets: RECOVERY_BUCKETS_S,
       registers,
     }),
     crashes: new Counter({
       name: 'potoroo_actor_crashes_total',
-      help: 'Self-inflicted deaths of an actor, each with a report in the directory `crashes` of the home',
+      help: 'Actor crashes. Each has a report in the `crashes` directory of the home',
       labelNames: ['actor'] as const,
       registers,
     }),
     deadLetters: new Counter({
       name: 'potoroo_actor_dead_letters_total',
-      help: 'Requests put aside because they killed an actor twice; they lie in the directory `dead-letters`',
+      help: 'Requests quarantined for crashing an actor twice. They are stored in the `dead-letters` directory of the home',
       labelNames: ['actor'] as const,
       registers,
     }),
     rebinds: new Counter({
       name: 'potoroo_actor_rebinds_total',
-      help: 'Connections between two living actors that broke and were made again',
+      help: 'Connections between two running actors that broke and were re-established',
       registers,
     }),
     resting: new Gauge({
       name: 'potoroo_supervisor_resting',
-      help: '1 while a group of actors rests because one of them died too often',
+      help: '1 while a group of actors is backing off because one of them crashed too often',
       labelNames: ['group'] as const,
       registers,
     }),

@@ -23,7 +23,7 @@ import { BindFailure, type End, Switchboard } from './switchboard.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
 import { WATCH_ms, Watchdog } from './watchdog.ts';
 
-/** Whom the main thread talks to besides those that talk to it, and who is told once it may. */
+/** The main thread's role as an actor: which actors it calls, and a callback for when it can call them. */
 export interface MainPart {
   readonly uses: readonly Protocol[];
   readonly observes: boolean;
@@ -31,23 +31,23 @@ export interface MainPart {
 }
 
 export interface SupervisorOptions {
-  /** In start order; they are stopped in reverse. */
+  /** In start order. Groups are stopped in reverse order. */
   readonly groups: readonly GroupSpec[];
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
   readonly logOptions: LogOptions;
-  /** Gets the lines of threads whose log goes through the main thread: `logOptions.relay`. */
+  /** Receives the log lines of threads that log through the main thread (`logOptions.relay`). */
   readonly onLog?: (line: string) => void;
-  /** Version of the software, for reports. */
+  /** The software version, for crash reports. */
   readonly software: string;
-  /** Directories of crash reports and dead letters; null: none are kept. */
+  /** The directories for crash reports and dead letters. With null, none are stored. */
   readonly crashes: string | null;
   readonly deadLetters: string | null;
   readonly main?: MainPart;
-  /** Absent: no traces are recorded. */
+  /** Tracing is disabled if this is absent. */
   readonly tracing?: TracingOptions | undefined;
-  /** What actors run on: worker threads, or a simulation of them. */
+  /** Creates the threads that actors run on. Defaults to worker threads, and tests substitute simulated ones. */
   readonly threads?: ThreadFactory;
 }
 
@@ -55,25 +55,25 @@ const onWorkerThread: ThreadFactory = (start, options) => new WorkerThread(start
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
 
-/** Time for a thread to end after its shutdown time, in shutdown times: its last system call may wait for a slow disk. */
+/** How long termination may take, as a multiple of the shutdown time. A system call may be waiting for a slow disk. */
 const TERMINATE_SHUTDOWNS = 4;
 
-/** A port closes when its owner dies, and we hear of the death a moment later: only then is it a broken connection. */
+/** A port closes just before its owner's death is reported. It counts as broken only after this grace period. */
 const PORT_GRACE_ms = 1_000;
 
-/** A restart by order is waited for: for start and for getting ready. */
+/** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
 const RESTART_LOOK_ms = 50;
 
-/** A thread that lives answers an order at once, or is stalled. */
+/** The timeout of a control command. A healthy thread responds immediately. */
 const ORDER_ms = 5_000;
 
 /**
- * Starts the actors of a node on their threads, connects them, watches them, and replaces the ones that die,
- * together with their declared dependents. Changes are made one at a time, in the order their causes were seen.
+ * Starts the actors of a node on their threads, connects and monitors them, and restarts those that die together with
+ * their declared dependents. Changes are applied one at a time, in the order in which their causes were observed.
  */
 export class Supervisor {
-  /** Settles when the supervisor has given up, with the reason; stays open otherwise. */
+  /** Resolves with the reason if the supervisor gives up. Otherwise it stays pending. */
   readonly failed: Promise<CodedError>;
   readonly #options: SupervisorOptions;
   readonly #children: readonly Child[];
@@ -88,15 +88,15 @@ export class Supervisor {
   #work: Promise<void> = Promise.resolve();
   #stopping = false;
   #logOptions: LogOptions;
-  /** A thread that cannot be ended: the process has to end by force, whatever else went wrong. */
+  /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
   #stuck: CodedError | undefined;
-  /** Settles when nothing is started or replaced any more: whoever waits for an actor need not go on. */
+  /** Resolves when the supervisor stops starting actors, which releases everything that is waiting for one. */
   readonly #ceased: Promise<void>;
   #endWaits!: () => void;
   #cancelWatch: () => void = () => undefined;
-  /** Ends of rests to come, by group. */
+  /** Cancels the timer that ends a group's backoff, by group. */
   readonly #wakes = new Map<GroupSpec, () => void>();
-  /** Ends the start that is under way: what it waits for may never come. */
+  /** Aborts the start that is in progress, which might otherwise wait forever. */
   #interrupt: (reason: Error) => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
@@ -128,7 +128,7 @@ export class Supervisor {
     this.#switchboard = new Switchboard(this.#mainEnd(definition), this.#children);
   }
 
-  /** Starts everything. @throws the first actor's error, THREAD_STUCK; whatever was started is stopped again. */
+  /** Starts all actors. On failure, stops those that have started. @throws the first actor's error, THREAD_STUCK */
   async start(): Promise<void> {
     await this.#main.start();
     await this.#main.ready();
@@ -144,7 +144,7 @@ export class Supervisor {
     }
   }
 
-  /** Stops every actor in reverse order, each within its shutdown time; ends a start that is under way. */
+  /** Stops all actors in reverse order, each within its shutdown time. Aborts a start that is in progress. */
   async stop(): Promise<void> {
     this.#cease(stopped());
     await this.#serial(() => this.#takeDown(this.#children));
@@ -152,22 +152,23 @@ export class Supervisor {
   }
 
   /**
-   * Has one actor die, as an operator would; it is replaced. `terminate` ends its thread from outside and does not
-   * count as a crash; the other ways happen inside of it, and are one. Resolves when it is done or ordered.
+   * Kills an actor, which is then restarted. `terminate` ends the thread from outside and does not count as a crash.
+   * The other faults are injected into the thread and do count. Resolves once the thread has ended or the fault is
+   * sent.
    * @throws ACTOR_UNKNOWN, ACTOR_DOWN
    */
   async kill(name: string, by: Fault = 'terminate'): Promise<void> {
     const { thread } = this.#child(name);
-    if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is down at the moment: look again`, { name });
+    if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
     if (by === 'terminate') return thread.terminate();
     await thread.inject(by, ORDER_ms);
   }
 
   /**
-   * Stops one actor in order and starts it anew, with its dependents; resolves when they serve. Brings one back that
-   * waits, rests or has ended, too.
-   * @param config what it is started with from now on; absent: what it was started with before
-   * @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED, ACTOR_DOWN (it did not come back)
+   * Gracefully restarts an actor and its dependents, and resolves when they are running. Also starts an actor that is
+   * backing off or has ended.
+   * @param config the configuration for this and all later starts. Defaults to the previous one.
+   * @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED, ACTOR_DOWN if the actor did not come back
    */
   async restart(name: string, config?: unknown): Promise<void> {
     const child = this.#child(name);
@@ -185,9 +186,9 @@ export class Supervisor {
     if (this.#stopping) throw stopped();
   }
 
-  /** All threads go on with another level, and open the file of the log anew. */
+  /** Sets the log level of all threads and makes them reopen the log file. */
   async renewLog(level: LogLevel): Promise<void> {
-    // Who dies meanwhile is replaced with it.
+    // An actor that restarts in the meantime gets the new level too.
     this.#logOptions = { ...this.#logOptions, level };
     await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, ORDER_ms)));
   }
@@ -229,12 +230,12 @@ export class Supervisor {
     };
   }
 
-  /** Tells whoever listens what has become of the actors. */
+  /** Emits an event for each actor whose state has changed. */
   #tellNews(): void {
     for (const news of this.#watched.news(this.#children)) this.#emit('actor', news);
   }
 
-  /** Nothing is started or replaced from here on. */
+  /** Stops starting and restarting actors. */
   #cease(reason: CodedError): void {
     this.#stopping = true;
     this.#endWaits();
@@ -255,19 +256,19 @@ export class Supervisor {
     return done;
   }
 
-  /** A change that nobody waits for. What it does not expect is a defect, and must not leave actors down in silence. */
+  /** Queues a change that no caller awaits. An unexpected error is fatal, so that actors never stay down unnoticed. */
   #change(work: () => Promise<void>): void {
     this.#serial(work).catch((error: unknown) => {
       if (!this.#stopping) this.#surrender(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
     });
   }
 
-  /** Looks at every thread that serves, again and again. */
+  /** Periodically runs the watchdog of every running actor. */
   #watch(): void {
     this.#cancelWatch = this.#options.clock.after(WATCH_ms, () => {
       const now_ms = this.#options.clock.monotonic_ms();
       for (const { phase, thread, watchdog } of this.#children) {
-        // Until it serves, the time for its start is what it is measured by.
+        // An actor that is still starting is covered by its start timeout instead.
         if (phase !== 'running' || !thread) continue;
         const verdict = watchdog.look(readFigures(thread.box), now_ms);
         if (verdict) void thread.terminate(verdict);
@@ -277,8 +278,8 @@ export class Supervisor {
   }
 
   /**
-   * Starts the given actors in order, connects them and does what comes `last`; on failure they are all down again.
-   * @throws Casualty of whom it failed
+   * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
+   * @throws Casualty with the actor that caused the failure
    */
   async #bringUp(children: readonly Child[], last: (lives: Life[]) => Promise<void>): Promise<void> {
     if (this.#stopping) throw stopped();
@@ -300,10 +301,10 @@ export class Supervisor {
     }
   }
 
-  /** Its own threads only: once they are ended by an interruption, it comes to nothing, and that is not heard. */
+  /** Uses only the threads that it spawns. If an interruption terminates them, it fails and the failure is ignored. */
   async #startAll(children: readonly Child[]): Promise<Life[]> {
     const lives = children.map((child): Life => ({ child, thread: this.#spawn(child) }));
-    // Threads are made and modules imported side by side; only what actors do is ordered.
+    // Threads are spawned and load their modules in parallel. Only the actors' own startup is ordered.
     await Promise.all(
       lives.map((life) =>
         blaming(life, async () => {
@@ -317,7 +318,10 @@ export class Supervisor {
     return lives;
   }
 
-  /** The first start: whoever does not get ready fails it, and so does who dies before all are, unless its group may rest. */
+  /**
+   * The first start fails if an actor does not become ready, or dies before all are ready and its group cannot back
+   * off.
+   */
   async #allReady(lives: readonly Life[]): Promise<void> {
     const { clock } = this.#options;
     for (const life of lives) {
@@ -329,8 +333,8 @@ export class Supervisor {
   }
 
   /**
-   * Lets replaced actors get ready, in order. Other changes go on meanwhile: one of these may wait for a peer that
-   * dies, and would hold up that peer's replacement.
+   * Waits for restarted actors to become ready, in order. This runs outside the change queue: an actor may be waiting
+   * for a peer that dies, and would otherwise block the restart of that peer.
    */
   async #getReady(lives: readonly Life[]): Promise<void> {
     for (const life of lives) {
@@ -353,7 +357,7 @@ export class Supervisor {
     this.#tellNews();
   }
 
-  /** Ends a life that came to nothing, unless its end was seen already. */
+  /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
   async #end(life: Life, death: Death): Promise<void> {
     if (life.child.thread !== life.thread || this.#stopping) return;
     await Promise.race([this.#detach(life.child)?.terminate(), this.#ceased]);
@@ -397,7 +401,7 @@ export class Supervisor {
           this.#surrender(reason);
         },
         onNotice: (notice) => {
-          // The last words of a thread may come after it was detached.
+          // A thread's last log lines can arrive after it was detached.
           if (notice.notice === 'log') this.#options.onLog?.(notice.line);
           else if (child.thread === thread) this.#onNotice(child, notice);
         },
@@ -414,7 +418,7 @@ export class Supervisor {
     await Promise.all(bindings.map((binding) => binding.catch((error: unknown) => this.#notBound(fresh, error))));
   }
 
-  /** A peer that was there before and did not answer is stuck, or died: it is replaced, and connected then. */
+  /** A running peer that does not acknowledge a connection is stuck or dead. It is restarted and connected then. */
   async #notBound(fresh: ReadonlySet<Child>, error: unknown): Promise<void> {
     if (!(error instanceof BindFailure)) throw error;
     const { culprit, cause } = error;
@@ -425,12 +429,12 @@ export class Supervisor {
   #onNotice(child: Child, notice: Exclude<Notice, { notice: 'log' }>): void {
     if (notice.notice === 'portClosed') {
       const peer = this.#children.find(({ spec }) => spec.name === notice.peer);
-      // Of a life that is over, the connection is over too.
+      // Ignore the closed port of an earlier incarnation.
       if (!peer || peer.incarnation === notice.incarnation) this.#onPortClosed(child.spec.name, notice.peer);
     } else this.#records.complete(child.spec.name, notice);
   }
 
-  /** Two that live are connected again, unless they were meanwhile. */
+  /** Reconnects two running actors, unless that has already happened. */
   #onPortClosed(a: string, b: string): void {
     const generation = this.#switchboard.generation(a, b);
     this.#options.clock.after(PORT_GRACE_ms, () => {
@@ -438,7 +442,7 @@ export class Supervisor {
         if (this.#stopping || this.#switchboard.generation(a, b) !== generation) return;
         const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
         if (ends.some(({ thread }) => !thread)) return;
-        this.#options.log.warn({ between: [a, b] }, 'a connection between two actors broke: connecting them again');
+        this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
         this.#metrics.rebinds.inc();
         const made = this.#switchboard.reconnect(a, b).catch((error: unknown) => this.#notBound(new Set(), error));
         await Promise.race([made, this.#ceased]);
@@ -447,7 +451,7 @@ export class Supervisor {
   }
 
   #onDeath(child: Child, thread: ActorThread, death: Death): void {
-    // A thread that was taken down on purpose is no longer the child's.
+    // A thread that was stopped deliberately has already been detached from the child.
     if (child.thread !== thread || this.#stopping) return;
     if (child.phase === 'starting') {
       this.#interrupt(new Casualty({ child, thread }, death));
@@ -457,7 +461,7 @@ export class Supervisor {
     this.#dead({ child, thread }, death);
   }
 
-  /** Has a dead actor replaced, now or when its back-off is over, or not at all. */
+  /** Records a death and applies the restart policy: restart now, after a backoff, or not at all. */
   #dead(life: Life, death: Death): void {
     const { child } = life;
     const { log } = this.#options;
@@ -467,7 +471,7 @@ export class Supervisor {
     const { report } = child.lastDeath;
     const facts = { child: child.spec.name, code, reason: message, report, decision: decision.words };
     if (death.selfInflicted) log.error(facts, 'actor died');
-    else log.warn(facts, 'actor was ended');
+    else log.warn(facts, 'actor was terminated');
     this.#carryOut(child, decision, code);
     this.#tellNews();
   }
@@ -501,7 +505,7 @@ export class Supervisor {
     }
   }
 
-  /** Takes a group down and starts it anew after its rest. */
+  /** Stops a group and starts it again after its backoff. */
   async #rest(group: GroupSpec, rest_ms: number, code: string): Promise<void> {
     if (this.#stopping) return;
     const members = this.#children.filter((child) => child.group === group && child.phase !== 'ended');
@@ -523,7 +527,7 @@ export class Supervisor {
     );
   }
 
-  /** A group of which somebody is started rests no more. */
+  /** Ends the backoff of a group, because one of its actors is being started. */
   #awake(group: GroupSpec): void {
     this.#wakes.get(group)?.();
     this.#wakes.delete(group);
@@ -531,7 +535,7 @@ export class Supervisor {
     for (const child of this.#children) if (child.group === group && child.phase === 'resting') child.phase = 'down';
   }
 
-  /** Replaces an actor, its dependents, and whoever else is down, group by group. */
+  /** Restarts an actor, its dependents and any other actor that is down, group by group. */
   async #replace(child: Child, code: string): Promise<void> {
     if (this.#stopping || (code !== 'ORDERED' && child.phase !== 'down')) return;
     if (this.#wakes.has(child.group)) this.#awake(child.group);
@@ -545,7 +549,7 @@ export class Supervisor {
     }
   }
 
-  /** A group that cannot be started does not keep the others down. */
+  /** Restarts the members of one group. A group that fails to start does not block the others. */
   async #revive(members: readonly Child[]): Promise<void> {
     try {
       await this.#bringUp(members, async (lives) => {
@@ -555,7 +559,7 @@ export class Supervisor {
     } catch (error) {
       if (this.#stopping) return;
       if (!(error instanceof Casualty)) throw error;
-      // The others, down again, come up with the one that the start failed of, or without it if it does not.
+      // The other members are down again. They restart with the failed actor, or without it if it has ended.
       this.#dead(error.life, error.death);
       const other = members.find(({ phase }) => phase === 'down');
       if (error.life.child.phase === 'ended' && other)
@@ -564,8 +568,8 @@ export class Supervisor {
   }
 
   /**
-   * The actor, whoever else is down, the dependents of all of them, and those they talk to that wait for their
-   * back-off to end: without these they could not get ready. In start order.
+   * The actors to restart together, in start order: this one, any others that are down, and all their dependents.
+   * Actors that they call and that are in backoff are included, because they could not become ready without them.
    */
   #closure(child: Child): Child[] {
     const down = this.#children.filter(({ phase }) => phase === 'down');
@@ -581,13 +585,13 @@ export class Supervisor {
   }
 }
 
-/** Those that rest or have ended do not come back because of somebody else. */
+/** An actor that has ended, or whose group is backing off, is not restarted on behalf of another. */
 function isRevived({ phase }: Child): boolean {
   return phase !== 'ended' && phase !== 'resting';
 }
 
 function notBack({ spec, phase }: Child): CodedError {
-  return new CodedError('ACTOR_DOWN', `${spec.name} did not come back, it is ${phase}: see its crash report`, {
+  return new CodedError('ACTOR_DOWN', `${spec.name} did not come back (state: ${phase}). See its crash report.`, {
     name: spec.name,
     phase,
   });

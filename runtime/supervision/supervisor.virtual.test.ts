@@ -140,7 +140,7 @@ test('as many deaths as allowed are forgiven, one more ends the node with the re
     await node.advance(1_000);
   }
   assert.equal(node.failure?.code, 'INTENSITY_EXCEEDED');
-  assert.match(node.failure!.message, /^a died 4 times within 60000 ms, last of TEST_4/);
+  assert.match(node.failure!.message, /^a died 4 times within 60000 ms, most recently with TEST_4/);
 });
 
 test('deaths that are further apart than the period are not added up, nor are ordered ones', async () => {

@@ -181,7 +181,7 @@ export class WorkerThread implements ActorThread {
     const late = new Promise<void>((resolve) => {
       cancel = afterAwake(clock, terminate_ms, () => {
         onStuck(
-          new CodedError('THREAD_STUCK', `the thread of ${this.#name} cannot be ended: end the process`, {
+          new CodedError('THREAD_STUCK', `the thread of ${this.#name} cannot be terminated: the process must exit`, {
             actor: this.#name,
             terminate_ms,
           }),
@@ -218,8 +218,8 @@ export class WorkerThread implements ActorThread {
 
   #exited(exitCode: number): CodedError {
     const data = { actor: this.#name, exitCode };
-    if (this.#ordered) return new CodedError('ACTOR_KILLED', `${this.#name} was ended by order`, data);
-    return new CodedError('ACTOR_EXITED', `${this.#name} ended its thread with exit code ${exitCode}`, data);
+    if (this.#ordered) return new CodedError('ACTOR_KILLED', `${this.#name} was terminated on request`, data);
+    return new CodedError('ACTOR_EXITED', `the thread of ${this.#name} exited with code ${exitCode}`, data);
   }
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeout_ms: number): Promise<T> {

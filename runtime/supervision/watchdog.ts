@@ -42,7 +42,7 @@ export class Watchdog {
 }
 
 function stalled(actor: string, stall_ms: number): CodedError {
-  return new CodedError('ACTOR_STALLED', `the event loop of ${actor} did not turn for ${stall_ms} ms`, {
+  return new CodedError('ACTOR_STALLED', `the event loop of ${actor} was blocked for ${stall_ms} ms`, {
     actor,
     stall_ms,
   });

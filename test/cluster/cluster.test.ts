@@ -298,7 +298,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     await order('start', 4);
     await network.reaches((await network.height(1)) + 3);
     assert.match(log(), /this node does not vote until it reconnects/);
-    await signer!.serve().says(/a node is connected/);
+    await signer!.serve().says(/node connected/);
     const returned = await network.height(4);
     await network.until('it takes part', async () => {
       const { height } = await signer!.status();

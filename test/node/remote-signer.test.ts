@@ -110,7 +110,7 @@ describe('a validator with a remote signer', () => {
 
   it('is refused by a signer that does not allow it, until it does', async () => {
     assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C ends it in order');
-    await signer.serve(NOBODY).says(/a node that is not allowed was refused/);
+    await signer.serve(NOBODY).says(/refused a node that is not listed in --allow/);
     const before = await height();
     await sleep(2_000);
     assert.equal(await height(), before);

@@ -134,26 +134,25 @@ export function help(): string {
   const width = Math.max(...Object.keys(FAULTS).map((name) => name.length), ...RULES.map((name) => name.length));
   const table = (rows: readonly (readonly [string, string])[]) =>
     rows.map(([name, text]) => `  ${name.padEnd(width)}  ${text}`).join('\n');
-  return `Runs whole networks of the real consensus and signer rules in one thread, in virtual time, and checks at every step
-that they stay safe, and at the end that they go on. One seed is one run, on every machine.
+  return `Simulates whole networks in one thread and in virtual time, using the real consensus core and signer rules. Checks
+safety at every step and liveness at the end. A seed gives the same run on every machine.
 
   npm run sim -- [options]
 
-  --seed S, --seeds A..B   which runs (1; with --rules 1..500)
-  --nodes N, --nodes A..B  validators; of a range the seed draws (4; with --rules 4..10)
-  --faults LIST            what may go wrong, by commas (all; with --rules what shows the mistake); also none, ${Object.keys(
-    FAULT_GROUPS,
-  )
-    .filter((name) => name !== 'all' && name !== 'none')
-    .join(', ')}
-  --time MS                how long faults go on, in virtual time (drawn from the seed)
-  --rules NAME             a known mistake in the rules: 0 if it is caught within the seeds
-  --jobs N                 threads (as many as there are cores)
-  --json                   one line: seeds, steps, blocks_committed, faults, violations, seconds, caught; the last is
-                           null, or with --rules which mistake was caught: rules, seed, invariant
+  --seed S, --seeds A..B   seeds to run (default: 1; with --rules: 1..500)
+  --nodes N, --nodes A..B  number of validators; the seed picks from a range (default: 4; with --rules: 4..10)
+  --faults LIST            comma-separated faults to inject (default: all; with --rules: those that expose the bug)
+                           groups: none, ${Object.keys(FAULT_GROUPS)
+                             .filter((name) => name !== 'all' && name !== 'none')
+                             .join(', ')}
+  --time MS                how long faults are injected, in virtual time (default: chosen by the seed)
+  --rules NAME             run with a known bug in the rules; exits with 0 if one of the seeds catches it
+  --jobs N                 number of threads (default: one per core)
+  --json                   print one line with seeds, steps, blocks_committed, faults, violations, seconds and caught;
+                           caught is null, or with --rules an object with rules, seed and invariant
 
-Ends with 0 if nothing was violated, 1 if something was (with the shortest history that shows it, and the command that
-runs it again), 2 if the command line is wrong. Ctrl-C ends it with 130, and tells what was done so far.
+Exit codes: 0 no violation, 1 a violation (prints the shortest history and the command that reproduces it),
+2 invalid arguments, 130 interrupted by Ctrl-C (prints the results so far).
 
 Faults:
 ${table(Object.entries(FAULTS))}

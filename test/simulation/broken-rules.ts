@@ -34,13 +34,13 @@ export type BrokenRulesName = 'inverted-unlock' | 'unverified-highqc' | 'duplica
 /** Mistakes that others made before; each must be caught, or the simulator looks at nothing. */
 export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
   'inverted-unlock': {
-    mistake: 'a lock yields to a certificate that is older than it, and to no newer one',
+    mistake: 'a lock is released by an older certificate instead of a newer one',
     shownBy: ['lie', 'siege', 'partition'],
     rules: () => ({ mayPrepare: unlocksBackwards }),
     signer: unlockingSigner,
   },
   'unverified-highqc': {
-    mistake: 'a prepareQC is taken on its word: nobody looks at its signatures',
+    mistake: 'the signatures of a prepareQC are not verified',
     shownBy: ['forge', 'siege', 'partition'],
     rules: (keys) => ({
       verifyQc(qc, validators, networkId) {
@@ -50,7 +50,7 @@ export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
     signer: safeSigner,
   },
   'duplicate-signers': {
-    mistake: 'signatures in a certificate are counted, not signers',
+    mistake: 'a certificate counts signatures instead of distinct signers',
     shownBy: ['forge', 'loss', 'delay'],
     rules: (keys) => ({
       decodeQc: readLoosely,
@@ -66,7 +66,7 @@ export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
     signer: countingSigner,
   },
   'vote-before-persist': {
-    mistake: 'a signature leaves before the record of it is on the disk',
+    mistake: 'a signature is released before its record is on disk',
     shownBy: ['power', 'crash', 'loss', 'delay'],
     rules: () => ({}),
     signer: (rules) => ({ ...safeSigner(rules), persistsFirst: false }),

@@ -4,32 +4,34 @@ import type { Validator } from '../../pocket/chain/consensus/validators.ts';
 
 /** Section `signer` of the node's configuration. */
 export const signerConfigSchema = z.strictObject({
-  key_file: z.string().min(1).describe('File of the validator key; mode 0600 or 0400'),
+  key_file: z.string().min(1).describe('Path of the validator key file. Its mode must be 0600 or 0400'),
   password_file: z
     .string()
     .default('')
     .describe(
-      'File whose first line is the password of key_file, mode 0600 or 0400; read at each start of the signer. Empty: the key is not encrypted',
+      'Path of a file whose first line is the password of key_file (mode 0600 or 0400). It is read whenever the signer starts. Leave empty if the key is not encrypted',
     ),
   record_file: z
     .string()
     .min(1)
-    .describe('File of the safety record; keep it with the key, never copy it to a second node, never delete it'),
+    .describe(
+      'Path of the safety record, which prevents double-signing. Keep it with the key. Never delete it or copy it to a second node',
+    ),
   remote: z
     .string()
     .refine((text) => text === '' || isRemote(text), {
       error: (issue) =>
-        `"${String(issue.input)}" does not say who the signer is; write for example /ip4/10.0.0.2/tcp/26659/p2p/<peer id>, as \`potoroo signer serve\` prints it`,
+        `"${String(issue.input)}" is not a signer address with a peer id. Use the address that \`potoroo signer serve\` prints, for example /ip4/10.0.0.2/tcp/26659/p2p/<peer id>`,
     })
     .default('')
     .describe(
-      'Address of the signer where it is a process of its own, with its peer id; empty: this node signs by itself. With it, key_file and record_file are not used',
+      'Multiaddress of a remote signer, including its peer id. If set, key_file and record_file are not used. If empty, the node signs locally',
     ),
   remote_key_file: z
     .string()
     .min(1)
     .describe(
-      'Key by which the node and a remote signer know this end of their connection; not the validator key, not the node key. Made on first use, mode 0600',
+      'Path of the key that authenticates this end of the remote signer connection. It is separate from the validator key and the node key, and is created on first use with mode 0600',
     ),
 });
 type SignerConfig = z.infer<typeof signerConfigSchema>;

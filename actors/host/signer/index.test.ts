@@ -182,7 +182,7 @@ test('a message of its key that the record does not hold silences the signer, wh
   assert.deepEqual(await recognize(later), { ok: false });
   await assert.rejects(answered(host, peer.ask('sign', later)), {
     code: 'SIGNER_RECORD_STALE',
-    message: /of height 6/,
+    message: /at height 6/,
   });
   await host.stop();
 });

@@ -11,19 +11,19 @@ export function signerMetrics(registry: Registry): SignerMetrics {
   return {
     signatures: new Counter({
       name: 'potoroo_signer_signatures_total',
-      help: 'New signatures given, by message type (propose, vote) and step; repeats of stored ones are not counted',
+      help: 'New signatures, by message type (propose, vote) and step. Repeats of a stored signature are not counted',
       labelNames: ['type', 'step'],
       registers: [registry],
     }),
     refusals: new Counter({
       name: 'potoroo_signer_refusals_total',
-      help: 'Requests refused by a safety rule or fault, by error code; SIGN_CONFLICT means something asked for a double signature',
+      help: 'Requests refused by a safety rule or because of a fault, by error code. SIGN_CONFLICT is an attempt to double-sign',
       labelNames: ['code'],
       registers: [registry],
     }),
     record_seconds: new Histogram({
       name: 'potoroo_signer_fsync_seconds',
-      help: 'Time to make the safety record durable before a signature leaves; it bounds the speed of consensus',
+      help: 'Time to sync the safety record to disk before a signature is released. It limits the speed of consensus',
       buckets: [0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5],
       registers: [registry],
     }),
@@ -41,7 +41,7 @@ export function remoteSignerMetrics(registry: Registry): RemoteMetrics {
   return {
     connected: new Gauge({
       name: 'potoroo_signer_remote_connected',
-      help: '1 while the remote signer is connected; while it is 0 this validator signs nothing',
+      help: '1 while the remote signer is connected. While it is 0, this validator cannot sign',
       registers: [registry],
     }),
     connects: new Counter({
@@ -52,7 +52,7 @@ export function remoteSignerMetrics(registry: Registry): RemoteMetrics {
     }),
     seconds: new Histogram({
       name: 'potoroo_signer_remote_seconds',
-      help: 'Time from an ask to the answer of the remote signer, its fsync included; it bounds the speed of consensus',
+      help: 'Round-trip time of requests to the remote signer, including its fsync. It limits the speed of consensus',
       buckets: [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 2],
       registers: [registry],
     }),

@@ -91,9 +91,9 @@ export class Signer {
     const { height, round, step } = file.state;
     const { floor, stale } = file.guard;
     const place = { address: toHex(address), file: config.record_file, height, round, step, floor };
-    if (created) log.warn(place, 'new safety record: right only if this key has never signed on this network');
+    if (created) log.warn(place, 'new safety record: this is safe only if the key has never signed on this network');
     else log.info(place, 'safety record restored');
-    if (adopted) log.info({ file: config.record_file }, 'the safety record is bound to this machine and file now');
+    if (adopted) log.info({ file: config.record_file }, 'bound the safety record to this machine and file');
     if (stale !== null) log.error({ ...place, seen: stale }, 'the safety record is stale: nothing is signed');
     return new Signer(start, seed, file, environment);
   }
@@ -199,7 +199,7 @@ export class Signer {
       const { floor, stale } = next;
       const { height, round } = this.#record.state;
       const facts = { shown: shown.height, floor, height, round };
-      if (stale === null) this.#log.info(facts, 'the new safety record knows where the chain is');
+      if (stale === null) this.#log.info(facts, 'new safety record has learned the chain height');
       else
         this.#log.error(
           { ...facts, seen: stale },
@@ -236,7 +236,7 @@ export class Signer {
       this.#voters = voters;
       this.#votersFile.write(voters);
       const { from, set } = voters.sets.at(-1)!;
-      this.#log.info({ from, validators: set.list.length }, 'other validators decide from this height on');
+      this.#log.info({ from, validators: set.list.length }, 'validator set changes at this height');
     }
     return knownFrom(voters);
   }

@@ -36,7 +36,7 @@ export function checkBinding(path: string, bound: Binding, here: Binding): void 
   const what = evidence === 'machine' ? 'was written on another machine' : 'is a copy, or was restored from a backup';
   throw new CodedError(
     'SIGNER_RECORD_COPIED',
-    `${path} ${what}: the signer that it is from may have gone on signing, and two signers with one key fork the chain. Look at it with \`potoroo signer status\`. To move a validator, export on the old machine and \`potoroo signer import\` here. If the original is gone for good, \`potoroo signer accept\` takes this one.`,
+    `${path} ${what}. The original signer may have kept signing, and two signers with one key can fork the chain. Inspect the record with \`potoroo signer status\`. To move a validator, export the record on the old machine and run \`potoroo signer import\` here. If the original is permanently lost, run \`potoroo signer accept\`.`,
     { path, evidence },
   );
 }

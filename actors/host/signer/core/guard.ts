@@ -39,14 +39,14 @@ export function guardRule({ stale, floor }: Guard, state: SafetyState, height: b
   if (stale !== null) {
     throw new CodedError(
       'SIGNER_RECORD_STALE',
-      `Nothing is signed: the chain or the journal of the node holds a signature of this key of height ${stale.height}, round ${stale.round}, and the safety record ends at height ${state.height}, round ${state.round}. Either the record is an old copy, or another signer uses this key. Make sure that no other one runs, then stop this one and run \`potoroo signer import\` with an export of the newer record, or \`potoroo signer accept\`.`,
+      `Signing has stopped: the chain or the node's journal contains a signature by this key at height ${stale.height}, round ${stale.round}, but the safety record ends at height ${state.height}, round ${state.round}. Either the record is an old copy or another signer uses this key. Make sure that no other signer is running and stop this one. Then run \`potoroo signer import\` with an export of the newer record, or \`potoroo signer accept\`.`,
       { seenHeight: stale.height, seenRound: stale.round, height: state.height, round: state.round },
     );
   }
   if (height > floor) return;
   throw new CodedError(
     'SIGN_BELOW_FLOOR',
-    `Not signed: the safety record does not tell what this key signed up to height ${floor}, so it signs from height ${floor + 1n} on. Wait until the chain is there; where it waits for this key, see \`potoroo signer accept --help\`. Asked for height ${height}.`,
+    `Not signed: the safety record does not show what this key signed up to height ${floor}, so it signs from height ${floor + 1n} on (requested: height ${height}). Wait for the chain to reach that height. If the chain cannot advance without this key, see \`potoroo signer accept --help\`.`,
     { height, floor },
   );
 }
@@ -103,7 +103,7 @@ export function vouched({ stale }: Guard, state: SafetyState, from: bigint): Gua
   if (height < from) return { stale: null, fresh: false, floor: from - 1n };
   throw new CodedError(
     'SIGNER_RISK',
-    `the key has signed at height ${height}: it may be unsigned from ${height + 1n} on at the earliest`,
+    `the key has signed at height ${height}, so --unsigned-from must be at least ${height + 1n}`,
     { from, height },
   );
 }

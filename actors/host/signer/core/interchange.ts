@@ -97,7 +97,7 @@ export function parseExport(text: string, name: string): Exported {
     signature: fromHex(one.signature),
   }));
   if (new Set(signed.map((one) => `${one.type}/${one.step}`)).size < signed.length) {
-    throw invalid(name, 'signed: two messages have one place');
+    throw invalid(name, 'signed: two messages have the same type and step');
   }
   const prepareQc = qcAt(name, 'prepare_qc', rest.prepare_qc, height);
   const lockedQc = qcAt(name, 'locked_qc', rest.locked_qc, height);
@@ -115,15 +115,15 @@ function qcAt(name: string, key: string, text: string | null, height: bigint): U
   try {
     if (decodeQc(bytes).height === height) return bytes;
   } catch {
-    throw invalid(name, `${key}: is no quorum certificate`);
+    throw invalid(name, `${key}: not a quorum certificate`);
   }
-  throw invalid(name, `${key}: is of another height`);
+  throw invalid(name, `${key}: belongs to another height`);
 }
 
 function invalid(name: string, reason: string): CodedError {
   return new CodedError(
     'SIGNER_EXPORT_INVALID',
-    `${name} is not what \`potoroo signer export\` writes (${reason}): export again, do not edit the file`,
+    `${name} is not a valid output of \`potoroo signer export\` (${reason}). Export it again and do not edit the file`,
     { file: name },
   );
 }

@@ -62,7 +62,7 @@ export function encodeRecord(record: StoredRecord & { readonly binding: Binding 
   if (size > SLOT_BYTES) {
     throw new CodedError(
       'SIGNER_RECORD_TOO_LARGE',
-      `The safety record would take ${size} bytes of ${SLOT_BYTES}; the validator set is larger than this version supports.`,
+      `The safety record needs ${size} bytes, but the limit is ${SLOT_BYTES}. The validator set is larger than this version supports.`,
       { size, limit: SLOT_BYTES },
     );
   }

@@ -154,7 +154,7 @@ function checked<T>(schema: z.ZodType<T>, value: unknown): T {
 function malformed(reason: string): CodedError {
   return new CodedError(
     'SIGNER_LINK_MALFORMED',
-    `The other end of the signer connection sent what is not of this version (${reason}): use the same one on both sides.`,
+    `Received a malformed frame on the signer connection (${reason}). Run the same Potoroo version on the node and the signer.`,
     { reason },
   );
 }

@@ -21,7 +21,7 @@ export interface CheckedRequest extends SignRequest {
 
 /** The refusal of what is no message that may be signed. */
 export function invalid(reason: string): CodedError {
-  return new CodedError('SIGN_INVALID', `The signer refuses the request: ${reason}. This is a bug in the asker.`);
+  return new CodedError('SIGN_INVALID', `Invalid signing request: ${reason}. This is a bug in the caller.`);
 }
 
 /** Checks the form of a request, which depends neither on what was signed before nor on the rules. @throws SIGN_INVALID, QC_* */
@@ -30,7 +30,7 @@ export function checkRequest(request: SignRequest): CheckedRequest {
   if (type !== MESSAGE_PROPOSE && type !== MESSAGE_VOTE) throw invalid('its type is neither proposal nor vote');
   if (!Number.isInteger(step) || step < STEP_NEWROUND || step > STEP_DECIDE) throw invalid('its step is unknown');
   if (type === MESSAGE_VOTE && (step === STEP_NEWROUND || step === STEP_DECIDE)) {
-    throw invalid('nobody votes at this step');
+    throw invalid('this step has no votes');
   }
   if (typeof height !== 'bigint' || height < 1n || height > MAX_HEIGHT) throw invalid('its height is out of range');
   if (!Number.isInteger(round) || round < 0 || round > MAX_ROUND) throw invalid('its round is out of range');
@@ -44,7 +44,7 @@ export function checkRequest(request: SignRequest): CheckedRequest {
 
 function checkBlockHash(step: number, blockHash: Uint8Array | null): void {
   if (step === STEP_NEWROUND) {
-    if (blockHash !== null) throw invalid('a NEWROUND names no block');
+    if (blockHash !== null) throw invalid('a NEWROUND must not have a block hash');
   } else if (!(blockHash instanceof Uint8Array) || blockHash.length !== HASH_BYTES) {
     throw invalid('the block hash is not 32 bytes');
   }

@@ -75,15 +75,15 @@ export function decide(state: SafetyState, request: CheckedRequest, digest: Uint
  */
 function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Array): SignedMessage | null {
   const view = compareViews(request, state);
-  if (view < 0) throw refuse('SIGN_BEHIND', state, request, 'its view is over');
+  if (view < 0) throw refuse('SIGN_BEHIND', state, request, 'a later view is already signed');
   if (view > 0) return null;
   const earlier = state.signed.find((one) => one.type === request.type && one.step === request.step);
   if (earlier !== undefined) {
     if (equalBytes(earlier.digest, digest)) return earlier;
-    throw refuse('SIGN_CONFLICT', state, request, 'another message has this place');
+    throw refuse('SIGN_CONFLICT', state, request, 'a different message is already signed for this step');
   }
   const last = Math.max(...state.signed.map(rank));
-  if (rank(request) < last) throw refuse('SIGN_BEHIND', state, request, 'a later step of the view is signed');
+  if (rank(request) < last) throw refuse('SIGN_BEHIND', state, request, 'a later step of this view is already signed');
   return null;
 }
 
@@ -95,7 +95,7 @@ function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Arra
 function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedRequest): void {
   if (height <= state.height || height === 1n) return;
   const follows = qc !== null && (qc.height === height || (qc.height === height - 1n && qc.step === STEP_COMMIT));
-  if (!follows) throw invalid('no certificate shows that the height before is decided');
+  if (!follows) throw invalid('no certificate proves that the previous height is decided');
 }
 
 /**
@@ -117,7 +117,8 @@ function lockRule(state: SafetyState, request: CheckedRequest): void {
     qc.round > locked.round &&
     qc.round < request.round &&
     equalBytes(qc.blockHash, request.blockHash);
-  if (!released) throw refuse('SIGN_LOCKED', state, request, `the lock of round ${locked.round} holds`);
+  if (!released)
+    throw refuse('SIGN_LOCKED', state, request, `the validator is locked on a block from round ${locked.round}`);
 }
 
 /**
@@ -130,13 +131,13 @@ function commitRule(request: CheckedRequest): void {
   const wanted = JUSTIFIED_BY.get(request.step);
   if (wanted === undefined) return;
   const qc = request.justifyQc;
-  if (qc === null) throw invalid('the QC of the step before is missing');
+  if (qc === null) throw invalid('the QC of the previous step is missing');
   const fits =
     qc.step === wanted &&
     compareViews(qc, request) === 0 &&
     request.blockHash !== null &&
     equalBytes(qc.blockHash, request.blockHash);
-  if (!fits) throw invalid('the QC is not the one of the step before for this block and view');
+  if (!fits) throw invalid('the QC does not certify the previous step of this block and view');
 }
 
 /** Order inside a view: a leader proposes a step before it votes in it. */
@@ -176,7 +177,7 @@ function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array
 function refuse(code: string, state: SafetyState, request: CheckedRequest, reason: string): CodedError {
   return new CodedError(
     code,
-    `Not signed: ${reason}. Last signed at height ${state.height}, round ${state.round}, step ${state.step}; asked for height ${request.height}, round ${request.round}, step ${request.step}.`,
+    `Not signed: ${reason}. Last signed at height ${state.height}, round ${state.round}, step ${state.step}; requested height ${request.height}, round ${request.round}, step ${request.step}.`,
     { height: request.height, round: request.round, step: request.step, type: request.type },
   );
 }

@@ -41,7 +41,7 @@ export function votersOf({ sets }: Voters, height: bigint): ValidatorSet {
   if (found !== undefined) return found.set;
   throw new CodedError(
     'SIGNER_VOTERS_FORGOTTEN',
-    `The signer does not keep who decided height ${height}: it keeps the sets from height ${sets[0]!.from} on.`,
+    `The signer no longer has the validator set of height ${height}. Its oldest set is from height ${sets[0]!.from}.`,
     { height, from: sets[0]!.from },
   );
 }
@@ -86,7 +86,7 @@ function nextSet(header: Header, validators: readonly Voter[]): ValidatorSet {
   if (equalBytes(validatorSetHash(set), header.nextValSetHash)) return set;
   throw new CodedError(
     'SIGNER_VOTERS_FOREIGN',
-    `The validators shown are not those that header ${header.height} names for the next height.`,
+    `The validator set does not match the next set named in header ${header.height}.`,
     { height: header.height },
   );
 }

@@ -39,7 +39,7 @@ export class LinkStream {
 
   send(kind: number, payload: Uint8Array): void {
     if (this.#queue.length >= MAX_QUEUED) {
-      this.close('it takes nothing any more');
+      this.close('the other end stopped reading');
       return;
     }
     this.#queue.push(encodeFrame(kind, payload));

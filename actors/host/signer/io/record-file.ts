@@ -180,7 +180,7 @@ export class RecordFile {
     if (isMine && (other === null || other < mine || readNewest(this.#fd)?.sequence === mine)) return;
     throw new CodedError(
       'SIGNER_RECORD_CHANGED',
-      'The safety record was written by somebody else. Find the other node that uses this key and stop it before this one is started again.',
+      'Another process modified the safety record. Find and stop the other node that uses this key before you restart this one.',
       { expected: this.#sequence, found: [mine, other] },
     );
   }
@@ -276,7 +276,7 @@ function checkOwner(path: string, found: RecordOwner, wanted: RecordOwner): void
   if (equalBytes(found.address, wanted.address) && found.networkId === wanted.networkId) return;
   throw new CodedError(
     'SIGNER_RECORD_FOREIGN',
-    `${path} is the safety record of validator ${toHex(found.address)} on network ${found.networkId}. Configure the record or the key that belong together.`,
+    `${path} is the safety record of validator ${toHex(found.address)} on network ${found.networkId}. Configure a record and a key that belong together.`,
     { path, address: toHex(found.address), networkId: found.networkId },
   );
 }
@@ -284,7 +284,7 @@ function checkOwner(path: string, found: RecordOwner, wanted: RecordOwner): void
 function corruptError(path: string): CodedError {
   return new CodedError(
     'SIGNER_RECORD_CORRUPT',
-    `Both copies in ${path} are damaged, so it is unknown what this key has signed. Check the disk, and either retire this validator key, or, if you know that no block was signed with it since a backup of this very file, restore that backup and run \`potoroo signer accept\`. Do not delete the file.`,
+    `Both copies in ${path} are damaged, so it is unknown what this key has signed. Do not delete the file. Check the disk, then retire this validator key. Alternatively, if you have a backup of this file and the key has signed nothing since, restore it and run \`potoroo signer accept\`.`,
     { path },
   );
 }

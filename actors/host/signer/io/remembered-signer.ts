@@ -78,7 +78,7 @@ export class RememberedSigner {
       if (hasCode(error, 'ENOENT')) return;
       this.#log.warn(
         { file: this.#path, error: toErrorRecord(error) },
-        'what was known of the remote signer is unreadable',
+        'cannot read the cached identity of the remote signer',
       );
     }
   }
@@ -94,7 +94,10 @@ export class RememberedSigner {
     try {
       writeWhole(this.#path, `${JSON.stringify(document)}\n`, 0o600);
     } catch (error) {
-      this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'the remote signer is not remembered');
+      this.#log.warn(
+        { file: this.#path, error: toErrorRecord(error) },
+        'cannot cache the identity of the remote signer',
+      );
     }
   }
 }

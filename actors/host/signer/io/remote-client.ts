@@ -128,8 +128,8 @@ export class RemoteClient {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cancelRetry();
-    this.#stream?.close('this node stops');
-    this.#failAll(this.#stream, 'this node stops');
+    this.#stream?.close('the node is stopping');
+    this.#failAll(this.#stream, 'the node is stopping');
     await this.#host.stop();
   }
 
@@ -139,7 +139,7 @@ export class RemoteClient {
     body: RemoteAsks[K]['body'],
   ): Promise<RemoteAsks[K]['reply']> {
     if (this.#open.size >= MAX_OPEN) {
-      throw new CodedError('MAILBOX_FULL', 'too much is asked of the remote signer at once; ask again', { ask });
+      throw new CodedError('MAILBOX_FULL', 'Too many pending requests to the remote signer. Retry shortly.', { ask });
     }
     // 0 is for what the signer says unasked.
     const id = (this.#nextId++ % 0xffffffff) + 1;
@@ -172,7 +172,7 @@ export class RemoteClient {
       stream = await this.#dial();
       const identity = await this.#exchange(stream, 'hello', { networkId });
       this.#checkIdentity(identity);
-      if (this.#stopped) throw this.#unreachable('this node stops');
+      if (this.#stopped) throw this.#unreachable('the node is stopping');
       this.#stream = stream;
       this.#failures = 0;
       this.#said = undefined;
@@ -180,9 +180,9 @@ export class RemoteClient {
       this.#replaced = false;
       metrics.connected.set(1);
       metrics.connects.inc({ outcome: 'connected' });
-      log.info({ address, validator: toHex(identity.address) }, 'the remote signer is there');
+      log.info({ address, validator: toHex(identity.address) }, 'remote signer connected');
     } catch (error) {
-      stream?.close('no use for it');
+      stream?.close('the handshake failed');
       if (this.#stopped) return;
       metrics.connects.inc({ outcome: 'failed' });
       this.#complain(error);
@@ -216,7 +216,7 @@ export class RemoteClient {
     if (this.#told && before !== undefined && !equalBytes(before.publicKey, identity.publicKey)) {
       throw new CodedError(
         'SIGNER_KEY_CHANGED',
-        `The remote signer signs for ${toHex(identity.address)} now, and for ${toHex(before.address)} before: restart this node if that is meant.`,
+        `The validator of the remote signer changed from ${toHex(before.address)} to ${toHex(identity.address)}. If that is intended, restart this node.`,
         { address: toHex(identity.address) },
       );
     }
@@ -269,7 +269,7 @@ export class RemoteClient {
     else
       log[level](
         facts,
-        'the remote signer is not reached: does it run there, with --allow for the peer id of this node?',
+        'cannot connect to the remote signer: check that it is running, with --allow for the peer id of this node',
       );
   }
 
@@ -288,7 +288,7 @@ export class RemoteClient {
     // Without the address: the health of a node says it to whoever asks.
     return new CodedError(
       'SIGNER_UNREACHABLE',
-      `The remote signer (signer.remote) is not there (${reason}); it is looked for all the time.`,
+      `The remote signer (signer.remote) is unreachable (${reason}). The node keeps reconnecting.`,
       { address },
     );
   }

@@ -84,7 +84,7 @@ export class RemoteServer {
   }
 
   async stop(): Promise<void> {
-    this.#current?.stream.close('the signer stops');
+    this.#current?.stream.close('the signer is stopping');
     await this.#host?.stop();
   }
 
@@ -100,7 +100,7 @@ export class RemoteServer {
           connection.abort(new Error(reason));
           if (this.#current !== session) return;
           this.#current = undefined;
-          log.warn({ node: peerId, reason }, 'the node is gone');
+          log.warn({ node: peerId, reason }, 'node disconnected');
         },
       }),
     };
@@ -116,7 +116,10 @@ export class RemoteServer {
     const { id } = request;
     try {
       if (!this.#requests.take(session.peerId, 1, this.#options.clock.now())) {
-        throw new CodedError('MAILBOX_FULL', 'The node asks more than a validator can need; slow down and ask again.');
+        throw new CodedError(
+          'MAILBOX_FULL',
+          'The node sends more requests than a validator needs. Slow down and retry.',
+        );
       }
       return encodeAnswer({ id, body: this.#reply(session, request) });
     } catch (error) {
@@ -157,14 +160,14 @@ export class RemoteServer {
     if (networkId !== this.#options.networkId) {
       throw new CodedError(
         'SIGNER_LINK_NETWORK',
-        `The signer is of network ${this.#options.networkId}, the node of ${networkId}: one of them has the wrong genesis or address.`,
+        `The signer is on network ${this.#options.networkId}, but the node is on ${networkId}. Check both genesis files and the signer address.`,
         { signer: this.#options.networkId, node: networkId },
       );
     }
     session.greeted = true;
     const former = this.#current;
     this.#current = session;
-    if (former !== session) log.info({ node: session.peerId }, 'a node is connected');
+    if (former !== session) log.info({ node: session.peerId }, 'node connected');
     if (former !== undefined && former !== session) this.#replace(former, session);
     return answers.identity({});
   }
@@ -174,7 +177,7 @@ export class RemoteServer {
     if (another) {
       this.#options.log.warn(
         { node: by.peerId, former: former.peerId },
-        'another node took the signer over: only one of those allowed should run',
+        'another node took over the signer: run only one of the allowed nodes',
       );
     }
     former.greeted = false;
@@ -192,7 +195,7 @@ function allowOnly({ allowed, clock, log }: RemoteServerOptions): ConnectionGate
     denyInboundEncryptedConnection(peer: PeerId) {
       const node = peer.toString();
       if (allowed.has(node)) return false;
-      if (complaints.take(node, 1, clock.now())) log.warn({ node }, 'a node that is not allowed was refused (--allow)');
+      if (complaints.take(node, 1, clock.now())) log.warn({ node }, 'refused a node that is not listed in --allow');
       return true;
     },
   };

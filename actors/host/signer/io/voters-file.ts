@@ -26,9 +26,13 @@ export class VotersFile {
     try {
       const voters = parseVoters(readFileSync(this.#path, 'utf8'), this.#networkId);
       if (voters !== null) return voters;
-      this.#log.warn({ file: this.#path }, 'the kept validator sets are damaged or foreign: they are proven again');
+      this.#log.warn(
+        { file: this.#path },
+        'stored validator sets are damaged or from another network: verifying them again',
+      );
     } catch (error) {
-      if (!hasCode(error, 'ENOENT')) this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'not readable');
+      if (!hasCode(error, 'ENOENT'))
+        this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'cannot read the stored validator sets');
     }
     return genesisVoters(validators);
   }
@@ -37,7 +41,7 @@ export class VotersFile {
     try {
       writeWhole(this.#path, votersText(voters, this.#networkId), 0o600);
     } catch (error) {
-      this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'the validator sets are not kept');
+      this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'cannot store the validator sets');
     }
   }
 }
