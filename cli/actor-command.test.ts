@@ -272,7 +272,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     for (const part of [
       /^reason +ACTOR_STALLED: silent for 5 s\\u001b\[31m$/m,
       /^memory +heap 34 MB of 1074 MB, external 2\.0 MB, process 300 MB$/m,
-      /^ +2026-01-02T03:04:00\.000Z {2}p2p {2}tell vote {2}in hand$/m,
+      /^ +2026-01-02T03:04:00\.000Z {2}p2p {2}tell vote {2}in progress$/m,
       /^ {2}at y \(z\.ts:1:2\)$/m,
       /^decision +restarted immediately$/m,
     ]) {

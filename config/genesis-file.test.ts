@@ -35,5 +35,5 @@ test('a genesis file is the same genesis however it was saved, and what is wrong
   };
   refused('{\n  "chain_id": "x",\n}', 'GENESIS_INVALID', /line 3, column 1 .*comma/);
   refused('{"chain_id": "x"}', 'GENESIS_INVALID', /genesis_time/);
-  refused(Buffer.from('{"chain_id": "é"}', 'latin1'), 'GENESIS_UNREADABLE', /line 1, column 15 is no UTF-8/);
+  refused(Buffer.from('{"chain_id": "é"}', 'latin1'), 'GENESIS_UNREADABLE', /line 1, column 15 is not valid UTF-8/);
 });

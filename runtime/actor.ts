@@ -5,21 +5,21 @@ import type { Lane, MessageOf, Protocol, ReplyOf, RequestOf } from './protocol.t
 import type { Random } from './random.ts';
 import type { Tracer } from './tracing/span.ts';
 
-/** What came with a message besides its body. */
+/** The metadata of a message. */
 export interface Envelope {
   /** Name of the actor that sent it. */
   readonly from: string;
-  /** Trace context of the work this message belongs to, to be passed on as it is: empty, or begins with a W3C trace id. */
+  /** The trace context, to be propagated unchanged. Either empty or starting with a W3C trace id. */
   readonly trace: string;
-  /** When the asker gives up, in ms of the monotonic clock; Infinity for a tell. Work past it is wasted. */
+  /** When the request times out, on the monotonic clock. Infinity for a one-way message. */
   readonly deadline_ms: number;
 }
 
-/** The caller's end of another actor. Sending never blocks and never throws for a dead or slow peer. */
+/** A handle for sending to another actor. Sending never blocks, and never throws because that actor is down or slow. */
 export interface Peer<P extends Protocol> {
   /**
-   * Sends one way, at most once. Returns false when the message was dropped because the peer is down or its
-   * window and the waiting room before it are full: the sender slows down or repeats, as its protocol says.
+   * Sends a one-way message, at most once. Returns false if it was dropped because the receiver is down or its window
+   * and queue are full. The protocol defines whether the sender then slows down or retries.
    */
   tell<K extends keyof P['tell'] & string>(type: K, body: MessageOf<P['tell'][K]>, trace?: string): boolean;
   /**
@@ -31,14 +31,14 @@ export interface Peer<P extends Protocol> {
     body: RequestOf<P['ask'][K]>,
     options?: { timeout_ms?: number; trace?: string },
   ): Promise<ReplyOf<P['ask'][K]>>;
-  /** False while the peer's window is used up: the moment to stop taking work from the network. */
+  /** False while the receiver's window is full. Stop accepting work from the network until it is true again. */
   readonly ready: boolean;
 }
 
-/** All that an actor is given. Nothing else of the world is visible to it through the runtime. */
+/** Everything that the runtime provides to an actor. */
 export interface Context<P extends Protocol, C> {
   readonly name: string;
-  /** Counts the lives of this actor, from 1. Above 1: this is a restart. */
+  /** The number of this instance of the actor, starting at 1. A higher number means a restart. */
   readonly incarnation: number;
   readonly config: C;
   readonly clock: Clock;
@@ -46,24 +46,22 @@ export interface Context<P extends Protocol, C> {
   readonly log: Logger;
   /** Metrics of this actor; telemetry collects them and adds the label `actor`. */
   readonly metrics: Registry;
-  /** The end of a peer named in the definition's `uses`. */
+  /** Returns the handle of an actor listed in the definition's `uses`. */
   peer<Q extends Protocol>(protocol: Q): Peer<Q>;
   /** Sends an event to every actor that listens to it. */
   emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>, trace?: string): void;
-  /**
-   * Metrics of every thread of the node, dead ones left out. Only for an actor that declares `observes`.
-   */
+  /** Collects the metrics of all running threads. Available only to an actor that declares `observes`. */
   observe(): Promise<Observation[]>;
-  /** Where traces are recorded; elsewhere there is none. */
+  /** Present only if tracing is enabled. */
   readonly tracer?: Tracer | undefined;
-  /** Ends this actor with the error, to be replaced by the supervisor: for a state that must not go on. */
+  /** Crashes this actor so that the supervisor restarts it. Use it when the state cannot safely continue. */
   fail(error: unknown): void;
 }
 
 /** Metrics of one thread, in prom-client's JSON form (`Registry.getMetricsAsJSON`). */
 export interface Observation {
   readonly actor: string;
-  /** The life of the actor that counted this: the next one begins at 0. */
+  /** The incarnation that produced these metrics. Counters restart at 0 in the next one. */
   readonly incarnation: number;
   readonly metrics: MetricObjectWithValues<MetricValue<string>>[];
 }
@@ -82,25 +80,27 @@ export type Listener<Q extends Protocol> = {
 };
 
 /**
- * A running actor. Messages of one lane start in order, and by default each is awaited before the next; a
- * higher lane overtakes a lower one between messages and while a lower one awaits. A handler of an ask that
- * throws fails the ask; a handler of a tell or event that throws ends the actor.
+ * A running actor. Messages in one lane start in order, and by default each is awaited before the next. A higher lane
+ * overtakes a lower one between messages and at awaits. An error in a request handler fails that request. An error in
+ * the handler of a one-way message or an event crashes the actor.
  */
 export interface Behaviour<P extends Protocol> {
   readonly tell: Tells<P>;
   readonly ask: Asks<P>;
-  /** Handlers of other actors' events, by the emitter's name; made with `listen`. */
+  /** Handlers for other actors' events, keyed by the emitter's name. Create them with `listen`. */
   readonly on?: Readonly<Record<string, Listener<Protocol>>>;
-  /** How many messages of a lane may be in hand at once; 1 where absent. Above 1 the handlers interleave at awaits. */
+  /**
+   * How many messages of a lane are handled concurrently. The default is 1. Above that, handlers interleave at awaits.
+   */
   readonly parallel?: Partial<Record<Lane, number>>;
   /**
-   * Called once when every peer is connected, after `start`; messages are delivered from here on.
-   * The place to ask peers for what the state is rebuilt from.
+   * Called once after `start`, when all peers are connected. Message delivery begins here, and this is where to request
+   * the data that the actor's state is rebuilt from.
    */
   ready?(): void | Promise<void>;
-  /** Called after a peer was replaced and connected again: what was asked or told of it may be lost. */
+  /** Called after a peer has restarted and reconnected. Messages sent to it earlier may be lost. */
   rebound?(peer: string): void;
-  /** Releases what the actor holds. It has the child's shutdown time; after that the thread is ended. */
+  /** Releases the actor's resources. If this exceeds the shutdown time, the thread is terminated. */
   stop(): void | Promise<void>;
 }
 
@@ -112,13 +112,13 @@ export function listen<Q extends Protocol>(protocol: Q, handlers: Listener<Q>): 
 /** What an actor module exports as `default`. */
 export interface ActorDefinition<P extends Protocol, C> {
   readonly protocol: P;
-  /** Peers this actor tells or asks. */
+  /** The actors to which this one sends messages or requests. */
   readonly uses: readonly Protocol[];
   /** Peers whose events it listens to. */
   readonly listens: readonly Protocol[];
-  /** True if it may ask every other thread for its metrics (`Context.observe`). */
+  /** True if it may collect the metrics of all other threads (`Context.observe`). */
   readonly observes?: boolean;
-  /** Builds the actor. Peers may be down or not yet connected: `ready` is where to talk to them. */
+  /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
   start(context: Context<P, C>): Behaviour<P> | Promise<Behaviour<P>>;
 }
 

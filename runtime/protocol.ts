@@ -1,10 +1,9 @@
 /**
- * How an actor declares what it understands. A protocol is data: the supervisor reads it to know which
- * threads to connect, the wire reads it to fix the msgpack records, and TypeScript reads it to check every
- * tell, ask and emit.
+ * Declares the messages that an actor handles. A protocol is plain data: the supervisor uses it to connect threads, the
+ * codec uses it to define msgpack records, and TypeScript uses it to check every `tell`, `ask` and `emit`.
  */
 
-/** Order of service: a lower lane waits while a higher one has messages. */
+/** Priority lanes. A lower lane waits while a higher one has messages. */
 export type Lane = 'control' | 'consensus' | 'sync' | 'bulk';
 export const LANES: readonly Lane[] = ['control', 'consensus', 'sync', 'bulk'];
 
@@ -16,7 +15,7 @@ export interface MessageSpec<T> {
   readonly type?: T;
 }
 
-/** A request with a reply. A caller that names no deadline gets `timeout_ms`. */
+/** A request with a response. `timeout_ms` applies if the caller sets no deadline. */
 export interface QuestionSpec<Q, A> {
   readonly lane: Lane;
   readonly timeout_ms: number;

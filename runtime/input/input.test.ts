@@ -19,7 +19,7 @@ test('a text is the same in every encoding that editors and shells save', () => 
   assert.equal(decodeText(new Uint8Array(), source), '');
   assert.throws(() => decodeText(Buffer.from('{\n  "é": 1}', 'latin1'), source), {
     code: 'A_INVALID',
-    message: 'a.json: line 2, column 4 is no UTF-8: save the file as UTF-8',
+    message: 'a.json: line 2, column 4 is not valid UTF-8: save the file as UTF-8',
   });
 });
 

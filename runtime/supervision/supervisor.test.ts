@@ -279,7 +279,7 @@ test('a start that fails says so if it leaves a thread behind that cannot be end
   const late = child('caller', { config: { late: true }, start_timeout_ms: 3_000 });
   await assert.rejects(start([child('echo'), late], { threads }), {
     code: 'THREAD_STUCK',
-    message: /^CONTROL_TIMEOUT: caller did not ready within 3000 ms; and the thread of (echo|caller) cannot be terminated: the process must exit$/,
+    message: /^CONTROL_TIMEOUT: caller did not ready within 3000 ms; and the thread of (echo|caller) cannot be ended$/,
   });
 });
 

@@ -7,7 +7,7 @@ import { Signer } from './signer.ts';
 async function start(context: Context<SignerProtocol, SignerStart>): Promise<Behaviour<SignerProtocol>> {
   const { clock, log, config } = context;
   if (config.signer.remote !== '') {
-    // The libraries of the connection take a while to load: a signer with its key at hand does without them.
+    // libp2p is slow to load, so it is imported only for a remote signer.
     const { startRemote } = await import('./remote.ts');
     return startRemote(context);
   }

@@ -1,6 +1,6 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
 
-/** What a consensus message says; the signer builds the signed bytes itself, so they cannot differ from it. */
+/** The fields of a consensus message. The signer encodes the signed bytes itself, so they cannot differ from these. */
 export interface SignRequest {
   /** MESSAGE_PROPOSE or MESSAGE_VOTE of pocket/chain. */
   type: number;
@@ -14,9 +14,9 @@ export interface SignRequest {
   justify: Uint8Array | null;
 }
 
-/** What the signer remembers on disk; consensus restores its lock from it. */
+/** The part of the safety record from which consensus restores its lock. */
 export interface SafetyRecord {
-  /** Where the last signature was given; 0, 0, 0 for none. */
+  /** The position of the last signature. All three are 0 if nothing was signed. */
   height: bigint;
   round: number;
   step: number;
@@ -25,30 +25,29 @@ export interface SafetyRecord {
   lockedQc: Uint8Array | null;
 }
 
-/** One of those who decide a height. */
+/** A member of the validator set of a height. */
 export interface Voter {
   /** 20 bytes. */
   address: Uint8Array;
   /** 32 bytes. */
   publicKey: Uint8Array;
-  /** What its vote weighs, as chain/validators.ts has it. */
+  /** Voting power. */
   power: bigint;
 }
 
-/** A committed header that changed who decides, with its proof. */
+/** A committed header that changes the validator set, with its commit QC. */
 export interface ShownHeader {
   /** Canonical bytes of the header. */
   header: Uint8Array;
   /** Canonical bytes of its commit QC. */
   commitQc: Uint8Array;
-  /** Who decides from the next height on: those of its `nextValSetHash`. */
+  /** The validator set from the next height on. It must match the header's `nextValSetHash`. */
   validators: Voter[];
 }
 
 /**
- * The validator key and the safety rules. Asking again with the same request gives the same signature, so
- * whoever lost an answer repeats the ask. Where the signer is another process, every ask may fail with
- * SIGNER_UNREACHABLE while it is away: it passes, and the ask is repeated.
+ * The messages of the signer. A repeated request returns the same signature, so a caller retries if a response is lost.
+ * With a remote signer, any request can fail with the transient error SIGNER_UNREACHABLE.
  */
 export const signerProtocol = defineProtocol('signer', {
   ask: {
@@ -60,9 +59,9 @@ export const signerProtocol = defineProtocol('signer', {
       ['publicKey', 'address'],
     ),
     /**
-     * Asks for a signature. Nothing was signed if it throws.
-     * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR: the request breaks a safety rule
-     * @throws SIGNER_RECORD_STALE: nothing will be signed until an operator has decided
+     * Signs a consensus message. If this throws, nothing was signed.
+     * @throws SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED, SIGN_BELOW_FLOOR if the request breaks a safety rule
+     * @throws SIGNER_RECORD_STALE until an operator has resolved the stale record
      */
     sign: question<SignRequest, { signature: Uint8Array }>(
       'consensus',
@@ -71,8 +70,8 @@ export const signerProtocol = defineProtocol('signer', {
       ['signature'],
     ),
     /**
-     * The VRF proof (80 bytes, RFC 9381) with which this validator stands for the lead of a round: chain/sortition.ts. It
-     * binds nobody to anything, so no record is kept of it.
+     * Computes this validator's VRF proof (80 bytes, RFC 9381) for the leader election of a round. A proof is not a
+     * commitment, so it is not recorded.
      * @throws SORTITION_INVALID
      */
     prove: question<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>(
@@ -81,23 +80,22 @@ export const signerProtocol = defineProtocol('signer', {
       ['height', 'round', 'parentHash'],
       ['proof'],
     ),
-    /** What the signer remembers; consensus takes its lock from it. */
+    /** Returns the safety record, from which consensus restores its lock. */
     record: question<object, SafetyRecord>('control', 5_000, [], ['height', 'round', 'step', 'prepareQc', 'lockedQc']),
     /**
-     * Shows the signer a quorum certificate (canonical bytes) of the chain: the one of the tip at each start, those of
-     * blocks that were synced, and whatever else names this key. It looks for a vote of its own key that its record does
-     * not hold: then the record is an old copy or another signer uses the key, and from then on nothing is signed.
-     * A record that was just made takes from the first one where the chain is. Cheap where nothing is news: no signature
-     * is verified and nothing is written. May be repeated and shown in any order.
-     * @returns ok: false once the signer refuses to sign because of what it was shown, now or before
-     * @throws QC_*: the bytes are no certificate, or a fresh record was shown one that the validators did not sign
+     * Checks a quorum certificate of the chain (canonical bytes) for a vote by this key that the record lacks. Such a
+     * vote means that the record is an old copy or that another signer uses the key, and signing stops. A new record
+     * takes the chain height from the first certificate. A certificate with nothing new costs no verification and no
+     * write. Certificates can be repeated and sent in any order.
+     * @returns `ok: false` once the signer has stopped signing because of this or an earlier check
+     * @throws QC_* if the bytes are not a certificate, or if a new record cannot verify it
      */
     witness: question<{ qc: Uint8Array }, { ok: boolean }>('sync', 5_000, ['qc'], ['ok']),
     /**
-     * Shows the signer a message that this validator has said, as the node remembers it. Every signature is in the record
-     * before it is given, so one of this key that is not there proves what an unknown vote proves to `witness`.
-     * @returns ok: as of `witness`
-     * @throws SIGN_INVALID, QC_*: it is no message that is ever signed
+     * Like `witness`, for a message that the node's journal shows this validator to have sent. Every signature is
+     * recorded before it is released, so a valid one that the record lacks proves that the record is stale.
+     * @returns `ok` as for `witness`
+     * @throws SIGN_INVALID, QC_* if the message could never have been signed
      */
     recognize: question<SignRequest & { signature: Uint8Array }, { ok: boolean }>(
       'consensus',
@@ -106,18 +104,18 @@ export const signerProtocol = defineProtocol('signer', {
       ['ok'],
     ),
     /**
-     * Shows the signer a header that changed the set of validators (chain/light-client.ts), so that it can tell the
-     * certificates of the heights after it. All such headers are shown, in order; repeats, and headers that change
-     * nothing, are harmless. What is proven is kept over restarts; a signer that lost it begins at the genesis again.
-     * @returns from: first height of the newest set known: changes at this height or later are still to be shown
-     * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN: it does not follow; nothing is changed
+     * Applies a header that changes the validator set, so that the signer can verify later certificates. Send all such
+     * headers in order. Repeats and headers without a change are harmless. Verified sets survive restarts, and a signer
+     * that has lost them starts again from genesis.
+     * @returns `from`, the first height of the newest known set. Changes at or after it must still be sent.
+     * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN if the header cannot be verified
      */
     trust: question<ShownHeader, { from: bigint }>('sync', 5_000, ['header', 'commitQc', 'validators'], ['from']),
-    /** Where the signer is with `trust`: what to show it first after a start. */
+    /** Returns the height from which validator set changes must be sent with `trust`. */
     voters: question<object, { from: bigint }>('control', 5_000, [], ['from']),
     /**
-     * A consensus-stream certificate for this node's libp2p peer id (canonical bytes), and when it ends: earlier than asked
-     * for where the signer is another process that is away, and its last one has to do.
+     * Issues a consensus stream certificate (canonical bytes) for this node's libp2p peer id. While a remote signer is
+     * unreachable, the last certificate is returned, and it can expire earlier than requested.
      */
     certify: question<{ peerId: string; expires_ms: number }, { certificate: Uint8Array; expires_ms: number }>(
       'control',

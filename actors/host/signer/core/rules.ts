@@ -15,14 +15,14 @@ import { type CheckedRequest, invalid } from './request.ts';
 export interface SignedMessage {
   readonly type: number;
   readonly step: number;
-  /** SHA-256 of the signed bytes: what makes two requests the same. */
+  /** The SHA-256 of the signed bytes. Two requests are the same if their digests are. */
   readonly digest: Uint8Array;
   readonly signature: Uint8Array;
 }
 
 /**
- * All that safety depends on. Only the messages of the view last signed in are kept (at most 2 types × 5
- * steps): whatever is older is refused for its position alone.
+ * The state that safety depends on. Only the messages of the last signed view are kept (at most 2 types × 5 steps),
+ * because anything older is refused by its position alone.
  */
 export interface SafetyState extends Readonly<SafetyRecord> {
   readonly signed: readonly SignedMessage[];
@@ -38,12 +38,12 @@ export const UNSIGNED_STATE: SafetyState = {
   signed: [],
 };
 
-/** Either the signature given before, or how the state changes once the request is signed. */
+/** Either the stored signature of a repeated request, or the state after signing a new one. */
 export type Decision =
   | { readonly kind: 'repeat'; readonly signature: Uint8Array }
   | { readonly kind: 'sign'; next(signature: Uint8Array): SafetyState };
 
-/** The step whose QC a proposal or vote of a step is justified by. */
+/** For each step, the step whose QC justifies its proposals and votes. */
 const JUSTIFIED_BY = new Map([
   [STEP_PRECOMMIT, STEP_PREPARE],
   [STEP_COMMIT, STEP_PRECOMMIT],
@@ -51,9 +51,9 @@ const JUSTIFIED_BY = new Map([
 ]);
 
 /**
- * Decides about a request by the four rules below. Pure: the caller signs, makes `next` durable, and only then lets
- * the signature out. After Diem's SafetyRules.
- * @param digest SHA-256 of the bytes that would be signed
+ * Checks a request against the four rules below, which are modelled on Diem's SafetyRules. This function is pure: the
+ * caller signs, makes `next` durable, and only then releases the signature.
+ * @param digest the SHA-256 of the bytes to be signed
  * @throws CodedError SIGN_INVALID, SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED
  */
 export function decide(state: SafetyState, request: CheckedRequest, digest: Uint8Array): Decision {
@@ -67,10 +67,10 @@ export function decide(state: SafetyState, request: CheckedRequest, digest: Uint
 }
 
 /**
- * The vote rule: places are ordered by height, round, step, and inside a step proposal before vote; below the last one
- * nothing is signed, and at one already signed only the identical message is. So a key gives one proposal and one vote
- * per step of a view.
- * @returns what was signed at this very place before, or null where the place is new
+ * The vote rule. Messages are ordered by height, round and step, with the proposal before the vote. Nothing is signed
+ * at an earlier position than the last, and only the identical message at an already signed one. A key therefore
+ * produces at most one proposal and one vote per step of a view.
+ * @returns the message already signed at this position, or null if the position is new
  * @throws CodedError SIGN_CONFLICT, SIGN_BEHIND
  */
 function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Array): SignedMessage | null {
@@ -88,8 +88,9 @@ function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Arra
 }
 
 /**
- * The height rule: a height is entered with a certificate that its parent is decided, which any certificate of the height
- * itself is, too; only the first one has none. So the key cannot be led beyond the chain, where it could never sign again.
+ * The height rule. Entering a height after the first needs a certificate that proves its parent decided, which any
+ * certificate of the height itself also does. This stops the key from being led beyond the chain, where it could never
+ * sign again.
  * @throws CodedError SIGN_INVALID
  */
 function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedRequest): void {
@@ -99,9 +100,9 @@ function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedReques
 }
 
 /**
- * The lock rule, HotStuff's for a PREPARE vote. A lock yields only to a prepareQC that is newer than the lock and is
- * for the very block that is voted on: a QC for some other block proves nothing about this one.
- * @param state as the request's view begins: a lock of an earlier height does not bind
+ * HotStuff's lock rule for a PREPARE vote. Only a newer prepareQC for the block being voted on releases a lock. A QC
+ * for another block proves nothing about this one.
+ * @param state the state on entering the request's view. A lock from an earlier height does not apply.
  * @throws CodedError SIGN_LOCKED
  */
 function lockRule(state: SafetyState, request: CheckedRequest): void {
@@ -122,9 +123,9 @@ function lockRule(state: SafetyState, request: CheckedRequest): void {
 }
 
 /**
- * The commit rule: nothing is signed at PRECOMMIT, COMMIT or DECIDE without the QC of the step before, for the same
- * block and view. So a block is decided by three quorums in a row of one round, and every commit vote in them stands
- * on a lock that its signer has recorded (`advance`).
+ * The commit rule. PRECOMMIT, COMMIT and DECIDE need the QC of the previous step for the same block and view. A block
+ * is therefore decided by three consecutive quorums in one round, and every COMMIT vote has a recorded lock
+ * (`advance`).
  * @throws CodedError SIGN_INVALID
  */
 function commitRule(request: CheckedRequest): void {
@@ -140,18 +141,18 @@ function commitRule(request: CheckedRequest): void {
   if (!fits) throw invalid('the QC does not certify the previous step of this block and view');
 }
 
-/** Order inside a view: a leader proposes a step before it votes in it. */
+/** The position within a view. A leader proposes a step before it votes in it. */
 function rank(message: { type: number; step: number }): number {
   return message.step * 2 + (message.type === MESSAGE_VOTE ? 1 : 0);
 }
 
-/** Height, then round: negative where `a` is the earlier view. */
+/** Compares by height, then by round. Negative if `a` is the earlier view. */
 export function compareViews(a: { height: bigint; round: number }, b: { height: bigint; round: number }): number {
   if (a.height !== b.height) return a.height < b.height ? -1 : 1;
   return a.round - b.round;
 }
 
-/** The state as the request's view begins: a new height is not bound by the lock of the one before. */
+/** The state on entering the request's view. A new height clears the lock. */
 function enter(state: SafetyState, request: CheckedRequest): SafetyState {
   if (request.height > state.height) {
     return { ...UNSIGNED_STATE, height: request.height, round: request.round };
@@ -160,7 +161,7 @@ function enter(state: SafetyState, request: CheckedRequest): SafetyState {
   return state;
 }
 
-/** What signing changes: a PRECOMMIT vote records the highest prepareQC, a COMMIT vote the lockedQC. */
+/** The state after signing. A PRECOMMIT vote records the highest prepareQC, and a COMMIT vote records the lockedQC. */
 function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array, signature: Uint8Array): SafetyState {
   const vote = request.type === MESSAGE_VOTE;
   return {
