@@ -150,7 +150,7 @@ describe('potoroo actor, on a running node', () => {
     const told = await actor('kill', 'rpc', '--wait', '--home', home);
     assert.match(
       told.stdout,
-      /died by terminate \(ACTOR_EXITED: exit code 7\)\nincarnation 3 serves .* 42 ms after its death\n/,
+      /died by terminate \(ACTOR_EXITED: exit code 7\)\nincarnation 3 is running .* 42 ms after its death\n/,
     );
     assert.deepEqual(node.orders.splice(0), ['kill rpc loop', 'kill rpc terminate']);
   });

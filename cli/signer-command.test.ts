@@ -145,7 +145,7 @@ describe('potoroo signer', () => {
     const accept = (...flags: string[]) => signer('accept', '--home', home.home, '--sole-signer', ...flags);
     assert.match(accept('--unsigned-from', '0').stderr, /first height is 1/);
     assert.match(accept('--unsigned-from', '66', '--height', '65').stderr, /cannot be used with/);
-    assert.match(accept('--unsigned-from', '65').stderr, /error SIGNER_RISK.*65.*from 66 on/);
+    assert.match(accept('--unsigned-from', '65').stderr, /error SIGNER_RISK.*65.*at least 66/);
     assert.equal(statusOf(home).verdict, 'stale');
     const { verdict, floor } = JSON.parse(accept('--unsigned-from', '66', '--json').stdout);
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 65 });

@@ -68,7 +68,7 @@ describe('configuration', () => {
   it('names the place of what is wrong', () => {
     assert.match(refusal('{\n  "rpc": {\n    "port": "abc"\n  }\n}').message, /line 3: rpc\.port/);
     assert.match(refusal('{\n  "rpc": {"port": 1,}\n}').message, /^config\.json: line 2, column 21 .*comma/);
-    assert.match(refusal('{"rpc": {}, "rpc": {"port": 1}}').message, /line 1, column 13 has "rpc" again/);
+    assert.match(refusal('{"rpc": {}, "rpc": {"port": 1}}').message, /line 1, column 13 repeats the key "rpc"/);
   });
 
   it('shows no password', () => {

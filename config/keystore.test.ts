@@ -61,7 +61,7 @@ test('a password is the same however its file was saved', () => {
   assert.equal(passwordsIn(western, 'secret')[0], password);
   assert.throws(() => newPasswordIn(western, 'secret'), {
     code: 'KEY_PASSWORD_UNREADABLE',
-    message: /^secret: line 1, column 9 is no UTF-8/,
+    message: /^secret: line 1, column 9 is not valid UTF-8/,
   });
 });
 

@@ -1,26 +1,23 @@
-/** Supervision as data: what a node consists of, and what is to be done when a part of it dies. */
+/** The declarative description of a supervision tree: a node's actors and their restart policies. */
 
-/**
- * When an actor that ended is started again: `permanent` always; `transient` unless it ended in order (exit code 0);
- * `temporary` never.
- */
+/** When an actor is restarted: `permanent` always, `transient` unless it exited with code 0, `temporary` never. */
 export type RestartPolicy = 'permanent' | 'transient' | 'temporary';
 
-/** More self-inflicted deaths of one actor than `restarts` within the period are too many. */
+/** The restart intensity: an actor may crash at most `restarts` times within the period. */
 export interface Intensity {
   readonly restarts: number;
   readonly period_ms: number;
 }
 
-/** What a thread may use before it is taken for broken. */
+/** A thread that exceeds one of these limits is restarted. */
 export interface ThreadLimits {
   /** V8 heap, old generation, MB. */
   readonly maxHeap_mb: number;
-  /** Space for new objects, MB; absent: what suits most. Whoever has thousands of things under way needs more. */
+  /** The V8 young generation, in MB. Raise it for an actor with thousands of operations in flight. */
   readonly youngHeap_mb?: number | undefined;
-  /** ArrayBuffers and WebAssembly memories outside of the heap, MB: V8's own limit does not count them. */
+  /** ArrayBuffers and WebAssembly memory, in MB. V8's heap limit does not count them. */
   readonly maxExternal_mb: number;
-  /** Time in which the event loop must turn once, ms. */
+  /** The longest time for which the event loop may be blocked. */
   readonly stall_ms: number;
 }
 
@@ -29,22 +26,22 @@ export interface ChildSpec {
   readonly name: string;
   /** URL of the module whose default export is the actor's definition. */
   readonly module: string;
-  /** URL of a file that holds the module with all it needs: its thread starts twice as fast as by importing it. */
+  /** The URL of a bundle of the module and its dependencies. It starts twice as fast as importing the module. */
   readonly bundle?: string;
   readonly config: unknown;
   readonly restart: RestartPolicy;
-  /** Actors that hold state derived from this one: they are replaced with it. */
+  /** Actors that hold state derived from this one and restart with it. */
   readonly dependents: readonly string[];
-  /** Time for start and for ready, each, ms. */
+  /** The timeout of `start`, and separately of `ready`. */
   readonly start_timeout_ms: number;
-  /** Time for a graceful stop, ms; then the thread is ended. */
+  /** The timeout of a graceful stop. After it, the thread is terminated. */
   readonly shutdown_ms: number;
   readonly limits: ThreadLimits;
 }
 
 /**
- * Actors that share a fate: a supervisor inside the supervisor. When one of them dies too often, `escalate` ends the
- * whole node with the reason; `rest` takes the group down and starts it anew after `rest_ms`, while the others go on.
+ * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `rest` stops only
+ * this group and starts it again after `rest_ms`.
  */
 export interface GroupSpec {
   readonly name: string;
@@ -54,25 +51,25 @@ export interface GroupSpec {
   readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'rest'; readonly rest_ms: number };
 }
 
-/** Ways to make an actor die, for operators who test their node. `terminate` ends the thread from outside. */
+/** The faults that operators can inject to test a node. `terminate` ends the thread from outside. */
 export const FAULTS = ['terminate', 'throw', 'reject', 'loop', 'memory', 'exit'] as const;
 export type Fault = (typeof FAULTS)[number];
 
-/** `waiting`: down until its back-off is over; `resting`: its group died too often; `ended`: not to be started again. */
+/** `waiting`: in its own backoff. `resting`: its group is in backoff. `ended`: it will not be restarted. */
 export type ActorPhase = 'starting' | 'readying' | 'running' | 'waiting' | 'resting' | 'down' | 'ended';
 
-/** What is known of the last death of an actor. */
+/** The last death of an actor. */
 export interface LastDeath {
   readonly at_ms: number;
   readonly code: string;
   readonly message: string;
-  /** False for an order: it does not count towards the intensity. */
+  /** False for a requested termination, which does not count towards the restart intensity. */
   readonly selfInflicted: boolean;
-  /** File name of its report in the directory of crash reports, or null: an order leaves none. */
+  /** The file name of its crash report. Null for a requested termination. */
   readonly report: string | null;
 }
 
-/** State of one actor, for operators. Figures are of the present life, null while there is none. */
+/** The state of one actor, for operators. Statistics are those of the current incarnation, or null if it is down. */
 export interface ActorStatus {
   readonly name: string;
   readonly group: string;
@@ -80,19 +77,19 @@ export interface ActorStatus {
   readonly phase: ActorPhase;
   readonly up: boolean;
   readonly incarnation: number;
-  /** Replacements so far. */
+  /** The number of restarts so far. */
   readonly restarts: number;
   readonly uptime_ms: number | null;
-  /** Time from the last death to serving again, ms. */
+  /** The time from the last death until it was running again. */
   readonly recovery_ms: number | null;
   readonly lastDeath: LastDeath | null;
-  /** Since the event loop last turned, ms. */
+  /** The time since the last heartbeat. */
   readonly silent_ms: number | null;
   readonly cpu_s: number | null;
   readonly heap_bytes: number | null;
   readonly external_bytes: number | null;
-  /** The longest delay of the event loop in the last seconds, ms. */
+  /** The longest event loop delay in the last few seconds. */
   readonly delay_ms: number | null;
-  /** Messages that wait for their handlers. */
+  /** The number of messages in its mailbox. */
   readonly waiting: number | null;
 }

@@ -17,7 +17,7 @@ import type { SpanRecorder } from './tracing/recorder.ts';
 import type { Recorded, Tracer } from './tracing/span.ts';
 import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from './wire.ts';
 
-/** What of the world an actor's host is given; threads and the single-thread host differ in nothing else. */
+/** The environment of an actor host. It is the only difference between a worker thread and the single-thread host. */
 export interface HostEnvironment {
   readonly name: string;
   readonly incarnation: number;
@@ -27,27 +27,27 @@ export interface HostEnvironment {
   readonly log: Logger;
   /** Runs a task at the end of this event-loop turn. */
   schedule(task: () => void): void;
-  /** Ends the actor: it is in a state that must not go on. */
+  /** Crashes the actor, because its state cannot safely continue. */
   fail(error: unknown): void;
-  /** What only an actor on a thread of its own has. */
+  /** Present only for an actor on its own thread. */
   readonly thread?: ThreadTies;
-  /** Where traces are recorded. */
+  /** Present only if tracing is enabled. */
   readonly recorder?: SpanRecorder | undefined;
 }
 
-/** What ties a thread to its supervisor, besides the control calls. */
+/** The connection of a thread to its supervisor, apart from the control calls. */
 interface ThreadTies {
-  /** Is told of every message that is handled. */
+  /** Records every message that is handled. */
   readonly box: BlackBox;
-  /** Requests that are not to be handled. */
+  /** Requests to refuse. */
   readonly quarantine: readonly Quarantined[];
   notify(notice: Notice): void;
 }
 
-/** One end of a connection to be made. */
+/** One end of a new connection. */
 export interface Binding {
   readonly peer: string;
-  /** Life of the peer's end. */
+  /** The peer's incarnation. */
   readonly incarnation: number;
   readonly channel: Channel;
   /** Names of the actors whose protocols travel on this link: this one, the peer, or both. */
@@ -56,7 +56,7 @@ export interface Binding {
   readonly listener: boolean;
 }
 
-/** Time for the other end of a new binding to say hello, ms: a port posted to a dying thread never does. */
+/** How long the other end of a new connection has to send its hello. A port posted to a dying thread never does. */
 export const BIND_DEADLINE_ms = 5_000;
 
 /** Time for a thread to report its metrics, ms; a scrape waits for the slowest. */
@@ -71,7 +71,7 @@ interface Numbered {
 
 const numberings = new WeakMap<Specs, Numbered>();
 
-/** Numbers the tells, asks or events of a protocol in order of declaration: both ends count alike. */
+/** Numbers the messages of a protocol in declaration order, so that both ends agree. */
 function numbered(specs: Specs): Numbered {
   let numbering = numberings.get(specs);
   if (!numbering) {
@@ -85,7 +85,7 @@ function numbered(specs: Specs): Numbered {
 type Handler = (body: object, envelope: Envelope) => unknown;
 
 interface Route {
-  /** Of the message, for traces. */
+  /** The message name, for traces. */
   readonly name: string;
   readonly lane: Lane;
   readonly handler: Handler;
@@ -93,20 +93,20 @@ interface Route {
 
 interface Arrival {
   readonly envelope: WireEnvelope;
-  /** What the sender spent on it. */
+  /** The window credit that the sender spent on it. */
   readonly weight: number;
 }
 
 /**
- * Name by which a message is known in another life, 0 for one that cannot be told from others: without content it is
- * the same as every other of its kind, and metrics are the runtime's own ask.
+ * The fingerprint that identifies a message across incarnations. It is 0 for messages that must never be quarantined:
+ * those without a body, which cannot be told apart, and the runtime's own metrics requests.
  */
 function nameOf({ op, type, body }: WireEnvelope): number {
   if (op === OP.observe || Object.keys(body as object).length === 0) return 0;
   return fingerprint(op, type, body);
 }
 
-/** Runs one actor: its links, its mailbox, its life from start to stop. */
+/** Runs one actor: its links, its mailbox and its lifecycle. */
 export class ActorHost {
   readonly #definition: ActorDefinition<Protocol, unknown>;
   readonly #environment: HostEnvironment;
@@ -119,7 +119,7 @@ export class ActorHost {
   readonly #quarantine: Quarantine;
   #behaviour: Behaviour<Protocol> | undefined;
   #isReady = false;
-  /** Peers replaced while the actor gets ready; it hears of them afterwards. */
+  /** Peers that restarted while the actor was becoming ready. It is notified afterwards. */
   #reboundEarly: Set<string> | undefined;
 
   constructor(definition: ActorDefinition<Protocol, unknown>, environment: HostEnvironment) {
@@ -129,7 +129,7 @@ export class ActorHost {
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
-    // Where nobody reads it, the box is written all the same: one path is simpler than two.
+    // Record messages even if nobody reads them, to keep a single code path.
     this.#box = environment.thread?.box ?? new BlackBox(blackBoxMemory(), []);
     this.#quarantine = new Quarantine(environment.thread?.quarantine ?? [], (notice) =>
       environment.thread?.notify(notice),
@@ -140,7 +140,7 @@ export class ActorHost {
     return this.#registry;
   }
 
-  /** Messages that wait for their handlers. */
+  /** The number of messages in the mailbox. */
   get waiting(): number {
     return this.#mailbox.size;
   }
@@ -150,7 +150,7 @@ export class ActorHost {
     this.#behaviour = await this.#definition.start(this.#context());
   }
 
-  /** Connects one peer; resolves when its present life has answered. A former link to it is closed. */
+  /** Connects one peer, closing any previous link to it. Resolves when its current incarnation has responded. */
   bind(binding: Binding): Promise<void> {
     this.#links.get(binding.peer)?.link.close();
     return new Promise((resolve, reject) => {
@@ -209,14 +209,14 @@ export class ActorHost {
     return link;
   }
 
-  /** Numbers of a peer's events that this actor handles. */
+  /** The numbers of the peer's events that this actor handles. */
   #heardOf(peer: string): number[] {
     const handlers = this.#behaviour?.on?.[peer] ?? {};
     const { list } = numbered(this.#protocols.get(peer)?.emit ?? {});
     return list.flatMap(({ key }, number) => (key in handlers ? [number] : []));
   }
 
-  /** A port that closes by itself means that the peer died, or that the connection broke: the supervisor knows. */
+  /** If the other side closed the port, the peer died or the connection broke. The supervisor can tell which. */
   #closed({ peer, incarnation }: Binding, link: Link, byUs: boolean): void {
     const { log, name, thread } = this.#environment;
     log.debug({ peer, actor: name, byUs }, 'link closed');
@@ -286,7 +286,7 @@ export class ActorHost {
     return [own, ...answers.map(({ actor, incarnation, reply }) => ({ actor, incarnation, metrics: reply.metrics }))];
   }
 
-  /** Asks every other thread for what the runtime keeps there; one that is down or late is left out. */
+  /** Requests metrics or spans from every other thread. Threads that are down or late are omitted. */
   async #askAll<T>(type: number): Promise<{ actor: string; incarnation: number; reply: T }[]> {
     const options = { timeout_ms: OBSERVE_DEADLINE_ms, trace: '' };
     const asked = [...this.#links].map(([actor, { link, incarnation }]) =>

@@ -10,29 +10,29 @@ export interface ActorHealth {
   restarts: number;
 }
 
-/** What has changed of an actor. */
+/** A change in the state of an actor. */
 export interface ActorNews extends ActorHealth {
   group: string;
 }
 
-/** Notes are for what an actor's next life wants to know: more is a database's. */
+/** A note passes a little state to an actor's next incarnation. Anything larger belongs in a database. */
 export const MAX_NOTE_BYTES = 1 << 20;
 
 /**
- * What the main thread, where the supervisor runs, answers to actors. It outlives them all, so it also keeps one note
- * for each of them, to be found by the next life: at most MAX_NOTE_BYTES, the last one counts, gone with the process.
+ * The requests that the main thread handles. It outlives all actors, so it also keeps one note per actor for the next
+ * incarnation. A note holds at most MAX_NOTE_BYTES, replaces the previous one, and is lost when the process exits.
  */
 export const mainProtocol = defineProtocol('main', {
   ask: {
-    /** The note is in safe hands once it is answered; one that is too large is not kept. */
+    /** The note is stored once the response arrives. A note that is too large is ignored. */
     keep: question<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
     status: question<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
     kept: question<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
-    /** All that is known of the actors, in start order: figures for people. */
+    /** The status of all actors, in start order. */
     actors: question<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
   },
   emit: {
-    /** An actor is in another phase, or another life. */
+    /** An actor changed its phase or restarted. */
     actor: message<ActorNews>('control', ['name', 'group', 'phase', 'reason', 'restarts']),
   },
   records: [

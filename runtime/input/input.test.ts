@@ -28,7 +28,7 @@ test('what is no JSON is named by line, column and cause, and not quoted', () =>
     ['', 'line 1, column 1 is empty'],
     [' \n', 'line 1, column 1 is empty'],
     ['{\n  "a": secret\n}', 'line 2, column 8 has an invalid JSON value'],
-    ['{\n  “a”: 1\n}', 'line 2, column 3 has something'],
+    ['{\n  “a”: 1\n}', 'line 2, column 3 has an invalid JSON value'],
     ['{"a": 1,\n}', 'line 2, column 1 needs a name'],
     ['{"a": [1, 2,]}', 'line 1, column 13 needs a value'],
     ['{"a" 1}', 'line 1, column 6 needs a colon'],
@@ -42,7 +42,7 @@ test('what is no JSON is named by line, column and cause, and not quoted', () =>
     ['{"a": "C:\\secret"}', 'line 1, column 7 has an invalid escape sequence'],
     ['{"a": "secret\n"}', 'line 1, column 7 has a string without'],
     ['{"a": "secret\t"}', 'line 1, column 7 has a control character'],
-    ['{"a": 1, "b": {"a": 2, "a": 3}}', 'line 1, column 24 has "a" again'],
+    ['{"a": 1, "b": {"a": 2, "a": 3}}', 'line 1, column 24 repeats the key "a"'],
     ['{"a": 01}', 'line 1, column 8 needs a comma'],
   ];
   for (const [text, start] of cases) {

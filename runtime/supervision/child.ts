@@ -6,25 +6,25 @@ import { RestartBudget } from './restart-budget.ts';
 import type { ActorThread } from './thread.ts';
 import { Watchdog } from './watchdog.ts';
 
-/** One actor of the node through all of its lives. */
+/** One actor of the node, across all its incarnations. */
 export interface Child {
   readonly spec: ChildSpec;
   readonly group: GroupSpec;
   readonly budget: RestartBudget;
-  /** What its next life is started with: at first that of `spec`. */
+  /** The configuration of its next incarnation. Initially that of `spec`. */
   config: unknown;
   incarnation: number;
   thread: ActorThread | undefined;
-  /** Settles when the life before the present one is over: it may take its time after it was told to end. */
+  /** Settles when the previous thread has exited, which can be some time after it was told to. */
   ended: Promise<unknown>;
   declared: DeclaredActor;
   watchdog: Watchdog;
   phase: ActorPhase;
-  /** Ends the wait of `waiting` and `resting`; the replacement does not come then. */
+  /** Cancels the pending restart of an actor that is `waiting` or `resting`. */
   cancelWait: () => void;
-  /** When the present life was begun, ms. */
+  /** When the current incarnation started. */
   born_ms: number;
-  /** Since when nobody serves in its place, ms: several lives may fail before one does. */
+  /** When the actor last stopped running. Several incarnations can fail before one runs again. */
   lost_ms: number | null;
   recovery_ms: number | null;
   lastDeath: LastDeath | null;
@@ -57,7 +57,7 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
   };
 }
 
-/** Takes the thread from its child, so that its end is not taken for a death. */
+/** Detaches the thread from its child, so that its exit is not treated as a crash. */
 export function detach(child: Child, now_ms: number): ActorThread | undefined {
   const { thread } = child;
   child.cancelWait();
@@ -68,7 +68,7 @@ export function detach(child: Child, now_ms: number): ActorThread | undefined {
   return thread;
 }
 
-/** It serves from now on. */
+/** Marks the actor as running. */
 export function serves(child: Child, now_ms: number): void {
   child.phase = 'running';
   child.recovery_ms = child.lost_ms === null ? null : now_ms - child.lost_ms;

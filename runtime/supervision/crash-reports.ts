@@ -8,20 +8,20 @@ import type { Child } from './child.ts';
 import type { Killing } from './dead-letters.ts';
 import type { ActorThread, Death } from './thread.ts';
 
-/** Reports kept: months of ordinary trouble, some MB at most. */
+/** The most reports kept. This covers months of normal operation in a few MB. */
 const MAX_FILES = 200;
 
-/** What is known besides the life itself. */
+/** The context of a crash. */
 interface Circumstances {
-  /** Everybody in the node, as the thread was given them. */
+  /** The names of all actors, in the order in which the thread received them. */
   readonly names: readonly string[];
   readonly clock: Clock;
   readonly software: string;
-  /** What the supervisor does about it, in words. */
+  /** The supervisor's decision, as text. */
   readonly decision: string;
 }
 
-/** Reads what a dead thread has left behind: the report, and the request to blame, if one is. */
+/** Builds a crash report from a dead thread's shared memory, and identifies the request to blame, if any. */
 export function autopsy(
   child: Child,
   { thread, death }: { thread: ActorThread; death: Death },
@@ -70,12 +70,12 @@ export function autopsy(
 export class CrashReports {
   readonly #files: KeptFiles | null;
 
-  /** @param directory where they are kept; null: nowhere */
+  /** @param directory where reports are stored, or null to store none */
   constructor(directory: string | null) {
     this.#files = directory === null ? null : new KeptFiles(directory, MAX_FILES);
   }
 
-  /** Writes a report; returns its file name, or null if reports are not kept. @throws what the file system says */
+  /** Writes a report. Returns its file name, or null if reports are not stored. @throws file system errors */
   write(report: CrashReport): string | null {
     if (this.#files === null) return null;
     const name = `${fileTime(Date.parse(report.time))}-${report.actor}-${report.incarnation}.json`;

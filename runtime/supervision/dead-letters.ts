@@ -2,16 +2,16 @@ import type { Clock } from '../clock.ts';
 import type { Notice, Quarantined } from '../control.ts';
 import { fileTime, KeptFiles } from '../kept-files.ts';
 
-/** A request is put aside at its second killing. */
+/** A request is quarantined after causing this many crashes. */
 const DEATHS = 2;
-/** How long a killing is remembered, and how long a request stays aside, ms: then it may try again. */
+/** How long a crash is remembered, and how long a request stays quarantined. */
 const MEMORY_ms = 600_000;
-/** Requests remembered at once: deaths are rarer than that within ten minutes, by any intensity. */
+/** The most requests tracked at once. Actors cannot crash this often within ten minutes. */
 const MAX_SUSPECTS = 256;
-/** Files kept. */
+/** The most files kept. */
 const MAX_FILES = 100;
 
-/** What is written to the directory of dead letters. Version 1. */
+/** The format of a dead letter file, version 1. */
 export interface DeadLetter {
   readonly version: 1;
   readonly id: string;
@@ -20,12 +20,12 @@ export interface DeadLetter {
   readonly from: string;
   readonly message: string;
   readonly deaths: readonly { readonly time: string; readonly code: string }[];
-  /** msgpack in base64; null until the request came again and a living thread could read it. */
+  /** The body as base64 of msgpack. Null until the request arrives again, because a dead thread cannot be read. */
   readonly body: string | null;
   readonly text: string | null;
 }
 
-/** A request that an actor died of. */
+/** A request that crashed an actor. */
 export interface Killing {
   readonly actor: string;
   readonly from: string;
@@ -36,24 +36,24 @@ export interface Killing {
 
 interface Suspect {
   readonly killing: Killing;
-  /** Oldest first; never more than `DEATHS` and those since. */
+  /** Oldest first. */
   deaths: { time_ms: number; code: string }[];
   letter: DeadLetter | null;
-  /** When it is forgotten, by the monotonic clock. */
+  /** When the entry expires, on the monotonic clock. */
   until_ms: number;
 }
 
-/** Remembers which requests killed whom, and puts those aside that did it twice. */
+/** Tracks which requests crashed which actors, and quarantines those that did so twice. */
 export class DeadLetters {
   readonly #files: KeptFiles | null;
   readonly #suspects = new Map<string, Suspect>();
 
-  /** @param directory where they are kept; null: nowhere */
+  /** @param directory where dead letters are stored, or null to store none */
   constructor(directory: string | null) {
     this.#files = directory === null ? null : new KeptFiles(directory, MAX_FILES);
   }
 
-  /** Counts a death; the letter if the request is put aside by it. @throws what the file system says */
+  /** Counts a crash. Returns the dead letter if the request is now quarantined. @throws file system errors */
   count(killing: Killing, clock: Clock): DeadLetter | null {
     const now_ms = clock.now();
     this.#forget(clock.monotonic_ms());
@@ -69,7 +69,7 @@ export class DeadLetters {
     return suspect.letter;
   }
 
-  /** What the next life of an actor must not touch. */
+  /** The requests that the actor's next incarnation must refuse. */
   quarantine(actor: string, now_ms: number): Quarantined[] {
     this.#forget(now_ms);
     return [...this.#suspects.values()]
@@ -77,7 +77,7 @@ export class DeadLetters {
       .map(({ killing, until_ms }) => ({ fingerprint: killing.fingerprint, until_ms }));
   }
 
-  /** The content of a request that came again. @throws what the file system says */
+  /** Stores the body of a quarantined request that arrived again. @throws file system errors */
   complete(actor: string, { fingerprint, body, text }: Extract<Notice, { notice: 'deadLetter' }>): void {
     const suspect = this.#suspects.get(keyOf(actor, fingerprint));
     if (!suspect?.letter) return;

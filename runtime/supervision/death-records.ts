@@ -16,7 +16,7 @@ interface RecordOptions {
   readonly deadLetters: string | null;
 }
 
-/** Writes down what actors died of, and which requests are to blame. */
+/** Records why actors died and which requests are to blame. */
 export class DeathRecords {
   readonly #options: RecordOptions;
   readonly #names: readonly string[];
@@ -24,7 +24,7 @@ export class DeathRecords {
   readonly #crashes: CrashReports;
   readonly #deadLetters: DeadLetters;
 
-  /** @param names everybody in the node, as threads are given them */
+  /** @param names the names of all actors, in the order in which threads receive them */
   constructor(options: RecordOptions, names: readonly string[], metrics: SupervisorMetrics) {
     this.#options = options;
     this.#names = names;
@@ -33,7 +33,7 @@ export class DeathRecords {
     this.#deadLetters = new DeadLetters(options.deadLetters);
   }
 
-  /** Reports a self-inflicted death; an ordered one is only noted. */
+  /** Writes a report for a crash. A requested termination is recorded without one. */
   record({ child, thread }: Life, death: Death, decision: string): LastDeath {
     const { clock } = this.#options;
     const { code, message } = death.reason;
@@ -49,12 +49,12 @@ export class DeathRecords {
     return { ...facts, report: report ?? null };
   }
 
-  /** What the next life of an actor must not touch. */
+  /** The requests that the actor's next incarnation must refuse. */
   quarantine(actor: string): Quarantined[] {
     return this.#deadLetters.quarantine(actor, this.#options.clock.monotonic_ms());
   }
 
-  /** A request that was put aside came again: now its content is known. */
+  /** Stores the body of a quarantined request that arrived again. */
   complete(actor: string, notice: Extract<Notice, { notice: 'deadLetter' }>): void {
     this.#kept('dead letter', () => this.#deadLetters.complete(actor, notice));
   }
@@ -70,7 +70,7 @@ export class DeathRecords {
     );
   }
 
-  /** Does what writes to the disk: a full one must not end the supervisor. */
+  /** Runs a disk write and logs any failure, so that a full disk cannot crash the supervisor. */
   #kept<T>(what: string, write: () => T): T | undefined {
     try {
       return write();

@@ -3,7 +3,7 @@ import { CodedError } from '../errors.ts';
 import type { Child } from './child.ts';
 import type { Death } from './thread.ts';
 
-/** What is done about a death, and in words for logs and reports. */
+/** The response to a death, with a description for logs and reports. */
 export type Decision = { readonly words: string } & (
   | { readonly action: 'replace'; readonly wait_ms: number }
   | { readonly action: 'rest'; readonly rest_ms: number }
@@ -11,7 +11,7 @@ export type Decision = { readonly words: string } & (
   | { readonly action: 'surrender'; readonly reason: CodedError }
 );
 
-/** Decides by the policy of the actor and of its group; counts the death if it was self-inflicted. */
+/** Applies the restart policy of the actor and its group. Only crashes count towards the restart intensity. */
 export function decide(child: Child, death: Death, now_ms: number): Decision {
   const { spec, group, budget } = child;
   if (!isRestarted(spec.restart, death)) return { action: 'leave', words: `not restarted (${spec.restart})` };

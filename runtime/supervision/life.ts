@@ -2,13 +2,13 @@ import { fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { Child } from './child.ts';
 import type { ActorThread, Death } from './thread.ts';
 
-/** One life of a child. */
+/** One incarnation of an actor. */
 export interface Life {
   readonly child: Child;
   readonly thread: ActorThread;
 }
 
-/** The life that a start failed of, and how. */
+/** Identifies the incarnation that made a start fail, and the cause. */
 export class Casualty extends Error {
   readonly life: Life;
   readonly death: Death;
@@ -20,7 +20,7 @@ export class Casualty extends Error {
   }
 }
 
-/** Does one step of an actor's start. @throws Casualty */
+/** Runs one step of an actor's start. @throws Casualty */
 export async function blaming(life: Life, step: () => Promise<void>): Promise<void> {
   try {
     await step();
@@ -29,7 +29,7 @@ export async function blaming(life: Life, step: () => Promise<void>): Promise<vo
   }
 }
 
-/** A failure of a step of its start, as a death. */
+/** Converts the error of a start step into a death. */
 export function failureOf(error: unknown): Death {
   const reason = fromErrorRecord(toErrorRecord(error));
   const stack = error instanceof Error ? (error.stack ?? '') : '';

@@ -4,14 +4,14 @@ import { type ActorNews, MAX_NOTE_BYTES, type MainProtocol } from '../main-proto
 import type { Protocol } from '../protocol.ts';
 import type { Child } from './child.ts';
 
-/** What the main thread answers to actors (main-protocol.ts). One note for each sender, and those are few. */
+/** The main thread's handlers for `mainProtocol`. It keeps one note per actor. */
 export function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {
   const notes = new Map<string, Uint8Array>();
   const behaviour: Behaviour<MainProtocol> = {
     tell: {},
     ask: {
       keep({ note }, { from }) {
-        // Copied: it is a view into a whole frame.
+        // Copy the note, because it is a view into a whole frame.
         if (note.byteLength <= MAX_NOTE_BYTES) notes.set(from, Uint8Array.from(note));
         return {};
       },
@@ -31,11 +31,11 @@ export function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> 
   return behaviour as unknown as Behaviour<Protocol>;
 }
 
-/** Compares the actors with what was told of them before. */
+/** Detects changes in the state of the actors. */
 export class ActorWatch {
   readonly #told = new Map<string, string>();
 
-  /** What is new since the last call. */
+  /** Returns the changes since the last call. */
   news(actors: readonly Child[]): ActorNews[] {
     return actors.flatMap(({ spec: { name }, group, phase, incarnation, lastDeath }) => {
       const state = `${phase} ${incarnation}`;

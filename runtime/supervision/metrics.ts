@@ -1,9 +1,9 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
-/** A replacement takes about as long as its modules take to import; a busy machine needs some times that. */
+/** A restart takes about as long as loading the actor's modules, and several times that on a busy machine. */
 const RECOVERY_BUCKETS_S = [0.1, 0.2, 0.4, 0.7, 1, 1.5, 2.5, 5, 10, 30, 60];
 
-/** Registers what the supervisor counts about the actors it replaces. They have the label `actor` themselves. */
+/** Registers the supervisor's metrics. They set their own `actor` label. */
 export function supervisorMetrics(registry: Registry) {
   const registers = [registry];
   return {

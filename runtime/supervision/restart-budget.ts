@@ -1,27 +1,27 @@
 import type { Intensity } from '../child-spec.ts';
 import type { Random } from '../random.ts';
 
-/** Wait before the second replacement within a period, ms; doubles with each further one. The first is at once. */
+/** The delay before the second restart in a period. It doubles for each later one. The first restart is immediate. */
 const BACKOFF_ms = 100;
 const BACKOFF_CAP_ms = 5_000;
-/** Part of a wait that is left to chance: actors that died of one cause do not come back in step. */
+/** The random fraction of a delay, so that actors that crashed together do not restart in lockstep. */
 const JITTER = 0.5;
 
-/** What a death means for the actor that died. */
+/** The result of counting a crash. */
 export interface Reckoning {
-  /** Deaths within the period, this one included. */
+  /** Crashes within the period, including this one. */
   readonly deaths: number;
   /** True if that is more than the intensity allows. */
   readonly exceeded: boolean;
-  /** Wait before the replacement, ms. */
+  /** The delay before the restart. */
   readonly wait_ms: number;
 }
 
-/** Counts the self-inflicted deaths of one actor: intensity and back-off, as in Erlang/OTP. */
+/** Counts the crashes of one actor for restart intensity and backoff, as in Erlang/OTP. */
 export class RestartBudget {
   readonly #intensity: Intensity;
   readonly #random: Random;
-  /** Times within the period, ms; never more than the intensity allows, and one. */
+  /** The crash times within the period. At most one more than the intensity allows. */
   #deaths: number[] = [];
 
   constructor(intensity: Intensity, random: Random) {
@@ -39,7 +39,7 @@ export class RestartBudget {
     return { deaths, exceeded, wait_ms: Math.round(full_ms * (1 - JITTER * this.#random.fraction())) };
   }
 
-  /** Begins anew: its group has rested. */
+  /** Clears the count after the group's backoff. */
   reset(): void {
     this.#deaths = [];
   }

@@ -6,10 +6,10 @@ import { areLinked, type Party, spokenBetween } from '../topology.ts';
 import type { Child } from './child.ts';
 import type { Life } from './life.ts';
 
-/** Extra time over the host's own deadline, so that its BIND_TIMEOUT is what is reported. */
+/** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
 const BIND_CALL_ms = BIND_DEADLINE_ms + 1_000;
 
-/** One side of a connection to be made. */
+/** One side of a connection. */
 export interface End extends Party {
   /** Absent for the main thread. */
   readonly life?: Life;
@@ -17,7 +17,7 @@ export interface End extends Party {
   bind(binding: PortBinding): Promise<void>;
 }
 
-/** A connection could not be made, by the fault of this life of an actor. */
+/** A connection failed because of this incarnation of an actor. */
 export class BindFailure extends Error {
   readonly culprit: Life;
 
@@ -27,11 +27,11 @@ export class BindFailure extends Error {
   }
 }
 
-/** Makes the connections between actors: a channel for any two that talk, and a new one when either is replaced. */
+/** Creates a channel between every two actors that communicate, and a new one when either restarts. */
 export class Switchboard {
   readonly #main: End;
   readonly #children: readonly Child[];
-  /** How often each pair was connected, by both names: tells a broken connection from one that was replaced. */
+  /** How often each pair has been connected. This distinguishes a broken connection from one that was replaced. */
   readonly #connections = new Map<string, number>();
 
   constructor(main: End, children: readonly Child[]) {
@@ -39,7 +39,7 @@ export class Switchboard {
     this.#children = children;
   }
 
-  /** Connects the given actors with everybody they talk to; one promise for each pair. @throws BindFailure each */
+  /** Connects the given actors to all their peers. Returns one promise per pair, which can reject with BindFailure. */
   connect(fresh: ReadonlySet<string>): Promise<void>[] {
     const ends = this.#ends();
     const bindings: Promise<void>[] = [];
@@ -51,12 +51,12 @@ export class Switchboard {
     return bindings;
   }
 
-  /** Times that the two were connected. */
+  /** How often the two have been connected. */
   generation(a: string, b: string): number {
     return this.#connections.get(pairName(a, b)) ?? 0;
   }
 
-  /** Connects two that live once more. @throws BindFailure */
+  /** Reconnects two running actors. @throws BindFailure */
   async reconnect(a: string, b: string): Promise<void> {
     const ends = this.#ends().filter(({ name }) => name === a || name === b);
     if (ends.length === 2) await this.#bindPair(ends[0]!, ends[1]!);
@@ -80,8 +80,8 @@ export class Switchboard {
           listener: other.peers.listens.includes(own.name),
         })
         .catch((error: unknown) => {
-          // Whoever does not answer a new connection is stuck, not the one that waits for it; but the main thread is
-          // only busy, and the actor tries again in its next life.
+          // On a timeout, blame the side that did not respond. The main thread is never blamed: it is only busy, and
+          // the actor retries in its next incarnation.
           const [first, second] = hasCode(error, 'BIND_TIMEOUT') ? [other, own] : [own, other];
           throw new BindFailure((first.life ?? second.life)!, error);
         });

@@ -21,24 +21,24 @@ import type { LogLevel } from '../logging.ts';
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /**
- * Space for new objects of one thread. Measured with seven threads under the highest load: 24 MB instead of V8's
- * default of 48 takes 100 MB off a node's 600 and costs 2 % more CPU per transaction; 96 gains nothing.
+ * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
+ * 100 of a node's 600 MB and costs 2% more CPU per transaction. 96 MB gains nothing.
  */
 const YOUNG_GENERATION_mb = 24;
 
 /**
- * How much an old generation grows before it is collected, percent. The heaps of actors are small, and V8 counts the bytes of
- * frames and blocks that they hold: by its own measure it would collect them every other second. More than this takes 50 MB of
- * memory from a busy node, and saves nothing that could be measured.
+ * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
+ * frames and blocks that they hold, so by default it would collect every other second. A higher value costs a busy node
+ * 50 MB and has no measurable benefit.
  */
 const HEAP_GROWTH = 100;
 
-/** Starts of threads that are under way in this process. */
+/** The number of thread starts in progress in this process. */
 let starts = 0;
 
 /**
- * Does what starts threads. Once they run, the heaps of all threads are collected less often, but not meanwhile: with other flags than
- * its own, V8 uses nothing of what was compiled before, and a start takes half as long again.
+ * Runs `start` with V8's default flags, and applies HEAP_GROWTH afterwards. With changed flags, V8 rejects its code
+ * cache and a start takes 50% longer.
  */
 export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
   if (starts++ === 0) setFlagsFromString('--heap-growing-percent=0');
@@ -51,52 +51,52 @@ export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
 
 /** How a thread ended. */
 export interface Death {
-  /** False if it was ordered; a throw, an exit, no memory, a stalled loop are its own doing. */
+  /** True for a crash: an error, an exit, out of memory or a stall. False if termination was requested. */
   readonly selfInflicted: boolean;
   readonly reason: CodedError;
-  /** Where it threw, if it did. */
+  /** The stack trace, if it threw. */
   readonly stack: string;
-  /** True if it ended in order by itself: exit code 0 and no error. */
+  /** True if it exited by itself with code 0 and no error. */
   readonly orderly: boolean;
-  /** False if the thread itself knew what it died of; else the black box has to tell. */
+  /** True if the thread could not report the cause itself, so it must be read from its shared memory. */
   readonly unforeseen: boolean;
 }
 
-/** What a thread is started with, besides what is made here. */
+/** The start parameters of a thread, except for the shared memory, which is created here. */
 export type ThreadStart = Omit<WorkerStart, 'box'>;
 
 export interface ThreadOptions {
-  /** URL of a file that loads the actor by itself; absent: one that imports the module. */
+  /** The URL of a bundle that loads the actor. Defaults to a worker that imports the module. */
   readonly entry?: string | undefined;
   readonly clock: Clock;
   readonly maxHeap_mb: number;
   readonly youngHeap_mb?: number | undefined;
-  /** Time for a thread to end once it is told to, ms. */
+  /** How long a thread may take to terminate. */
   readonly terminate_ms: number;
-  /** Called if it does not: it sits in a system call, and may still come out of it and act. */
+  /** Called if it does not terminate. It is blocked in a system call and could still resume. */
   onStuck(reason: CodedError): void;
-  /** Called with what the thread reports by itself. */
+  /** Called with the notices that the thread sends. */
   onNotice(notice: Notice): void;
 }
 
-/** One life of one actor, as the supervisor sees it. Calls reject with the death's reason if it comes first. */
+/** One incarnation of an actor, as the supervisor sees it. If the thread dies, pending calls reject with the reason. */
 export interface ActorThread {
   readonly died: Promise<Death>;
-  /** Its black box: readable whatever state the thread is in. */
+  /** Its shared memory, which is readable even if the thread is blocked or dead. */
   readonly box: SharedArrayBuffer;
   load(timeout_ms: number): Promise<DeclaredActor>;
   start(timeout_ms: number): Promise<void>;
   bind(binding: PortBinding, timeout_ms: number): Promise<void>;
   ready(timeout_ms: number): Promise<void>;
-  /** Has the actor do something deadly; resolves before it does. */
+  /** Injects a fatal fault. Resolves before the fault takes effect. */
   inject(fault: Exclude<Fault, 'terminate'>, timeout_ms: number): Promise<void>;
-  /** Has it go on with another level of its log, and open its file anew. */
+  /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel, timeout_ms: number): Promise<void>;
   /** Asks the actor to stop, then ends the thread. Never rejects. */
   stop(timeout_ms: number): Promise<void>;
   /**
-   * Ends the thread at once, whatever it does; only a system call is waited for, and not for ever.
-   * @param verdict what it did to deserve it; absent: it is an order, which the actor is not to blame for
+   * Terminates the thread immediately. Waits only for a pending system call, and only for a limited time.
+   * @param verdict the reason, which makes this count as a crash. Without it, the termination is a requested one.
    */
   terminate(verdict?: CodedError): Promise<void>;
 }
@@ -130,7 +130,7 @@ export class WorkerThread implements ActorThread {
       },
     });
     this.#control = wrap<WorkerControl>(nodeEndpoint(this.#worker));
-    // Beside comlink's answers on the same port, which carry an id.
+    // Notices share the port with comlink's responses, which carry an id.
     this.#worker.on('message', (message: unknown) => {
       if (isNotice(message)) options.onNotice(message);
     });
@@ -170,7 +170,7 @@ export class WorkerThread implements ActorThread {
   terminate(verdict?: CodedError): Promise<void> {
     if (verdict === undefined) this.#ordered = true;
     this.#verdict ??= verdict;
-    // Once is enough: it may be told again and again while it takes its time.
+    // Terminate only once, even if this is called again while the thread is exiting.
     this.#ending ??= this.#end();
     return this.#ending;
   }
@@ -233,7 +233,7 @@ export class WorkerThread implements ActorThread {
 /** What a control call is raced against. */
 interface CallLimit {
   readonly actor: string;
-  /** For the error: `start`, `stop`. */
+  /** The name of the call for the error message, such as `start` or `stop`. */
   readonly what: string;
   readonly timeout_ms: number;
   readonly clock: Clock;
@@ -241,8 +241,8 @@ interface CallLimit {
 }
 
 /**
- * A comlink call to a dead thread never settles, hence the race.
- * @throws CONTROL_TIMEOUT, what the thread died of
+ * Races a comlink call against the thread's death and a deadline, because a call to a dead thread never settles.
+ * @throws CONTROL_TIMEOUT, or the reason why the thread died
  */
 export async function whileItLives<T>(call: () => Promise<T>, limit: CallLimit): Promise<T> {
   const { actor, what, timeout_ms, clock, died } = limit;

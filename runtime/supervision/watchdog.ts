@@ -2,15 +2,15 @@ import type { BlackBoxReading } from '../black-box.ts';
 import type { ThreadLimits } from '../child-spec.ts';
 import { CodedError } from '../errors.ts';
 
-/** How often threads are looked at, and beat, ms: soon enough for a limit of seconds, and cheap for 28 threads on two cores. */
+/** The interval of heartbeats and watchdog checks. Short enough for limits of seconds, and cheap for 28 threads. */
 export const WATCH_ms = 500;
 
-/** Looks in a row that see too much memory: what is garbage already is counted until it is collected. */
+/** Consecutive checks that must exceed the memory limit, because garbage counts until it is collected. */
 const OVER_LOOKS = 2;
 
 /**
- * Watches one life of one thread by what its black box says. It counts its own looks, not the clock: after a
- * process was stopped and continued, or the machine slept, every beat is old and no thread is to blame.
+ * Monitors one thread through its shared memory. It counts its own checks instead of elapsed time: after the process
+ * was suspended or the machine slept, every heartbeat is old through no fault of the thread.
  */
 export class Watchdog {
   readonly #actor: string;
@@ -25,14 +25,14 @@ export class Watchdog {
     this.#limits = limits;
   }
 
-  /** Returns why the thread has to be ended, or null. @param now_ms monotonic */
+  /** Returns the reason to terminate the thread, or null. @param now_ms monotonic time */
   look({ beats, external_bytes }: BlackBoxReading, now_ms: number): CodedError | null {
     const since_ms = Math.max(0, now_ms - this.#looked_ms);
     this.#looked_ms = now_ms;
     const isSilent = beats === this.#beats;
     this.#beats = beats;
     const { stall_ms, maxExternal_mb } = this.#limits;
-    // A look that comes late says more about us than about the thread.
+    // A late check means that the main thread was delayed, so it counts as one interval at most.
     this.#silent_ms = isSilent ? this.#silent_ms + Math.min(since_ms, WATCH_ms) : 0;
     if (this.#silent_ms >= stall_ms) return stalled(this.#actor, stall_ms);
     if (external_bytes <= maxExternal_mb * 2 ** 20) this.#over = 0;
