@@ -471,7 +471,7 @@ export class Supervisor {
     const { report } = child.lastDeath;
     const facts = { child: child.spec.name, code, reason: message, report, decision: decision.words };
     if (death.selfInflicted) log.error(facts, 'actor died');
-    else log.warn(facts, 'actor was terminated');
+    else log.warn(facts, 'actor was ended');
     this.#carryOut(child, decision, code);
     this.#tellNews();
   }
