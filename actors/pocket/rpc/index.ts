@@ -13,7 +13,7 @@ import { close, listen as serve } from './io/server.ts';
 import { rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 
-/** Listens once the peers are connected: a client never sees an API that cannot answer yet. */
+/** The server starts listening only after the other actors are connected, so it can serve its first request. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
   const { clock, log } = context;
   const { rpc: config, version, genesis, validatorLimit, crashes } = context.config;
@@ -54,7 +54,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     ask: {},
     on: {
       ...listen(consensusProtocol, {
-        // Whoever enters a height has committed the one before.
+        // Entering a height implies that the previous one is committed.
         view: ({ height }) => hub.heard(height - 1n),
         step: (step) => hub.step(step),
       }),

@@ -9,44 +9,44 @@ export const integer = (what: string) =>
 export const hex = (what: string) => z.string().describe(`${what} Hex.`);
 const amount = z.string().describe('uPOKT, base 10.');
 const paged = {
-  page: z.int().describe('The page asked for.'),
+  page: z.int().describe('The requested page.'),
   total_pages: z.int().describe('Number of pages.'),
 };
 
 export const errorAnswer = z
   .strictObject({
     code: z.string().describe('Stable code, see errors.md.'),
-    message: z.string().describe('What is wrong and what to do.'),
+    message: z.string().describe('The problem and how to fix it.'),
   })
   .describe('Error.');
 
 const syncState = z
   .enum(['unsynced', 'sync_mode', 'pacemaker', 'synced', 'unknown'])
   .describe(
-    'unsynced: it is not known what the node lacks, or nobody gives it. sync_mode: it fetches what others have decided. Then pacemaker, of a validator that takes part, or synced, of any other node, which follows. unknown: consensus does not answer.',
+    'unsynced: the target height is unknown, or no peer serves the missing blocks. sync_mode: downloading blocks. pacemaker: a synced validator that takes part in consensus. synced: any other synced node. unknown: consensus is not responding.',
   );
 
 export const healthAnswer = z
   .strictObject({
-    live: z.boolean().describe('Always true: the node answers.'),
+    live: z.boolean().describe('Always true.'),
     ready: z
       .boolean()
       .describe(
-        'True if the node follows the chain and serves every route; false, too, after a minute without a peer or a block.',
+        'True if the node is synced and serves every route. Becomes false after a minute without a peer or a new block.',
       ),
     degraded: z
       .boolean()
       .describe(
-        'True if a part of the node does not run or does not answer, too few validators are connected, nothing is signed, or no block comes.',
+        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, or no blocks are committed.',
       ),
     reasons: z
       .array(z.string())
       .describe(
-        'Why it is not ready or is degraded: `part: CODE`, `part: CODE: what to do`, or `actor: STATE CODE` with the code of its death.',
+        'Why the node is degraded or not ready: `part: CODE`, `part: CODE: what to do`, or `actor: STATE CODE` with the code of its last crash.',
       ),
-    height: integer('Latest committed height; -1 while the database is away.'),
-    block_time: z.string().describe('Time of that block, RFC 3339; empty while the database is away.'),
-    peers: z.int().describe('Connected peers; -1 while the network is restarting.'),
+    height: integer('Latest committed height; -1 while the database is unavailable.'),
+    block_time: z.string().describe('Time of that block, RFC 3339; empty while the database is unavailable.'),
+    peers: z.int().describe('Connected peers; -1 while the p2p actor is restarting.'),
     syncing: z
       .boolean()
       .describe(
@@ -54,7 +54,7 @@ export const healthAnswer = z
       ),
     sync_state: syncState,
   })
-  .describe('State of the node.');
+  .describe('Node health.');
 
 export const consensusStateAnswer = z
   .strictObject({
@@ -65,25 +65,27 @@ export const consensusStateAnswer = z
       .strictObject({
         state: syncState,
         target: integer('Highest height that is known to be decided.'),
-        rate_blocks_per_s: z.number().describe('Blocks committed per second of late.'),
+        rate_blocks_per_s: z.number().describe('Recent rate of committed blocks per second.'),
         eta_s: z
           .number()
           .nullable()
-          .describe('Seconds until the target; 0: reached; null: nothing moves, or the target is not known.'),
-        peers: z.int().describe('Peers that blocks can be asked of.'),
-        snapshot: integer('Height of the snapshot that is being taken.').nullable(),
+          .describe(
+            'Estimated seconds to reach the target. 0 if reached; null if there is no progress or no known target.',
+          ),
+        peers: z.int().describe('Peers that can serve blocks.'),
+        snapshot: integer('Height of the snapshot being downloaded.').nullable(),
       })
-      .describe('How far the node is with what others have decided. Extension of V1.'),
+      .describe('Sync progress. Extension of V1.'),
   })
-  .describe('Where consensus stands.');
+  .describe('Consensus state.');
 
 const peer = z.strictObject({
   peer_id: z.string(),
-  address: hex('Validator address proven by the peer, else empty.'),
+  address: hex('Validator address proven by the peer, or empty.'),
   multiaddr: z.string(),
   connected: z.boolean(),
   direction: z.string(),
-  addresses: z.array(z.string()).describe('Multiaddrs at which it says it can be dialled.'),
+  addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.'),
 });
 export const peersAnswer = z
   .strictObject({ self: peer, peers: z.array(peer) })
@@ -93,19 +95,23 @@ export const heightAnswer = z.strictObject({ height: integer('Latest committed h
 
 export const submitAnswer = z
   .strictObject({
-    code: z.int().describe('0 accepted and durable, 35 already in the mempool, 95 already committed, else refused.'),
+    code: z
+      .int()
+      .describe(
+        '0: accepted and durable. 35: already in the mempool. 95: already committed. Any other code: rejected.',
+      ),
     hash: hex('SHA3-256 of the transaction.'),
-    message: z.string().describe('Reason of a refusal; empty at 0.'),
+    message: z.string().describe('Reason for the rejection. Empty if the code is 0.'),
   })
-  .describe('What became of the transaction.');
+  .describe('Result of the submission.');
 export const submitBatchAnswer = z
   .strictObject({ results: z.array(submitAnswer).describe('In the order of the request.') })
-  .describe('What became of each transaction. Extension of V1.');
+  .describe('Result for each transaction. Extension of V1.');
 
 const coin = z.strictObject({ amount, denom: z.literal('upokt') });
 export const accountAnswer = z
   .strictObject({ address: hex('20 bytes.'), coins: z.array(coin) })
-  .describe('The account; an address that never received anything has 0.');
+  .describe('An account. An address that never received funds has a balance of 0.');
 export const balanceAnswer = z.strictObject({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.');
 
 const pool = z.strictObject({ address: hex('20 bytes.'), name: z.string(), amount, denom: z.literal('upokt') });
@@ -115,19 +121,19 @@ export const supplyAnswer = z
     total: coin.describe('Sum of the pools, as in V1.'),
     accounts: coin.describe('Sum of all accounts. Extension of V1.'),
   })
-  .describe('Where the tokens are.');
+  .describe('Token supply.');
 
 const param = z.strictObject({ parameter_name: z.string(), parameter_value: z.string() });
 export const paramAnswer = param
-  .extend({ height: integer('Of its last change. Extension of V1.') })
+  .extend({ height: integer('Height of the last change. Extension of V1.') })
   .describe('A governance parameter.');
 export const supportedChainsAnswer = z
   .strictObject({ supported_chains: z.array(z.string()) })
-  .describe('Ids of the relay chains that are served.');
+  .describe('IDs of the relay chains that have a servicer.');
 export const paramsAnswer = z.array(param).describe('Every governance parameter, by name.');
 
 const quorumCert = z.strictObject({
-  height: integer('Height that it decided.'),
+  height: integer('Height of the certified block.'),
   round: z.int(),
   step: z.string(),
   block: hex('Hash of the block.'),
@@ -143,14 +149,14 @@ export const blockAnswer = z
       block_header: z.strictObject({
         height: integer('Height.'),
         network_id: z.string(),
-        state_hash: hex('State after the block.'),
-        prev_state_hash: hex('State before it.'),
+        state_hash: hex('State hash after the block.'),
+        prev_state_hash: hex('State hash before the block.'),
         proposer_addr: hex('Proposer.'),
-        quorum_cert: quorumCert.nullable().describe('What decided the parent; null at heights 0 and 1.'),
+        quorum_cert: quorumCert.nullable().describe('Commit certificate of the parent block; null at heights 0 and 1.'),
         timestamp: z.string().describe('RFC 3339, milliseconds.'),
         state_tree_hashes: z.record(z.string(), z.string()).describe('Root of each state tree, hex.'),
-        val_set_hash: hex('Validators of this height.'),
-        next_val_set_hash: hex('Validators of the next height.'),
+        val_set_hash: hex('Hash of the validator set at this height.'),
+        next_val_set_hash: hex('Hash of the validator set at the next height.'),
         version: z.int().describe('Version of the block format. Extension of V1.'),
         parent_hash: hex('Hash of the parent. Extension of V1.'),
         body_root: hex('Merkle root of the transactions. Extension of V1.'),
@@ -158,7 +164,11 @@ export const blockAnswer = z
       }),
       transactions: z.array(z.string()).describe('Canonical bytes of the transactions, hex.'),
     }),
-    commit_cert: quorumCert.nullable().describe('What decided this block; null for genesis. Extension of V1.'),
+    commit_cert: quorumCert
+      .nullable()
+      .describe(
+        'The certificate with which this node committed the block; null for genesis. It may omit late votes: the `quorum_cert` of the next block determines missed blocks. Extension of V1.',
+      ),
   })
   .describe('A committed block.');
 
@@ -166,10 +176,10 @@ const blockLine = z.strictObject({
   height: integer('Height.'),
   hash: hex('Hash of the block.'),
   timestamp_ms: integer('Time of the block, ms since the epoch.'),
-  proposer: hex('Proposer; of genesis empty.'),
-  transactions: z.int().nullable().describe('Their number; null where only the header is here.'),
-  size_bytes: z.int().nullable().describe('Null where only the header is here.'),
-  round: z.int().describe('In which it was decided: above 0 where a leader did not manage.'),
+  proposer: hex('Proposer address; empty for genesis.'),
+  transactions: z.int().nullable().describe('Number of transactions. Null if the node has only the header.'),
+  size_bytes: z.int().nullable().describe('Null if the node has only the header.'),
+  round: z.int().describe('Round in which the block was decided. Above 0 if an earlier round failed.'),
   signers: z
     .array(hex('20 bytes.'))
     .describe(
@@ -184,43 +194,53 @@ export const blocksAnswer = z
   .strictObject({ blocks: z.array(blockLine), total_blocks: z.int(), ...paged })
   .describe('Committed blocks. Extension of V1.');
 
-const balanceLine = z.strictObject({ height: integer('From this height on.'), amount });
+const balanceLine = z.strictObject({ height: integer('Height from which this balance applies.'), amount });
 export const balancesAnswer = z
   .strictObject({
     balances: z.array(balanceLine),
-    total_balances: z.int().describe('At most 10000 are paged through.'),
+    total_balances: z.int().describe('Capped at 10000.'),
     ...paged,
   })
-  .describe('Balances, the latest first. Extension of V1.');
+  .describe('Balances, newest first. Extension of V1.');
 
 const actorType = z.string().describe('application, servicer, fisherman or validator.');
-const chains = z.array(z.string()).describe('Ids of relay chains.');
-const ofSend = z.strictObject({ from_addr: hex('Payer.'), to_addr: hex('Receiver.'), ...coin.shape });
-const stakeFields = { actor_type: actorType, chains, service_url: z.string(), signer: hex('Payer.'), ...coin.shape };
+const chains = z.array(z.string()).describe('Relay chain IDs.');
+const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
+const stakeFields = {
+  actor_type: actorType,
+  chains,
+  service_url: z.string(),
+  signer: hex('Signer, who pays the fee.'),
+  ...coin.shape,
+};
 const ofStake = z.strictObject({
-  public_key: hex('Of the operator, 32 bytes.'),
-  output_address: hex('Who gets the stake back.'),
+  public_key: hex('Public key of the operator, 32 bytes.'),
+  output_address: hex('Address that receives the stake after unstaking.'),
   ...stakeFields,
 });
 const ofEditStake = z.strictObject({ address: hex('The actor.'), ...stakeFields });
-const onActor = z.strictObject({ actor_type: actorType, address: hex('The actor.'), signer: hex('Payer.') });
+const onActor = z.strictObject({
+  actor_type: actorType,
+  address: hex('The actor.'),
+  signer: hex('Signer, who pays the fee.'),
+});
 const onGateway = z.strictObject({
   application: hex('The application.'),
-  gateway: hex('Who may sign relays for it, or no longer.'),
-  signer: hex('Payer.'),
+  gateway: hex('Gateway that gains or loses the right to sign relays for the application.'),
+  signer: hex('Signer, who pays the fee.'),
 });
 const ofClaim = z.strictObject({
-  servicer: hex('Who has served.'),
-  application: hex('Who was served.'),
+  servicer: hex('Servicer address.'),
+  application: hex('Application address.'),
   service: z.string().describe('Relay chain.'),
   session_height: integer('First block of the session.'),
-  root: hex('Of a claim: 48 bytes, the root of the trie of its relays.').optional(),
-  record: hex('Of a proof: the relay that was drawn.').optional(),
-  signer: hex('Payer.'),
+  root: hex('Claims only: root of the relay trie, 48 bytes.').optional(),
+  record: hex('Proofs only: the sampled relay.').optional(),
+  signer: hex('Signer, who pays the fee.'),
 });
 const statement = z.strictObject({
   block: hex('Hash of the block.'),
-  justify_hash: hex('SHA-256 of the certificate that a proposal carried, else empty.'),
+  justify_hash: hex('SHA-256 of the certificate that a proposal carried, or empty.'),
   signature: hex('64 bytes.'),
 });
 const ofEvidence = z.strictObject({
@@ -241,7 +261,7 @@ const message = z
 const transaction = z.strictObject({
   hash: hex('SHA3-256 of the transaction.'),
   height: integer('Height, 0 while unconfirmed.'),
-  index: z.int().describe('Place in the block.'),
+  index: z.int().describe('Index in the block.'),
   txMsg: z
     .strictObject({
       fee: coin,
@@ -249,19 +269,19 @@ const transaction = z.strictObject({
       nonce: z.string(),
       signature: z.strictObject({ public_key: hex('32 bytes.'), signature: hex('64 bytes.') }),
       network_id: z.string().describe('Extension of V1.'),
-      valid_until_height: integer('Last height that may hold it. Extension of V1.'),
+      valid_until_height: integer('Last height at which it can be committed. Extension of V1.'),
     })
     .describe('The decoded transaction.'),
 });
 export const txAnswer = z
   .strictObject({
     height: integer('Height.'),
-    index: z.int().describe('Place in the block.'),
-    result_code: z.int().describe('0, or the code with which it failed (its fee was kept).'),
+    index: z.int().describe('Index in the block.'),
+    result_code: z.int().describe('0 on success, otherwise the error code. A failed transaction still pays its fee.'),
     signer_addr: hex('Signer.'),
-    recipient_addr: hex('Receiver of a payment, offender of evidence, else empty.'),
+    recipient_addr: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
     message_type: z.string().describe('Full protobuf name.'),
-    error: z.string().describe('Reason of a failure, else empty. Extension of V1.'),
+    error: z.string().describe('Error message. Empty on success. Extension of V1.'),
     tx: transaction,
   })
   .describe('A committed transaction.');
@@ -269,8 +289,8 @@ export const blockTxsAnswer = z
   .strictObject({ transactions: z.array(txAnswer), total_txs: z.int(), ...paged })
   .describe('Transactions of a block.');
 export const accountTxsAnswer = z
-  .strictObject({ txs: z.array(txAnswer), total_txs: z.int().describe('At most 10000 are paged through.'), ...paged })
-  .describe('Committed transactions, the latest first.');
+  .strictObject({ txs: z.array(txAnswer), total_txs: z.int().describe('Capped at 10000.'), ...paged })
+  .describe('Committed transactions, newest first.');
 export const unconfirmedTxsAnswer = z
   .strictObject({ transactions: z.array(transaction), total_txs: z.int(), ...paged })
   .describe('Transactions in the mempool.');
@@ -282,62 +302,62 @@ const actor = z.strictObject({
   chains,
   service_url: z.string(),
   staked_amount: amount,
-  paused_height: integer('Since when it is paused; -1: it is not.'),
-  unstaking_height: integer('When its stake is paid out; -1: it is not leaving.'),
-  output_addr: hex('Who gets the stake back.'),
-  missed_blocks: integer('Blocks in a row that it did not sign. Extension of V1.'),
-  punished_height: integer('Height of the last offence that it was punished for, else 0. Extension of V1.'),
+  paused_height: integer('Height at which the actor was paused; -1 if it is not paused.'),
+  unstaking_height: integer('Height at which the stake is returned; -1 if the actor is not unstaking.'),
+  output_addr: hex('Address that receives the stake after unstaking.'),
+  missed_blocks: integer('Consecutive blocks that the validator did not sign. Extension of V1.'),
+  punished_height: integer('Height of the last offence for which it was slashed, or 0. Extension of V1.'),
   gateways: z
     .array(hex('20 bytes.'))
     .optional()
-    .describe('Of an application: who may sign relays for it. Extension of V1.'),
+    .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
 });
 export const actorAnswer = actor.describe('A staked actor.');
 /** @param plural as the earlier implementation names the list */
 export const actorsAnswer = (plural: string) =>
   z
     .strictObject({ [plural]: z.array(actor), [`total_${plural}`]: z.int(), ...paged })
-    .describe('Actors, whatever their status, by address.');
+    .describe('Actors of any status, sorted by address.');
 
 export const sessionAnswer = z
   .strictObject({
     session_id: hex('32 bytes.'),
-    session_number: integer('Counts from 0.'),
+    session_number: integer('Session number, starting at 0.'),
     session_height: integer('First block.'),
-    num_session_blocks: integer('How many blocks it has.'),
+    num_session_blocks: integer('Session length in blocks.'),
     chain: z.string().describe('Relay chain.'),
     geozone: z.string().describe('Always empty in this version.'),
     application: actor,
-    servicers: z.array(actor).describe('Who serves the application.'),
+    servicers: z.array(actor).describe('Servicers assigned to the application.'),
     fishermen: z.array(actor),
   })
-  .describe('A session. Chains, stakes and gateways are those with which it began.');
+  .describe('A session. Chains, stakes and gateways are as of its first block.');
 
 const claim = z.strictObject({
-  servicer: hex('Who has served.'),
-  application: hex('Who was served.'),
+  servicer: hex('Servicer address.'),
+  application: hex('Application address.'),
   service: z.string().describe('Relay chain.'),
   session_height: integer('First block of the session.'),
-  root: hex('48 bytes: root of the trie of the relays, sum of their compute units, their number.'),
+  root: hex('48 bytes: root hash of the relay trie, total compute units, and number of relays.'),
   amount,
   proved: z.boolean(),
-  settle_height: integer('At the end of this block it is paid, or not.'),
+  settle_height: integer('The claim is settled at the end of this block.'),
 });
 export const claimsAnswer = z
   .strictObject({ claims: z.array(claim), total_claims: z.int(), ...paged })
-  .describe('Claims that are not settled, those first that are settled first. Extension of V1.');
+  .describe('Open claims, in order of settlement. Extension of V1.');
 
 export const hashesAnswer = z
   .array(
     z.strictObject({
       height: integer('Height.'),
       block_hash: hex('Hash of the block.'),
-      state_hash: hex('State after it.'),
+      state_hash: hex('State hash after the block.'),
       timestamp_ms: integer('Time of the block, ms since the epoch.'),
       hashes: z.array(z.string()).describe('Transactions in order, hex.'),
     }),
   )
-  .describe('Committed heights of the range; it ends early where the answer would grow too large. Extension of V1.');
+  .describe('Committed heights in the range. The list ends early if the response would be too large. Extension of V1.');
 
 export type HealthAnswer = z.infer<typeof healthAnswer>;
 export type BlockAnswer = z.infer<typeof blockAnswer>;

@@ -29,12 +29,12 @@ const height = z
   .min(0)
   .default(0)
   .transform(BigInt)
-  .describe('Height of the chain; 0 is the latest committed one.')
+  .describe('Block height. 0 means the latest committed height.')
   .meta({ type: 'integer', format: 'int64', minimum: 0, default: 0 });
 
-const page = z.int().min(1).default(1).describe('Counts from 1.');
-const perPage = z.int().min(1).max(MAX_PER_PAGE).default(30).describe('Items on a page.');
-const sort = z.enum(['asc', 'desc']).default('desc').describe('Order of the items.');
+const page = z.int().min(1).default(1).describe('Page number, starting at 1.');
+const perPage = z.int().min(1).max(MAX_PER_PAGE).default(30).describe('Items per page.');
+const sort = z.enum(['asc', 'desc']).default('desc').describe('Sort order.');
 
 /** A whole number in a query string. */
 export const queryHeight = (what: string) =>
@@ -55,37 +55,40 @@ const hexList = z
   })
   .superRefine((list, context) => {
     const bad = list.findIndex((item: unknown) => typeof item !== 'string' || !HEX.test(item));
-    if (bad >= 0) context.addIssue({ code: 'custom', path: [bad], message: 'must be hex, two digits a byte' });
+    if (bad >= 0) context.addIssue({ code: 'custom', path: [bad], message: 'must be hex, two digits per byte' });
   })
   .meta({
     type: 'array',
     items: { type: 'string', pattern: HEX.source },
     minItems: 1,
     maxItems: MAX_BATCH,
-    description: 'Canonical bytes of the transactions, hex, in the order they are admitted.',
+    description: 'Canonical bytes of the transactions, hex, in admission order.',
   });
 
 export const broadcastRequest = z.strictObject({
-  address: hexOf(20, 'Address of the sender. Kept for V1 clients: the signature decides, this is not used.').optional(),
+  address: hexOf(
+    20,
+    'Address of the sender. Accepted for V1 compatibility and ignored: the signature identifies the sender.',
+  ).optional(),
   raw_hex_bytes: z
     .string()
-    .regex(HEX, 'must be hex, two digits a byte')
+    .regex(HEX, 'must be hex, two digits per byte')
     .describe('Canonical bytes of the transaction, hex.'),
 });
 export const broadcastBatchRequest = z.strictObject({ raw_hex_bytes: hexList });
 export const heightRequest = z.strictObject({ height });
 export const blockRequest = z.strictObject({
   height,
-  hash: hexOf(32, 'Hash of the block; then the height does not count. Extension of V1.').optional(),
+  hash: hexOf(32, 'Block hash. If given, `height` is ignored. Extension of V1.').optional(),
 });
 export const blocksRequest = z.strictObject({
   page,
-  per_page: z.int().min(1).max(MAX_BLOCKS_PER_PAGE).default(30).describe('Items on a page.'),
+  per_page: z.int().min(1).max(MAX_BLOCKS_PER_PAGE).default(30).describe('Items per page.'),
   sort,
 });
 export const addressHeightRequest = z.strictObject({ address: hexOf(20, 'Address of the account.'), height });
 export const actorHeightRequest = z.strictObject({
-  actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('As what it is staked.'),
+  actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('Actor type.'),
   address: hexOf(20, 'Address of the actor.'),
   height,
 });
@@ -104,8 +107,11 @@ const service = z
 export const sessionRequest = z.strictObject({
   app_address: hexOf(20, 'Address of the application.'),
   chain: service,
-  geozone: z.literal('', 'must be empty: zones are not built').default('').describe('Always empty in this version.'),
-  session_height: height.describe('Any height of the session; 0: the session of the next block.'),
+  geozone: z
+    .literal('', 'must be empty: geozones are not supported')
+    .default('')
+    .describe('Always empty in this version.'),
+  session_height: height.describe('Any height within the session. 0 means the session of the next block.'),
 });
 const sessionHeight = z
   .int()
@@ -115,8 +121,8 @@ const sessionHeight = z
   .meta({ type: 'integer', format: 'int64', minimum: 0 });
 export const sessionHeightRequest = z.strictObject({ session_height: sessionHeight, height });
 export const claimHeightRequest = z.strictObject({
-  servicer: hexOf(20, 'Who has served.'),
-  application: hexOf(20, 'Who was served.'),
+  servicer: hexOf(20, 'Servicer address.'),
+  application: hexOf(20, 'Application address.'),
   service,
   session_height: sessionHeight,
   height,
@@ -150,16 +156,19 @@ export const claimsRequest = z
 export const pageRequest = z.strictObject({
   page,
   per_page: perPage,
-  sort: z.literal('asc').default('asc').describe('A mempool has one order: that of admission.'),
+  sort: z.literal('asc').default('asc').describe('The mempool is always listed in admission order.'),
 });
 /** Histories have one order. */
-const latestFirst = z.literal('desc', 'must be desc: the latest comes first').default('desc').describe('One order.');
+const latestFirst = z
+  .literal('desc', 'must be desc: only newest first is supported')
+  .default('desc')
+  .describe('Always newest first.');
 export const latestRequest = z.strictObject({ page, per_page: perPage, sort: latestFirst });
 export const historyRequest = latestRequest.extend({ address: hexOf(20, 'Address of the account.') });
 export const hashRequest = z.strictObject({ hash: hexOf(32, 'Hash of the transaction.') });
 export const hashesQuery = z
   .strictObject({ from: queryHeight('First height.'), to: queryHeight('Last height.') })
   .refine((range) => range.from <= range.to && range.to - range.from < BigInt(MAX_HASH_BLOCKS), {
-    error: `from must not exceed to, and at most ${MAX_HASH_BLOCKS} heights are answered at once`,
+    error: `from must not exceed to, and at most ${MAX_HASH_BLOCKS} heights can be requested at once`,
     path: ['to'],
   });

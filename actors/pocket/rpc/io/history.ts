@@ -7,11 +7,11 @@ import type { Database } from './database.ts';
 import { indexed, type TransactionRow, transactionColumns } from './queries.ts';
 
 /**
- * The SQL of what explorers leaf through: it names only the views and functions that persistence declares stable, as
- * queries.ts does, and reads no more than the pages up to the one asked for.
+ * SQL for paginated history. It uses only the views and functions that persistence declares stable, as
+ * queries.ts does, and reads no more than the pages up to the requested one.
  */
 
-/** Pages end after so many items: who wants all of a long history asks the database itself. */
+/** Pagination stops after this many items. Longer histories are available in SQL. */
 const MAX_HISTORY = 10_000;
 
 interface Page {

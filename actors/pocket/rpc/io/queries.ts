@@ -399,7 +399,7 @@ export function indexed(row: TransactionRow): IndexedTransaction {
 
 function present(tip: bigint | null | undefined): bigint {
   if (tip !== null && tip !== undefined) return tip;
-  throw new CodedError('DATABASE_UNAVAILABLE', 'the database holds no block yet, not even genesis: repeat later');
+  throw new CodedError('DATABASE_UNAVAILABLE', 'the database has no genesis block yet: retry later');
 }
 
 function unknownHeight(height: bigint, latest?: bigint): CodedError {
@@ -408,8 +408,8 @@ function unknownHeight(height: bigint, latest?: bigint): CodedError {
 }
 
 function beforeBeginning(height: bigint, earliest: bigint): CodedError {
-  const hint = `this node began with a snapshot and has them from height ${earliest} on: ask an older node`;
-  return new CodedError('BLOCK_NOT_FOUND', `there is no block or state of height ${height} here: ${hint}`, {
+  const hint = `it started from a snapshot and has data from height ${earliest} on. Use a node with a longer history`;
+  return new CodedError('BLOCK_NOT_FOUND', `this node has no block or state at height ${height}: ${hint}`, {
     height,
     earliest,
   });

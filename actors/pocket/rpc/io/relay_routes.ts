@@ -18,7 +18,7 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
     {
       schema: {
         tags: ['client'],
-        summary: 'Who serves an application. Without a height: from the next block on.',
+        summary: 'Get the session of an application. Defaults to the session of the next block.',
         body: sessionRequest,
         response: { 200: sessionAnswer, ...FAILURES },
       },
@@ -44,7 +44,7 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
     {
       schema: {
         tags: ['query'],
-        summary: 'Claims of servicers that are not settled, by page.',
+        summary: 'List open relay claims.',
         body: claimsRequest,
         response: { 200: claimsAnswer, ...FAILURES },
       },
