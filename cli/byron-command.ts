@@ -13,7 +13,7 @@ import { localnetCommand } from './byron/localnet-command.ts';
 import { startCommand } from './byron/start-command.ts';
 import { print, printJson } from './terminal.ts';
 
-/** Some two million outputs. */
+/** About two million outputs. */
 const STATE_BYTES_MAX = 500_000_000;
 
 interface Flags {

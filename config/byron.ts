@@ -7,7 +7,7 @@ import type { HomeLayout } from './home.ts';
 import { loadFile } from './load.ts';
 import { logSchema, type NodeConfig, section, supervisionSchema } from './schema.ts';
 
-/** As Cardano nodes name them, with the levels of this one. */
+/** Maps cardano-node's severities to log levels. */
 const SEVERITIES = {
   Debug: 'debug',
   Info: 'info',
@@ -28,8 +28,8 @@ const hash = z
   .optional();
 
 /**
- * The configuration of a Byron node: what it takes of the configuration of a Cardano node has the names that it has there, and
- * the rest of that is passed over. Sections in small letters are of this node only.
+ * A Byron node's configuration. Settings shared with cardano-node keep its key names, and its other keys are ignored.
+ * Lowercase sections are specific to Potoroo.
  */
 const byronConfigSchema = z.object({
   ByronGenesisFile: z
@@ -99,10 +99,10 @@ const byronConfigSchema = z.object({
     .describe('Enables block forging. Without this section the node only follows the chain'),
 });
 
-/** What the actors of a Byron node are started with. All paths are absolute. */
+/** The start parameters of a Byron node's actors. All paths are absolute. */
 export interface ByronConfig {
   readonly genesis_file: string;
-  /** Undefined: any. */
+  /** Undefined accepts any genesis file. */
   readonly genesis_hash: string | undefined;
   readonly database: string;
   readonly signatureShare: number;
@@ -110,7 +110,7 @@ export interface ByronConfig {
   readonly supervision: NodeConfig['supervision'];
   readonly network: NetworkConfig;
   readonly telemetry: TelemetryConfig;
-  /** Undefined: it makes no blocks. */
+  /** Undefined if the node does not forge. */
   readonly forge: Omit<ForgeStart, 'genesis'> | undefined;
 }
 

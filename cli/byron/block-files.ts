@@ -4,7 +4,7 @@ import { CodedError } from '../../runtime/errors.ts';
 
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 
-/** The stored blocks of a file of any length, a piece of it in memory at a time. */
+/** Yields the stored blocks of a file of any size, reading it in chunks. */
 export function* blocksOf(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r');
   try {
@@ -27,7 +27,7 @@ export function* blocksOf(path: string): Generator<Uint8Array> {
   }
 }
 
-/** Reads until the buffer is full or nothing comes any more: a pipe gives less at a time. */
+/** Reads until the buffer is full or the input ends. A pipe returns less per read. */
 function fill(fd: number, buffer: Uint8Array, from: number, path: string): number {
   let at = from;
   while (at < buffer.length) {
@@ -38,7 +38,7 @@ function fill(fd: number, buffer: Uint8Array, from: number, path: string): numbe
   return at;
 }
 
-/** The system names no path where it refuses to read what it opened: a folder, for one. */
+/** Adds the path to read errors, which the system omits (for a directory, for example). */
 function readNext(fd: number, buffer: Uint8Array, at: number, path: string): number {
   try {
     return readSync(fd, buffer, at, buffer.length - at, null);

@@ -93,7 +93,7 @@ function nodeCommand(): Command {
       .option('--json', 'print JSON', false)
       .addHelpText('after', `\nExample:\n  $ potoroo byron localnet node ${action} 2\n`)
       .action(async (node: number, _flags: unknown, self: Command) => {
-        // `localnet` has the same two options, and takes those that stand before the sub-command.
+        // `localnet` has the same two options, and consumes those that precede the subcommand.
         const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };
         await giveOrder(localnetLayout(dir), { action, node });
         if (json) printJson({ node, [done]: true });

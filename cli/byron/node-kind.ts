@@ -3,7 +3,7 @@ import { type ByronConfig, loadByronConfig } from '../../config/byron.ts';
 import { httpUrl } from '../../runtime/listen.ts';
 import { type NodeKind, published } from '../node-process.ts';
 
-/** A node of the Byron era. @param start of actors/byron/node.ts, whose libraries take a while to load */
+/** The Byron node kind. @param start passed in because actors/byron/node.ts is slow to load */
 export function byronNode(start: (options: ByronNodeOptions) => Promise<ByronNode>): NodeKind<ByronConfig, ByronNode> {
   return {
     load: loadByronConfig,

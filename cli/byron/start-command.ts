@@ -12,7 +12,7 @@ export function startCommand(): Command {
     )
     .addHelpText('after', '\nExample:\n  $ potoroo byron start --home ./byron-localnet/node-1\n')
     .action(async ({ home, logFormat }: { home: string; logFormat?: 'text' | 'json' }) => {
-      // The node's libraries take a while to load: the other commands do without them.
+      // Loaded lazily: the node's libraries are slow to load, and other commands do not need them.
       const { startByronNode } = await import('../../actors/byron/node.ts');
       await runNodeProcess({ home, version: version(), logFormat }, byronNode(startByronNode));
     });

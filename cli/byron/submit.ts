@@ -8,8 +8,8 @@ import { CodedError } from '../../runtime/errors.ts';
 import { toHex } from '../../wasm/bytes.ts';
 
 /**
- * Brings a transaction with its witnesses to the node of a unix socket. Resolves when it is in the mempool.
- * @throws TX_REFUSED with the published CBOR of the reason, PEER_REFUSED, PEER_CLOSED, and what hinders the connection
+ * Submits a signed transaction over a node's Unix socket, and resolves once it is in the mempool.
+ * @throws TX_REFUSED with the CBOR reason, PEER_REFUSED, PEER_CLOSED, or a connection error
  */
 export async function submitTransaction(socket: string, magic: number, bytes: Uint8Array): Promise<void> {
   const connection = new Connection(connect(socket), systemClock, { moved: () => undefined });

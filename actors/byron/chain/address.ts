@@ -14,12 +14,12 @@ export const REDEEM_KEY = 2;
 
 export interface Address {
   readonly root: Uint8Array;
-  /** As they are written: the root is a hash over them. */
+  /** The original bytes, which the address root covers. */
   readonly attributes: Uint8Array;
   readonly type: number;
-  /** The network that it is bound to; the main network binds none. */
+  /** The network magic. Mainnet addresses have none. */
   readonly magic: number | undefined;
-  /** Bytes of attributes that mean nothing to a node. */
+  /** Size of the unknown attributes. */
   readonly unknownBytes: number;
 }
 
@@ -46,13 +46,13 @@ export function readAddress(reader: Reader): Address {
   return { root, attributes, type, magic, unknownBytes: totalBytes(values) };
 }
 
-/** Where the key comes from in its wallet, encrypted: nobody else can read it. */
+/** Skips the encrypted HD derivation path, which only the wallet can read. */
 function skipPath(reader: Reader): void {
   reader.blob();
   reader.end();
 }
 
-/** A map of small numbers to bytes, by which formats of this chain can be extended. */
+/** Reads an attribute map (small integers to bytes), the extension mechanism of Byron formats. */
 export function readAttributes(reader: Reader): Map<number, Uint8Array> {
   const values = new Map<number, Uint8Array>();
   let last = -1;
@@ -83,19 +83,19 @@ export function encodeAddress(root: Uint8Array, attributes: Uint8Array, type: nu
   return record(embedded(payload), uint(crc32(payload)));
 }
 
-/** The attributes of an address that is bound to a network, or to none. */
+/** Encodes the attributes of an address with the given network magic, if any. */
 export function magicAttributes(magic: number | undefined): Uint8Array {
   return magic === undefined ? head(5, 0) : join(head(5, 1), uint(MAGIC), blob(uint(magic)));
 }
 
-/** An address as people write it. */
+/** Formats an address in base58. */
 export function toBase58(bytes: Uint8Array): string {
   let text = '';
   for (let value = BigInt(`0x${toHex(bytes)}`); value > 0n; value /= 58n) text = ALPHABET[Number(value % 58n)] + text;
   return ALPHABET[0]!.repeat(bytes.findIndex((byte) => byte !== 0)) + text;
 }
 
-/** The bytes that a text in base58 stands for; `undefined` where it is none. */
+/** Decodes base58. Returns `undefined` for invalid text. */
 export function fromBase58(text: string): Uint8Array | undefined {
   if (text.length > TEXT_MAX) return undefined;
   let value = 0n;

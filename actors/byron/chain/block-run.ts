@@ -1,13 +1,12 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { Reader } from './reader.ts';
 
-/** More than the largest block that any network of this era allowed. */
+/** Larger than any block that a Byron network allowed. */
 export const STORED_BLOCK_BYTES = 4_000_000;
 
 /**
- * Cuts stored blocks that follow each other without anything between them. What is left at the end is the beginning of the next
- * one: give it again with more behind it.
- * @param isLast nothing comes behind these bytes
+ * Splits concatenated stored blocks. The remainder is the start of the next block: pass it again with more data.
+ * @param isLast no more data follows
  * @throws CodedError BYRON_MALFORMED
  */
 export function* cutBlocks(run: Uint8Array, isLast: boolean): Generator<Uint8Array> {

@@ -15,23 +15,23 @@ import { readTransaction, type Transaction } from './transaction.ts';
 import { join } from './writer.ts';
 
 const SIGNATURE_BYTES = 64;
-/** A signature by a delegate: the only kind that the chain has. */
+/** The tag of a delegate signature, the only type that occurs on the chain. */
 const DELEGATED = 2;
 const BOUNDARY_HEAD = Uint8Array.of(0x82, 0);
 const MAIN_HEAD = Uint8Array.of(0x82, 1);
 
 interface Common {
-  /** Without the pair of kind and block around it: what its size is. */
+  /** The block's size, excluding the [kind, block] wrapper. */
   readonly size: number;
   readonly header: Uint8Array;
   readonly magic: number;
   readonly previous: Uint8Array;
   readonly epoch: bigint;
-  /** How many main blocks there are up to it. */
+  /** The number of main blocks up to this one. */
   readonly number: bigint;
 }
 
-/** The first object of an epoch. It has no signature, and nothing that changes the ledger. */
+/** An epoch boundary block (EBB). It is unsigned and does not change the ledger. */
 interface BoundaryBlock extends Common {
   readonly kind: 'boundary';
   readonly bodyHash: Uint8Array;
@@ -42,15 +42,15 @@ export interface MainBlock extends Common {
   readonly kind: 'main';
   readonly slotInEpoch: number;
   readonly proof: BodyProof;
-  /** Parts of the header that are signed, in their order. */
+  /** The signed header fields, in order. */
   readonly signedParts: readonly Uint8Array[];
   readonly genesisKey: Uint8Array;
   readonly delegate: Uint8Array;
   readonly signature: Uint8Array;
-  /** Of the protocol: what its maker is ready for. */
+  /** The protocol version that the issuer endorses. */
   readonly version: Version;
   readonly transactions: readonly Transaction[];
-  /** Shares of the lottery that this era never used: nobody reads them, but the header commits to them. */
+  /** The SSC (shared seed computation) payload. It is unused, but the header commits to it. */
   readonly lottery: LotteryParts;
   readonly certificateBytes: Uint8Array;
   readonly certificates: readonly Certificate[];
@@ -61,7 +61,7 @@ export interface MainBlock extends Common {
   readonly attributesHash: Uint8Array;
 }
 
-/** What a header says of its body. */
+/** The header's commitment to the body. */
 interface BodyProof {
   readonly transactions: number;
   readonly merkleRoot: Uint8Array;
@@ -73,21 +73,21 @@ interface BodyProof {
 
 export type Block = BoundaryBlock | MainBlock;
 
-/** What a header says of the place of its block. */
+/** The header fields that place a block in the chain. */
 export interface Header {
   readonly isBoundary: boolean;
   readonly bytes: Uint8Array;
   readonly magic: number;
   readonly previous: Uint8Array;
   readonly epoch: bigint;
-  /** 0 of a boundary block. */
+  /** 0 for a boundary block. */
   readonly slotInEpoch: number;
   readonly number: bigint;
-  /** Who signed it; a boundary block is not signed. */
+  /** The signing key. Boundary blocks have none. */
   readonly delegate: Uint8Array | undefined;
 }
 
-/** Reads a header by itself. @param kind 0 boundary, 1 main. @throws CodedError BYRON_MALFORMED */
+/** Decodes a standalone header. @param kind 0 boundary, 1 main @throws CodedError BYRON_MALFORMED */
 export function decodeHeader(kind: number, bytes: Uint8Array): Header {
   const reader = new Reader(bytes);
   const header = readAnyHeader(reader, kind === 0);
@@ -95,7 +95,7 @@ export function decodeHeader(kind: number, bytes: Uint8Array): Header {
   return header;
 }
 
-/** Reads the header of a stored block, and nothing behind it. @throws CodedError BYRON_MALFORMED */
+/** Decodes only the header of a stored block. @throws CodedError BYRON_MALFORMED */
 export function headerOf(stored: Uint8Array): Header {
   const reader = new Reader(stored);
   reader.record(2);
@@ -113,12 +113,12 @@ function readAnyHeader(reader: Reader, isBoundary: boolean): Header {
   return { isBoundary, bytes, magic, previous, epoch, slotInEpoch, number, delegate };
 }
 
-/** What the hash of a block is over. */
+/** The bytes that the block hash covers. */
 export function hashedHeader(isBoundary: boolean, header: Uint8Array): Uint8Array {
   return join(isBoundary ? BOUNDARY_HEAD : MAIN_HEAD, header);
 }
 
-/** Reads a block as it is stored: a pair of its kind (0 boundary, 1 main) and itself. @throws CodedError BYRON_MALFORMED */
+/** Decodes a stored block: [kind, block], with kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */
 export function decodeBlock(bytes: Uint8Array): Block {
   const reader = new Reader(bytes);
   reader.record(2);
@@ -135,7 +135,7 @@ function readBoundary(reader: Reader): BoundaryBlock {
   const bodyStart = reader.at;
   reader.list(() => reader.skipBlob(ROOT_BYTES));
   const body = reader.since(bodyStart);
-  // No hash covers what may stand here: nothing does on any chain.
+  // No hash covers this field, and it is empty on every chain.
   reader.record(1);
   reader.emptyMap();
   return { kind: 'boundary', size: reader.at - start, header, magic, previous, epoch, number, bodyHash, body };
@@ -171,7 +171,7 @@ function readMain(reader: Reader): MainBlock {
   const votes = reader.list(() => readVote(reader));
   const updateBytes = reader.since(updateStart);
   const attributes = reader.value();
-  // Field by field: to spread two objects of this size takes longer than to read a block.
+  // Copied field by field: spreading two objects of this size takes longer than decoding the block.
   return {
     kind: 'main',
     size: reader.at - start,

@@ -16,7 +16,7 @@ export function merkleRoot(transactions: readonly Uint8Array[]): Uint8Array {
   return combine(digests(transactions.map((bytes) => join(LEAF, bytes))));
 }
 
-/** The left half has the greatest power of two of leaves that leaves something for the right one. */
+/** The left subtree takes the largest power of two that leaves at least one leaf for the right. */
 function combine(leaves: readonly Uint8Array[]): Uint8Array {
   if (leaves.length === 1) return leaves[0] as Uint8Array;
   const left = 2 ** (Math.ceil(Math.log2(leaves.length)) - 1);
@@ -28,15 +28,15 @@ export function witnessList(lists: readonly Uint8Array[]): Uint8Array {
   return join(Uint8Array.of(0x9f), ...lists, Uint8Array.of(0xff));
 }
 
-/** What of a lottery payload is hashed. */
+/** The hashed parts of an SSC payload. */
 export interface LotteryParts {
   readonly kind: number;
-  /** `undefined` where there are only certificates. */
+  /** `undefined` for a certificates-only payload. */
   readonly first: Uint8Array | undefined;
   readonly certificates: Uint8Array;
 }
 
-/** The certificates are a set in the payload, and are hashed as a map from the names of their keys. */
+/** The certificates are a set in the payload, but are hashed as a map keyed by key hash. */
 export function readLottery(reader: Reader): LotteryParts {
   const { kind, hasFirst } = readLotteryKind(reader);
   const first = hasFirst ? reader.value() : undefined;
@@ -58,7 +58,7 @@ export function readLottery(reader: Reader): LotteryParts {
   return { kind, first, certificates };
 }
 
-/** Payload and proof begin alike: a pair for certificates only (3), else one more element before them. */
+/** Payload and proof start alike: a pair for certificates only (tag 3), otherwise a triple. */
 export function readLotteryKind(reader: Reader): { kind: number; hasFirst: boolean } {
   const start = reader.at;
   const length = reader.array();

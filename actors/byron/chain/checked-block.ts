@@ -7,27 +7,27 @@ import { merkleRoot, witnessList } from './body-proof.ts';
 import { digests } from './hashes.ts';
 import { signedByDelegate, signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from './signing.ts';
 
-/** A block with everything that can be said of it without a ledger. Whether that is good enough, the ledger decides. */
+/** A block with the results of all checks that need no ledger state. The ledger decides whether to accept it. */
 export interface CheckedBlock {
   readonly block: Block;
   readonly hash: Uint8Array;
-  /** Of its transactions. */
+  /** Transaction ids. */
   readonly ids: readonly Uint8Array[];
   readonly proposalId: Uint8Array | undefined;
-  /** The first part of the body that is not what the header commits to. */
+  /** The first part of the body that does not match the proof in the header. */
   readonly unproven: string | undefined;
-  /** Which of block, witnesses, certificates, proposal and votes have a signature that is not valid. */
+  /** The block, witnesses, certificates, proposal and votes whose signatures are invalid. */
   readonly unsigned: ReadonlySet<object>;
 }
 
 const NO_WITNESSES = witnessList([]);
-/** Equal to no hash. */
+/** Never equal to a hash. */
 const NONE = new Uint8Array();
 
 /**
- * Hashes and signatures of many blocks in a few batches: four times as quick as one by one.
- * @param isNew false: signatures are valid by ZIP-215 (wasm/ed25519.ts), which is right for blocks that the network accepted long
- * ago; true: by the rule of its nodes, one by one
+ * Computes the hashes and verifies the signatures of many blocks in batches, four times faster than one by one.
+ * @param isNew false verifies by ZIP-215 (wasm/ed25519.ts), which suits historical blocks; true verifies one by one, by the
+ * Haskell node's rule
  */
 export function checkBlocks(blocks: readonly Block[], magic: number, isNew = false): CheckedBlock[] {
   const batch = new HashBatch();
@@ -55,20 +55,20 @@ export function checkBlocks(blocks: readonly Block[], magic: number, isNew = fal
   return checked;
 }
 
-/** What of a block is hashed, as places in the batch. After the header come its transactions and the proposal. */
+/** Positions of a block's hashes in the batch. The header is followed by the transactions and the proposal. */
 interface Plan {
   readonly header: number;
   readonly claims: readonly Claim[];
 }
 
-/** A part of the body that must have the hash that the header gives for it. */
+/** A part of the body, and the hash that the header gives for it. */
 interface Claim {
   readonly part: string;
   readonly message: number;
   readonly proof: Uint8Array;
 }
 
-/** Messages to hash at once. Most blocks have the same empty parts: these are hashed once. */
+/** A batch of messages to hash. The empty parts that most blocks share are hashed once. */
 class HashBatch {
   readonly messages: Uint8Array[] = [];
   readonly #short = new Map<number, number>();
@@ -77,7 +77,7 @@ class HashBatch {
     return this.messages.push(message) - 1;
   }
 
-  /** The place of a message that may be there already. */
+  /** Returns the position of a message, adding it only if it is new. */
   share(message: Uint8Array): number {
     if (message.length > 4) return this.add(message);
     let name = message.length;
@@ -121,7 +121,7 @@ function unprovenTransactions({ proof, transactions }: MainBlock): string | unde
   return equalBytes(proof.merkleRoot, root) ? undefined : 'transactions';
 }
 
-/** Every signature of the block, with what carries it. */
+/** Collects every signature in the block, with the object that carries it. */
 function collectSignatures(
   block: MainBlock,
   ids: readonly Uint8Array[],

@@ -1,4 +1,4 @@
-/** Why a Byron block, or a file with Byron data, is refused. Documentation is generated from this table. */
+/** Error codes for Byron blocks and data files. The error reference is generated from this table. */
 export const BYRON_ERRORS = {
   BYRON_MALFORMED: 'The bytes are not a CBOR-encoded Byron block. The message gives the offset and the expected value.',
   BYRON_GENESIS: 'The file is not a Byron genesis file, or it is inconsistent.',

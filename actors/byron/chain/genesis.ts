@@ -10,7 +10,7 @@ import { Reader } from './reader.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 
-/** The main network is the only one whose addresses name no network. */
+/** Mainnet is the only network whose addresses carry no network magic. */
 const MAIN_MAGIC = 764_824_073;
 const SIGNATURE_BYTES = 64;
 
@@ -44,7 +44,7 @@ const FILE = z.object({
   nonAvvmBalances: z.record(z.string(), number),
 });
 
-/** An output that exists from the start: its transaction is the hash of its address, its index 0. */
+/** A genesis UTxO. Its transaction id is the hash of its address, and its index is 0. */
 interface GenesisEntry {
   readonly transaction: Uint8Array;
   readonly address: Uint8Array;
@@ -52,21 +52,21 @@ interface GenesisEntry {
 }
 
 export interface Genesis {
-  /** What the first block names as its predecessor. */
+  /** The previous hash of the first block. */
   readonly hash: Uint8Array;
   readonly magic: number;
-  /** What addresses of this network are bound to. */
+  /** The network magic in addresses. */
   readonly addressMagic: number | undefined;
-  /** Blocks that can still be taken back. */
+  /** The security parameter: the maximum rollback in blocks. */
   readonly k: number;
   readonly startTime_s: number;
   readonly parameters: Parameters;
-  /** By the names of the genesis keys. */
+  /** By genesis key hash. */
   readonly certificates: ReadonlyMap<string, Certificate>;
   readonly entries: readonly GenesisEntry[];
 }
 
-/** @param text the genesis file of a network, as it is published. @throws CodedError BYRON_GENESIS */
+/** @param text the genesis file, as published @throws CodedError BYRON_GENESIS */
 export function readGenesis(text: string): Genesis {
   const json = parse(text);
   const result = FILE.safeParse(json);
@@ -102,7 +102,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** Keys sorted, no space: the form that is hashed. */
+/** Canonical JSON for hashing: sorted keys, no whitespace. */
 function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -110,7 +110,7 @@ function canonical(value: unknown): string {
   return `{${entries.map(([key, inner]) => `${JSON.stringify(key)}:${canonical(inner)}`).join(',')}}`;
 }
 
-/** What buyers of the time before the chain redeem with a key of their own kind. */
+/** The AVVM balances, which pre-sale buyers claim with redeem keys. */
 function redeemable(keys: Readonly<Record<string, bigint>>, addressMagic: number | undefined): [Uint8Array, bigint][] {
   const attributes = magicAttributes(addressMagic);
   const all = Object.entries(keys);

@@ -7,9 +7,9 @@ const SIGNATURE_BYTES = 64;
 /** Major, minor, alternative. */
 export type Version = readonly [number, number, number];
 
-/** A genesis key hands the making of blocks on to another key. */
+/** A delegation certificate: a genesis key delegates block signing to another key. */
 export interface Certificate {
-  /** From which epoch on. */
+  /** The epoch in which it takes effect. */
   readonly epoch: bigint;
   readonly issuer: Uint8Array;
   readonly delegate: Uint8Array;
@@ -18,13 +18,13 @@ export interface Certificate {
 
 export interface Proposal {
   readonly bytes: Uint8Array;
-  /** The fields that are signed, without the head of an array. */
+  /** The signed fields, without an array header. */
   readonly signedBytes: Uint8Array;
   readonly version: Version;
   readonly changes: Partial<Parameters>;
   readonly application: string;
   readonly applicationVersion: number;
-  /** Operating systems that it has an installer for. */
+  /** System tags of the installers. */
   readonly systems: readonly string[];
   readonly proposer: Uint8Array;
   readonly signature: Uint8Array;

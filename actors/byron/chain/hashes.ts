@@ -5,13 +5,13 @@ import { LruMap } from '../../../wasm/lru.ts';
 import { blob, join, record, uint } from './writer.ts';
 
 export const HASH_BYTES = 32;
-/** Of addresses and genesis keys. */
+/** Length of address roots and key hashes. */
 export const ROOT_BYTES = 28;
 /** An Ed25519 key and its chain code. */
 export const KEY_BYTES = 64;
 export const ED25519_BYTES = 32;
 
-/** The kernel hashes no longer ones. */
+/** The longest message that the kernel hashes. */
 const KERNEL_MESSAGE_BYTES = 1 << 20;
 const KEYS_KEPT = 1024;
 
@@ -33,12 +33,12 @@ export function digests(messages: readonly Uint8Array[]): Uint8Array[] {
   );
 }
 
-/** BLAKE2b-224 of the SHA3-256 of each message, in one batch: how keys and addresses are named. */
+/** BLAKE2b-224 of the SHA3-256 of each message, in one batch. Used for key hashes and address roots. */
 export function roots(messages: readonly Uint8Array[]): Uint8Array[] {
   return split(hashMany('blake2b-224', split(hashMany('sha3-256', messages), HASH_BYTES)), ROOT_BYTES);
 }
 
-/** The hash by which a key of 64 bytes is known, in hex. The few that make blocks are remembered. */
+/** The hex hash of a 64-byte key. Results are cached, because only a few keys sign blocks. */
 export function keyName(key: Uint8Array): string {
   const bytes = latin1(key);
   const known = keyNames.get(bytes);
@@ -48,12 +48,12 @@ export function keyName(key: Uint8Array): string {
   return name;
 }
 
-/** What the root of an address is made of: the kind of its key (0 of a wallet, 2 to redeem), the key, the attributes as written. */
+/** The preimage of an address root: the key type (0 wallet, 2 redeem), the key and the original attribute bytes. */
 export function rootMessage(type: number, key: Uint8Array, attributes: Uint8Array): Uint8Array {
   return join(Uint8Array.of(0x83), uint(type), record(uint(type), blob(key)), attributes);
 }
 
-/** Bytes as the key of a map: half as long as hex. */
+/** Bytes as a map key, half as long as hex. */
 export function latin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }

@@ -5,33 +5,33 @@ import { blockMessage } from './signing.ts';
 import { blob, head, join, list, record, uint } from './writer.ts';
 
 const EMPTY_MAP = head(5, 0);
-/** This era never drew its lottery; blocks carry the empty form of its shares. */
+/** SSC is never run, so blocks carry an empty payload. */
 const EMPTY_LOTTERY = record(uint(3), join(head(6, 258), head(4, 0)));
 const LOTTERY_PROOF = record(uint(3), blob(digest(EMPTY_MAP)));
 const TEXT = new TextEncoder();
 
 export interface Made {
-  /** A block as it is stored, a transaction without its witnesses. */
+  /** A block in its stored form, or a transaction without its witnesses. */
   readonly bytes: Uint8Array;
   readonly hash: Uint8Array;
 }
 
-/** A transaction and its witnesses, apart as a block hashes them. */
+/** A transaction and its witnesses, kept separate because a block hashes them separately. */
 export interface MadeTransaction extends Made {
   readonly witnesses: Uint8Array;
 }
 
-/** What a block is made of. */
+/** The inputs for forging a block. */
 export interface BlockParts {
   readonly magic: number;
-  /** In an epoch. */
+  /** Slots per epoch. */
   readonly slots: bigint;
   readonly previous: Uint8Array;
   readonly slot: bigint;
   readonly number: bigint;
-  /** For which it is made. */
+  /** The genesis key that the block is issued for. */
   readonly genesisKey: Uint8Array;
-  /** By which that key has named the one that signs. */
+  /** The delegation certificate from that key to the signer. */
   readonly mandate: Uint8Array;
   readonly version: Version;
   readonly application: { readonly name: string; readonly version: number };
@@ -41,7 +41,7 @@ export interface BlockParts {
   readonly votes: readonly Uint8Array[];
 }
 
-/** Makes a main block. @param sign with the key that the mandate names */
+/** Forges a main block. @param sign signs with the delegate key of the certificate */
 export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint8Array): Made {
   const { magic, slots, slot, transactions, version, application, proposal, genesisKey } = parts;
   const payments = list(...transactions.map((one) => record(one.bytes, one.witnesses)));
@@ -77,8 +77,9 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
 }
 
 /**
- * The first block of an epoch, without a list of leaders. That of epoch 0 begins a network of one's own: everybody makes the same one.
- * @param number of the last block
+ * Creates an epoch boundary block without a leader list. That of epoch 0 starts a private network and is identical on all
+ * nodes.
+ * @param number the previous block's number
  */
 export function makeBoundaryBlock(magic: number, previous: Uint8Array, epoch: bigint, number: bigint): Made {
   const leaders = list();

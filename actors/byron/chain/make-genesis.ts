@@ -4,11 +4,11 @@ import { keyName } from './hashes.ts';
 import { certificateMessage } from './signing.ts';
 import { blob, record, uint } from './writer.ts';
 
-/** A genesis key, and the key that makes blocks for it. */
+/** A genesis key and its delegate. */
 export interface Maker {
   readonly genesisKey: Uint8Array;
   readonly delegate: Uint8Array;
-  /** With the genesis key. */
+  /** Signs with the genesis key. */
   readonly sign: (message: Uint8Array) => Uint8Array;
 }
 
@@ -19,11 +19,11 @@ export interface GenesisPlan {
   readonly slotDuration_ms: number;
   readonly makers: readonly Maker[];
   readonly balances: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[];
-  /** Keys of 32 bytes that redeem what they were sold. */
+  /** AVVM balances, by 32-byte redeem key. */
   readonly redeemable: readonly { readonly key: Uint8Array; readonly lovelace: bigint }[];
 }
 
-/** The text of a genesis file, in the form in which those of public networks are. */
+/** Creates a genesis file in the format of the public networks. */
 export function makeGenesis(plan: GenesisPlan): string {
   const makers = plan.makers.map(({ genesisKey, delegate, sign }) => {
     const heavy = {
@@ -64,7 +64,7 @@ export function makeGenesis(plan: GenesisPlan): string {
   });
 }
 
-/** A certificate as blocks carry it. */
+/** Encodes a delegation certificate as it appears in blocks. */
 export function makeCertificate({ genesisKey, delegate, sign }: Maker, epoch: bigint, magic: number): Uint8Array {
   const signature = sign(certificateMessage(delegate, epoch, magic));
   return record(uint(epoch), blob(genesisKey), blob(delegate), blob(signature));

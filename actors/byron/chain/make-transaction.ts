@@ -4,14 +4,14 @@ import type { MadeTransaction } from './make-block.ts';
 import { witnessMessage } from './signing.ts';
 import { blob, embedded, head, list, record, uint } from './writer.ts';
 
-/** Who can spend an output. */
+/** A key that can spend an output. */
 interface Spender {
-  /** 64 bytes with the chain code; 32 bytes: a key that redeems what it was sold before the chain began. */
+  /** 64 bytes including the chain code, or a 32-byte redeem key. */
   readonly key: Uint8Array;
   readonly sign: (message: Uint8Array) => Uint8Array;
 }
 
-/** What a transaction is made of. */
+/** The inputs for building a transaction. */
 export interface Payment {
   readonly inputs: readonly { readonly transaction: Uint8Array; readonly index: number }[];
   readonly outputs: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[];
@@ -19,7 +19,7 @@ export interface Payment {
   readonly spenders: readonly Spender[];
 }
 
-/** The address of a key. @param magic of the network that it is bound to; the main network binds none */
+/** The address of a key. @param magic the network magic; mainnet addresses have none */
 export function addressOfKey(key: Uint8Array, magic: number | undefined): Uint8Array {
   const type = typeOf(key);
   const attributes = magicAttributes(magic);

@@ -1,6 +1,6 @@
 import type { Reader } from './reader.ts';
 
-/** What a network can change by updates, in the order of the wire. Shares and fees are times 10^9 or 10^15, as they are written. */
+/** The updatable protocol parameters, in wire order. Fractions and fees are scaled by 10^9 or 10^15, as on the wire. */
 export const PARAMETERS = [
   'scriptVersion',
   'slotDuration',

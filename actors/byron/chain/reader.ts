@@ -1,6 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 
-/** Arrays, maps and tags inside each other; a block of the chain has less than half as many. */
+/** Maximum nesting of arrays, maps and tags. Real blocks use less than half of it. */
 const DEPTH_MAX = 32;
 const BREAK = 0xff;
 const UINT = 0;
@@ -15,13 +15,13 @@ const EMBEDDED_CBOR = 24n;
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * Reads CBOR from left to right and gives what it read as views of the original bytes: hashes and signatures of this chain
- * are over those, and encoding a value again may give others.
+ * A sequential CBOR reader that returns views of the original bytes. Byron hashes and signatures cover those bytes, and
+ * re-encoding a value may produce different ones.
  */
 export class Reader {
   readonly bytes: Uint8Array;
   at: number;
-  /** Only the shortest form of a number and sorted keys are read: what encoding the value again would give. */
+  /** Accept only canonical CBOR: shortest integers and sorted keys. */
   readonly isStrict: boolean;
 
   constructor(bytes: Uint8Array, isStrict = false) {
@@ -30,7 +30,7 @@ export class Reader {
     this.isStrict = isStrict;
   }
 
-  /** Reads CBOR that stood in a byte string, as strictly as this one. */
+  /** A reader for CBOR embedded in a byte string, with the same strictness. */
   inner(bytes: Uint8Array): Reader {
     return new Reader(bytes, this.isStrict);
   }
@@ -69,13 +69,13 @@ export class Reader {
     }
   }
 
-  /** The head of an array with exactly `length` elements. */
+  /** Reads the header of an array with exactly `length` elements. */
   record(length: number): void {
     const start = this.at;
     if (this.#argument(ARRAY) !== length) throw this.fault(`an array of length ${length}`, start);
   }
 
-  /** The length of a definite array, which is at most what is left to read. */
+  /** Reads the length of a definite array, which must fit in the remaining data. */
   array(): number {
     return this.#count(ARRAY);
   }
@@ -129,14 +129,14 @@ export class Reader {
     if (this.at !== this.bytes.length) throw this.fault('the end of the data', this.at);
   }
 
-  /** The bytes of one value of any kind. */
+  /** Returns the bytes of the next value, of any type. */
   value(): Uint8Array {
     const start = this.at;
     this.#skip(0);
     return this.since(start);
   }
 
-  /** Passes over one value of any kind. */
+  /** Skips one value of any type. */
   skip(): void {
     this.#skip(0);
   }
@@ -146,7 +146,7 @@ export class Reader {
     this.#pass(Number(this.#argument(TEXT)), start);
   }
 
-  /** Passes over a byte string of this length. */
+  /** Skips a byte string of this length. */
   skipBlob(length: number): void {
     const start = this.at;
     if (this.#argument(BYTES) !== length) throw this.fault(`a string of ${length} bytes`, start);
@@ -199,7 +199,7 @@ export class Reader {
     this.at += length;
   }
 
-  /** The number in the head of a value of this kind: a bigint where it takes eight bytes. */
+  /** Reads the argument of a value of this major type: a bigint if it has eight bytes. */
   #argument(major: number): number | bigint {
     const { bytes, at } = this;
     const first = bytes[at];
@@ -222,7 +222,7 @@ export class Reader {
   }
 }
 
-/** The least number, or its first four bytes, that needs so many bytes. */
+/** By width, the smallest integer (or its first four bytes) that needs that width. */
 const SHORTEST: Readonly<Record<number, number>> = { 1: 24, 2: 0x100, 4: 0x1_0000, 8: 1 };
 
 const KINDS = [

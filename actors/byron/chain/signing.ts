@@ -6,7 +6,7 @@ import { ED25519_BYTES } from './hashes.ts';
 import type { Witness } from './transaction.ts';
 import { blob, join, uint } from './writer.ts';
 
-/** What is signed, each beginning with a number for its purpose and the network: one signature never serves as another. */
+/** Signed messages start with a purpose tag and the network magic, so a signature cannot be reused in another role. */
 const TRANSACTION = 1;
 const REDEMPTION = 2;
 const PROPOSAL = 4;
@@ -16,9 +16,9 @@ const CERTIFICATE = 10;
 const ARRAY_OF_2 = Uint8Array.of(0x82);
 const ARRAY_OF_5 = Uint8Array.of(0x85);
 const TRUE = Uint8Array.of(0xf5);
-/** Order of the base point. */
+/** Order of the Ed25519 base point. */
 const ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
-/** These two begin with digits as text. */
+/** These two prefixes start with ASCII digits. */
 const BLOCK_PREFIX = Uint8Array.of(0x30, 0x31);
 const CERTIFICATE_PREFIX = Uint8Array.of(0x30, 0x30);
 
@@ -26,7 +26,7 @@ export function signedByWitness({ type, key, signature }: Witness, id: Uint8Arra
   return signed(key, witnessMessage(type, id, magic), signature);
 }
 
-/** @param type of the key, as in the address */
+/** @param type the key type, as in the address */
 export function witnessMessage(type: number, id: Uint8Array, magic: number): Uint8Array {
   return join(purpose(type === 0 ? TRANSACTION : REDEMPTION, magic), blob(id));
 }
@@ -36,7 +36,7 @@ export function signedByDelegate(block: MainBlock, magic: number): SignedMessage
   return signed(delegate, blockMessage(genesisKey, signedParts, magic), signature);
 }
 
-/** @param parts previous hash and proof, slot, number, extra data: as they are in the header */
+/** @param parts previous hash and proof, slot, number and extra data, in their header encoding */
 export function blockMessage(genesisKey: Uint8Array, parts: readonly Uint8Array[], magic: number): Uint8Array {
   return join(BLOCK_PREFIX, genesisKey, purpose(BLOCK, magic), ARRAY_OF_5, ...parts);
 }
@@ -61,17 +61,17 @@ function purpose(number: number, magic: number): Uint8Array {
   return join(Uint8Array.of(number), uint(magic));
 }
 
-/** The chain code of a key only names it; Ed25519 sees what comes before. */
+/** Ed25519 uses the key without its chain code. */
 function signed(key: Uint8Array, message: Uint8Array, signature: Uint8Array): SignedMessage {
   return { publicKey: key.subarray(0, ED25519_BYTES), message, signature: reduced(signature) };
 }
 
 /**
- * The second half of a signature is a number that nodes of this network take modulo the order, if it has less than 254 bits. Others, our
- * kernels among them, refuse one that is not below the order. Only who makes it so on purpose has such a one.
+ * Cardano nodes reduce a signature's scalar modulo the order if it has fewer than 254 bits. Other implementations, including
+ * our kernels, reject a scalar that is not below the order. Only a deliberately crafted signature has one.
  */
 function reduced(signature: Uint8Array): Uint8Array {
-  // A genesis file may have a shorter one.
+  // A genesis file may contain a shorter signature.
   const highest = signature[63] ?? 0;
   if (highest < 0x10 || highest >= 0x20) return signature;
   const number = BigInt(`0x${toHex(signature.slice(32).reverse())}`);

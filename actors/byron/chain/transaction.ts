@@ -2,7 +2,7 @@ import { type Address, readAddress, readAttributes, totalBytes } from './address
 import { ED25519_BYTES, HASH_BYTES, KEY_BYTES } from './hashes.ts';
 import type { Reader } from './reader.ts';
 
-/** More than all money that ever existed. */
+/** An upper bound on the lovelace supply. */
 export const LOVELACE_MAX = 45_000_000_000_000_000n;
 const SIGNATURE_BYTES = 64;
 const INDEX_MAX = 0xffff;
@@ -19,17 +19,17 @@ interface Output {
 }
 
 export interface Witness {
-  /** As in the address that it opens. */
+  /** The key type of the address that it unlocks. */
   readonly type: number;
-  /** 64 bytes with the chain code; 32 to redeem. */
+  /** 64 bytes including the chain code, or a 32-byte redeem key. */
   readonly key: Uint8Array;
   readonly signature: Uint8Array;
 }
 
 export interface Transaction {
-  /** With its witnesses: what counts for size and fee. */
+  /** Including witnesses, as used for the size limit and the fee. */
   readonly size: number;
-  /** Without them: what is hashed and signed. */
+  /** Excluding witnesses, as hashed and signed. */
   readonly bytes: Uint8Array;
   readonly witnessBytes: Uint8Array;
   readonly inputs: readonly Input[];

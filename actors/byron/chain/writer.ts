@@ -1,11 +1,11 @@
-/** Joined bytes are mostly short and soon forgotten: a piece of a larger buffer costs a tenth of one of their own. */
+/** Joined buffers are mostly small and short-lived. A slice of a slab costs a tenth of a separate allocation. */
 const SLAB_BYTES = 65_536;
 const LONG_BYTES = 4_096;
 
 let slab = new Uint8Array();
 let used = 0;
 
-/** The head of a CBOR value: its kind (0 number, 2 bytes, 3 text, 4 array, 5 map, 6 tag) and number, in the shortest form. */
+/** Encodes a CBOR header in its shortest form. Major types: 0 integer, 2 bytes, 3 text, 4 array, 5 map, 6 tag. */
 export function head(major: number, argument: number | bigint): Uint8Array {
   const kind = major << 5;
   if (argument < 24) return Uint8Array.of(kind | Number(argument));

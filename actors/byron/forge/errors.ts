@@ -1,4 +1,4 @@
-/** Why this node makes no blocks. */
+/** Error codes of the forge. */
 export const BYRON_FORGE_ERRORS = {
   FORGE_KEY: 'The delegate key or the delegation certificate cannot be read, or they do not match.',
   FORGE_RECORD_LOCKED: 'Another process is forging with this key. Stop it first: two blocks in one slot create a fork.',

@@ -17,7 +17,7 @@ import { type MakerKeys, readMakerKeys } from './io/keys.ts';
 import { SlotRecord } from './io/slot-record.ts';
 import { type ForgeMetrics, forgeMetrics } from './metrics.ts';
 
-/** Timers count no further than some weeks, and clocks are set meanwhile. */
+/** Timers overflow after a few weeks, and the clock may be adjusted in the meantime. */
 const LONGEST_WAIT_ms = 3_600_000;
 
 export interface Environment {
@@ -27,7 +27,7 @@ export interface Environment {
   readonly metrics: Registry;
 }
 
-/** Looks at every slot as it begins, and makes a block if it is the turn of its key. */
+/** Checks leadership at the start of each slot, and forges a block when this node leads. */
 export class Forge {
   readonly #config: ForgeStart;
   readonly #environment: Environment;
@@ -35,7 +35,7 @@ export class Forge {
   readonly #keys: MakerKeys;
   readonly #record: SlotRecord;
   readonly #metrics: ForgeMetrics;
-  /** Slots up to here were looked at, or may not be signed for. */
+  /** Slots up to this one were already checked, or must not be signed. */
   #last: bigint;
   #cancel = (): void => undefined;
   #isStopped = false;
@@ -50,7 +50,7 @@ export class Forge {
     this.#record = SlotRecord.open(config.record_file);
     this.#metrics = forgeMetrics(metrics);
     const present = this.#present();
-    // Blocks are signed in their slot only: where there is no whole record, none after the present one can have been.
+    // A block is signed only during its slot, so even without an intact record no later slot can have been signed.
     const { last = present, isDamaged } = this.#record;
     const passed = isDamaged ? present : present - 1n;
     this.#last = last < passed ? passed : last;
@@ -108,7 +108,7 @@ export class Forge {
     }
   }
 
-  /** What storage says of the slot. A network of one's own begins with a block that every node makes by itself. */
+  /** Requests the block template. On an empty private chain, it first adds the boundary block that every node creates. */
   async #prospect(slot: bigint): Promise<Prospect> {
     const { storage } = this.#environment;
     const { magic, hash, addressMagic } = this.#genesis;
@@ -131,7 +131,7 @@ export class Forge {
     else log.warn({ ...facts, refused }, 'forged a block that was not adopted');
   }
 
-  /** The slot is on the disk before there is a signature. */
+  /** The slot is synced to disk before the signature is made. */
   #sign(slot: bigint, { previous, number, items }: Prospect): Made {
     const { version, application } = this.#config;
     const { seed, genesisKey, mandate } = this.#keys;

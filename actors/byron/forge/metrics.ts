@@ -2,7 +2,7 @@ import { Gauge, type Registry } from 'prom-client';
 
 export type ForgeMetrics = ReturnType<typeof forgeMetrics>;
 
-/** Under the names by which nodes of this network are watched. */
+/** Uses the metric names of cardano-node. */
 export function forgeMetrics(registry: Registry) {
   const gauge = (name: string, help: string) =>
     new Gauge({ name: `cardano_node_metrics_${name}_int`, help, registers: [registry] });

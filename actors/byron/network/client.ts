@@ -15,32 +15,32 @@ import { Connection } from './io/link/connection.ts';
 import { introduce } from './io/link/handshake.ts';
 import { rest } from './io/wait.ts';
 
-/** Requests on the way: the next blocks come while one is looked at. */
+/** Pipelined requests, so that the next blocks arrive while one is processed. */
 const AHEAD = 50;
 const LONGEST_REST_ms = 5_000;
 
 export type ChainEvent =
-  /** The next block: a pair of its kind and itself, for `decodeBlock`. */
+  /** The next block, as [kind, block] for `decodeBlock`. */
   | { readonly type: 'block'; readonly point: Point; readonly blockNumber: bigint; readonly bytes: Uint8Array }
-  /** The blocks behind this point are no longer on the chain. */
+  /** The blocks after this point were rolled back. */
   | { readonly type: 'rollback'; readonly point: Point }
-  /** The node is gone. What comes once it is back continues what was before. */
+  /** The connection was lost. The stream continues once the node is back. */
   | { readonly type: 'lost'; readonly reason: string };
 
 export interface FollowOptions {
   /** Path of the node's unix socket. */
   readonly socket: string;
-  /** Both as in the genesis of the network. */
+  /** `magic` and `k` are those of the genesis file. */
   readonly magic: number;
   readonly k: number;
-  /** The last block that is known already; absent: the tip. */
+  /** The last known block. The default is the tip. */
   readonly from?: Point | undefined;
 }
 
 /**
- * Follows the chain of a node on this machine for as long as it is read. Each event continues the one before it, over
- * forks, and over stops of the node.
- * @throws PEER_REFUSED, and what hinders the first connection
+ * Follows a local node's chain for as long as it is iterated. Each event continues from the previous one, across forks and
+ * node restarts.
+ * @throws PEER_REFUSED, or the error of the first connection attempt
  */
 export async function* followChain({ socket, magic, k, from }: FollowOptions): AsyncGenerator<ChainEvent, never> {
   let trail = from && new Trail(from);
@@ -82,7 +82,7 @@ async function* follow(channel: Channel<ChainSyncMessage>, trail: Trail, k: numb
   }
 }
 
-/** No chain has none of no points, and says so with its tip. */
+/** An intersection request without points always fails, and the response carries the tip. */
 async function tipOf(channel: Channel<ChainSyncMessage>): Promise<Point> {
   await channel.send({ type: 'find', points: [] });
   const answer = await channel.receive();

@@ -2,7 +2,7 @@ import * as z from 'zod';
 
 const peers = (most: number, standard: number) => z.int().min(0).max(most).default(standard);
 
-/** Section `network` of the configuration of a Byron node. */
+/** The `network` section of a Byron node's configuration. */
 export const networkConfigSchema = z.strictObject({
   host: z
     .string()
@@ -42,7 +42,7 @@ export const networkConfigSchema = z.strictObject({
 });
 export type NetworkConfig = z.infer<typeof networkConfigSchema>;
 
-/** What the actor is started with. */
+/** The actor's start parameters. */
 export interface NetworkStart {
   network: NetworkConfig;
   /** Text of the genesis file. */

@@ -1,4 +1,4 @@
-/** Why a connection with another node or with a local client ended, and what is wrong with a file of peers. */
+/** Error codes for closed connections, the topology file and the local socket. */
 export const BYRON_NETWORK_ERRORS = {
   PEER_PROTOCOL: 'The peer violated a mini-protocol or exceeded a size limit. Only its connection is closed.',
   PEER_TIMEOUT: 'The peer did not send a required message in time, or stopped reading.',

@@ -1,7 +1,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Phase } from './core/governor.ts';
 
-/** What is read when telemetry asks. */
+/** Values that are read at scrape time. */
 export interface NetworkGauges {
   peers(phase: Phase): number;
   inbound(): number;

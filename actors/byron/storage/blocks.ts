@@ -9,19 +9,19 @@ import type { Immutable } from './io/immutable.ts';
 import type { VolatileFiles } from './io/volatile-files.ts';
 import type { Point } from './protocol.ts';
 
-/** All blocks that are here. Only the chain changes them (chain.ts); who answers peers reads them. */
+/** All stored blocks. Only chain.ts modifies this state. */
 export interface Blocks {
   readonly genesis: Genesis;
-  /** What is final. */
+  /** The immutable part of the chain. */
   readonly immutable: Immutable;
-  /** What is chosen behind that. */
+  /** The selected chain after the immutable tip. */
   readonly fragment: Fragment;
-  /** What is not final, chosen or not. */
+  /** All volatile blocks, selected or not. */
   readonly branches: Branches;
   readonly volatile: VolatileFiles;
   /**
-   * Where the chain had gone on to blocks that were taken back: who follows it may still be there when they are forgotten, because the
-   * chain can grow by k blocks in a moment.
+   * The fork points of rolled-back blocks. A follower may still be on such a block after it is garbage-collected, because
+   * the chain can grow by k blocks in an instant.
    */
   readonly forks: LruMap<string, Point>;
 }
@@ -34,7 +34,7 @@ export function endOf({ hash, slot, number, isBoundary }: BranchBlock): Tip {
   return { hash: hashOf(hash), slot, number, isBoundary };
 }
 
-/** The hash that the first block behind the final ones names as its predecessor. */
+/** The previous hash of the first volatile block. */
 export function baseOf({ immutable, genesis }: Blocks): string {
   return latin1(immutable.tip?.hash ?? genesis.hash);
 }

@@ -1,9 +1,9 @@
-/** What the actor is started with. */
+/** The actor's start parameters. */
 export interface StorageStart {
-  /** Folder of the database, absolute. */
+  /** Absolute path of the database directory. */
   readonly database: string;
   /** Text of the genesis file. */
   readonly genesis: string;
-  /** Of the last k blocks that may be signed for one genesis key: 0.22, or more where there are few keys. */
+  /** The fraction of the last k blocks that one genesis key may sign: 0.22, or more with few keys. */
   readonly signatureShare: number;
 }

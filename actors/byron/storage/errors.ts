@@ -1,4 +1,4 @@
-/** Errors of the chain on the disk, and of what is offered to it. */
+/** Error codes of the chain database and the mempool. */
 export const BYRON_STORAGE_ERRORS = {
   BYRON_DATABASE_FOREIGN:
     'The database belongs to another network. Use another directory, or the genesis file that matches this one.',

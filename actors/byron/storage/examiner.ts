@@ -12,45 +12,45 @@ import { type Blocks, baseOf, endOf, tipOf } from './blocks.ts';
 import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
 import type { KindedHeader, Point, Refusal } from './protocol.ts';
 
-/** Clocks may differ by so much. */
+/** Allowed clock skew. */
 const TOLERANCE_ms = 2_000;
-/** Heirs of makers, from certificates in blocks beside the chosen chain. */
+/** Cache size for delegates named by certificates in blocks outside the selected chain. */
 const HEIRS_KEPT = 1_024;
-/** Blocks beside the chosen chain: for each that it can lose, and some more. */
+/** Limit on blocks outside the selected chain: a multiple of k, with a minimum. */
 const BRANCH_BLOCKS_MIN = 1_000;
 const BRANCH_BLOCKS_PER_K = 5;
 
-/** A block that is new here, and good as far as can be said without the ledger at its place. */
+/** A new block that passed the checks that need no ledger state. */
 export interface Fresh {
-  /** Among those that were examined. */
+  /** Its index in the examined batch. */
   readonly index: number;
   readonly bytes: Uint8Array;
   readonly header: Header;
   readonly checked: CheckedBlock;
 }
 
-/** Looks at what peers offer before anything of it is kept. */
+/** Checks headers and blocks from peers before anything is stored. */
 export class Examiner {
   readonly #blocks: Blocks;
   readonly #makers: () => readonly string[];
   readonly #clock: Clock;
   readonly #heirs = new LruMap<string, true>(HEIRS_KEPT);
-  /** Blocks that wait here from the start, for missing ones. */
+  /** Blocks outside the selected chain at startup, which wait for missing parents. */
   #waiting = 0;
 
-  /** @param makers names of the keys that make blocks, or will, on the chosen chain */
+  /** @param makers key hashes of the current and scheduled delegates on the selected chain */
   constructor(blocks: Blocks, makers: () => readonly string[], clock: Clock) {
     this.#blocks = blocks;
     this.#makers = makers;
     this.#clock = clock;
   }
 
-  /** To be called once all is read that was here before: it does not count as what peers have sent. */
+  /** Call this after loading the database, so that its blocks do not count towards the limit for peers. */
   begin(): void {
     this.#waiting = this.#besides;
   }
 
-  /** Those of the stored blocks that are new, up to the first that is refused. */
+  /** Returns the new blocks, up to the first one that is rejected. */
   examine(stored: readonly Uint8Array[]): { fresh: Fresh[]; refused: Refusal | null } {
     const blocks: Block[] = [];
     let refused: Refusal | null = null;
@@ -84,7 +84,7 @@ export class Examiner {
     return { fresh, refused };
   }
 
-  /** What `wanted` of the protocol answers. @throws CodedError BYRON_POINT_UNKNOWN */
+  /** Implements the `wanted` request. @throws CodedError BYRON_POINT_UNKNOWN */
   wanted(after: Point, headers: readonly KindedHeader[]) {
     const { genesis, immutable } = this.#blocks;
     const wanted: boolean[] = [];
@@ -101,7 +101,7 @@ export class Examiner {
         if (!isKnown) {
           if (last !== undefined && immutable.tip !== undefined && last.slot < immutable.tip.slot) throw tooDeep();
           early_ms = Math.max(early_ms, this.#checkTime(header));
-          // What certificates in the blocks between change counts so many slots later.
+          // Beyond the horizon, certificates in the blocks in between may have changed the delegates.
           if (slot <= horizon) this.#checkMaker(header, makers);
         }
         wanted.push(!isKnown);
@@ -124,7 +124,7 @@ export class Examiner {
     return immutable.tipAt(place);
   }
 
-  /** Whether the block is here, final or not. */
+  /** Whether the block is in the ImmutableDB or the VolatileDB. */
   isKnown(header: Header, hash: Uint8Array): boolean {
     const { branches, immutable } = this.#blocks;
     if (branches.get(latin1(hash)) !== undefined) return true;
@@ -139,7 +139,7 @@ export class Examiner {
     throw new CodedError('BYRON_PREVIOUS', message);
   }
 
-  /** Returns how long it is until the slot of the block begins. */
+  /** Returns the time until the block's slot begins. */
   #checkTime(header: Header): number {
     const slot = this.#slotOf(header);
     const early_ms = slotStart_ms(this.#blocks.genesis, slot) - this.#clock.now();
@@ -149,8 +149,8 @@ export class Examiner {
   }
 
   /**
-   * Whether it is signed by a key that could make it: the ledger decides, but only once the branch is chosen, and until then
-   * anybody could fill the disk.
+   * Checks that the signer is a plausible delegate. The ledger checks this only once the branch is selected, and until then
+   * anyone could fill the disk.
    */
   #checkMaker({ delegate }: Header, makers: ReadonlySet<string>): void {
     if (delegate === undefined) return;
@@ -170,12 +170,12 @@ export class Examiner {
     });
   }
 
-  /** Blocks that are not final and not chosen. */
+  /** Number of volatile blocks outside the selected chain. */
   get #besides(): number {
     return this.#blocks.branches.size - this.#blocks.fragment.length;
   }
 
-  /** The network may not have accepted them yet. */
+  /** True for recent blocks, which the network may not have accepted yet. */
   #isNew(blocks: readonly Block[]): boolean {
     const { genesis } = this.#blocks;
     const k = BigInt(genesis.k);
@@ -198,7 +198,7 @@ function tooDeep(): CodedError {
   return new CodedError('BYRON_FORK_TOO_DEEP', message);
 }
 
-/** @throws what is no refusal */
+/** @throws any error that is not a validation failure */
 function refusalOf(index: number, error: unknown): Refusal {
   if (!(error instanceof CodedError) || error.code.startsWith('BYRON_DATABASE')) throw error;
   return { index, code: error.code, message: error.message };

@@ -15,21 +15,21 @@ import { publishedReason } from './core/rejection.ts';
 import type { StorageMetrics } from './metrics.ts';
 import type { MempoolItem, Verdict } from './protocol.ts';
 
-/** Items judged before other work gets a turn: a signature takes an eighth of a millisecond. */
+/** Items validated before yielding to the event loop. A signature takes an eighth of a millisecond. */
 const TURN_ITEMS = 32;
-/** How long room is waited for; who asks waits for 30 s. */
+/** Maximum wait for room. The request itself times out after 30 s. */
 const ROOM_ms = 20_000;
 
 export interface IntakeOptions {
   readonly genesis: Genesis;
-  /** Behind the chosen chain. */
+  /** The state at the tip. */
   readonly draft: Draft;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: StorageMetrics;
 }
 
-/** Judges what is offered to the mempool, and keeps that in step with the chain. */
+/** Validates mempool submissions and keeps the mempool consistent with the chain. */
 export class Intake {
   readonly mempool: Mempool;
   readonly #options: IntakeOptions;
@@ -50,7 +50,7 @@ export class Intake {
     return verdicts;
   }
 
-  /** The chain has changed. @param takenBack stored blocks that are no longer in it, the oldest first */
+  /** Handles a chain change. @param takenBack the rolled-back blocks, oldest first */
   follow(draft: Draft, takenBack: readonly Uint8Array[]): void {
     const removed = this.mempool.renew(draft, takenBack.flatMap(itemsOf));
     for (const { kind, id } of removed) this.#trace('removed from the mempool', kind, id);
@@ -137,7 +137,7 @@ export class Intake {
   }
 }
 
-/** What a block has taken out of mempools. */
+/** A block's transactions, as mempool items. */
 function itemsOf(stored: Uint8Array): Item[] {
   const block = decodeBlock(stored);
   if (block.kind === 'boundary') return [];

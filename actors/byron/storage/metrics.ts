@@ -2,7 +2,7 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 
 export type StorageMetrics = ReturnType<typeof storageMetrics>;
 
-/** Those that begin with `cardano_` have the names under which nodes of this network are watched. */
+/** The `cardano_` metrics use the names of cardano-node. */
 export function storageMetrics(registry: Registry) {
   const registers = [registry];
   const gauge = (name: string, help: string) => new Gauge({ name, help, registers });

@@ -3,7 +3,7 @@ import type { Chain } from './chain.ts';
 import { bodyBytes, type Mempool } from './core/mempool.ts';
 import type { Prospect } from './protocol.ts';
 
-/** What the block of a slot would be made of, if a delegate may make it. */
+/** Builds the block template for a slot, if the delegate may forge in it. */
 export function prospectOf(chain: Chain, mempool: Mempool, slot: bigint, delegate: string): Prospect {
   const { tip } = chain;
   const none = (standing: string): Prospect => ({ standing, previous: new Uint8Array(), number: 0n, items: [] });

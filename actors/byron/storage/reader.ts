@@ -8,7 +8,7 @@ import { HEADER_AT } from './io/chunk.ts';
 import type { FinalPlace } from './io/immutable.ts';
 import type { Point, StoredBlock, StoredHeader, Tip } from './protocol.ts';
 
-/** An answer ends after so many bytes; the block that goes beyond is in it. */
+/** A response ends with the block that exceeds this size. */
 const ANSWER_BYTES = 2_000_000;
 
 const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
@@ -16,7 +16,7 @@ const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 /** A block that can be read. */
 type Found = { readonly final: FinalPlace } | { readonly recent: BranchBlock };
 
-/** Answers who follows or fetches the chain. */
+/** Serves chain-sync and block-fetch queries. */
 export class ChainReader {
   readonly #blocks: Blocks;
 
@@ -39,7 +39,7 @@ export class ChainReader {
     return points.find(isChosen) ?? null;
   }
 
-  /** Where a peer is asked to go on from: closer to each other near the tip. */
+  /** Intersection candidates, denser near the tip. */
   checkpoints(): Point[] {
     const { fragment } = this.#blocks;
     const points: Point[] = [];
@@ -73,14 +73,14 @@ export class ChainReader {
   range(from: Point, to: Point, after: Point | null, limit: number): { blocks: StoredBlock[] | null; isEnd: boolean } {
     const run = this.#run(after ?? from, to);
     if (run === undefined) return { blocks: null, isEnd: false };
-    // Who goes on has the first one already.
+    // A continuation already has the first block.
     if (after !== null) run.next();
     const blocks = gather(run, limit, (found) => this.#block(found));
     const last = blocks.at(-1)?.point ?? after;
     return { blocks, isEnd: last !== null && latin1(last.hash) === latin1(to.hash) };
   }
 
-  /** Where a follower goes on. @throws CodedError BYRON_POINT_UNKNOWN */
+  /** The point from which a follower continues. @throws CodedError BYRON_POINT_UNKNOWN */
   #start(after: Point): { rollback: Point | null; from: Found | undefined } {
     if (after.hash.length === 0) return { rollback: null, from: undefined };
     const { branches, fragment, immutable } = this.#blocks;
@@ -108,7 +108,7 @@ export class ChainReader {
     return final && { final };
   }
 
-  /** The chosen chain behind a block, or all of it. */
+  /** The selected chain after a block, or from the origin. */
   *#chainAfter(from: Found | undefined): Generator<Found> {
     const { fragment, immutable } = this.#blocks;
     let index = 0;
@@ -118,7 +118,7 @@ export class ChainReader {
     for (let recent = fragment.at(index); recent !== undefined; recent = fragment.at(++index)) yield { recent };
   }
 
-  /** The blocks from one to another, both included; `undefined` where the second does not follow the first. */
+  /** The blocks between two points, inclusive, or `undefined` if the second does not descend from the first. */
   #run(from: Point, to: Point): Generator<Found> | undefined {
     const { branches, immutable } = this.#blocks;
     let stop = immutable.find(to.slot, to.hash);

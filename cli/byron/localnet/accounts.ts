@@ -7,7 +7,7 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { publicKeyOf } from '../../../wasm/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 
-/** A pair of keys. */
+/** A key pair. */
 export interface Account {
   readonly seed: Uint8Array;
   readonly chainCode: Uint8Array;
@@ -25,7 +25,7 @@ export function accountOf(seed: Uint8Array, chainCode: Uint8Array): Account {
   return { seed, chainCode, key: joined(publicKeyOf(seed), chainCode) };
 }
 
-/** Those that have money from the start. */
+/** Reads the accounts funded at genesis. */
 export function readAccounts(layout: LocalnetLayout): Account[] {
   const list = FILE.parse(JSON.parse(readFileSync(fileOf(layout), 'utf8')));
   return list.map(({ seed, chainCode }) => accountOf(seed, chainCode));

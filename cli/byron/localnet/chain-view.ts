@@ -7,13 +7,13 @@ import { Ledger, type LedgerState, type Undo } from '../../../actors/byron/ledge
 import type { ChainEvent } from '../../../actors/byron/network/client.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
-/** The chain that a node tells programs of, checked by all rules, and by whose turn it was. */
+/** A node's chain as its local clients see it, checked against the ledger rules and the leader schedule. */
 export class ChainView {
   readonly #ledger: Ledger;
-  /** Of the last k blocks. */
+  /** Undo data of the last k blocks. */
   readonly #undos: Undo[] = [];
   #blocks = 0;
-  /** Slots whose block is not by the delegate whose turn it was. */
+  /** Slots whose block was not forged by the slot leader. */
   readonly usurped: bigint[] = [];
 
   constructor(genesis: Genesis, signatureShare: number) {
@@ -24,18 +24,18 @@ export class ChainView {
     return this.#ledger.state;
   }
 
-  /** How many blocks it was told of, those that were taken back included. */
+  /** Number of blocks received, including rolled-back ones. */
   get blocks(): number {
     return this.#blocks;
   }
 
-  /** The last block in short; empty before the first. */
+  /** The abbreviated tip; empty before the first block. */
   get tip(): string {
     const { tip } = this.state;
     return tip === undefined ? '' : toHex(tip.hash).slice(0, 8);
   }
 
-  /** Returns the ids of the transactions that came with the event. @throws CodedError why a block is refused */
+  /** Applies an event and returns the ids of its transactions. @throws CodedError if a block is invalid */
   take(event: ChainEvent): readonly Uint8Array[] {
     if (event.type === 'lost') return [];
     if (event.type === 'rollback') {

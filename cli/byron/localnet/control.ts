@@ -21,7 +21,7 @@ const orderSchema = z.discriminatedUnion('action', [
 ]);
 export type ByronOrder = z.infer<typeof orderSchema>;
 
-/** Lets other commands steer the running network. */
+/** Serves the control socket, through which other commands manage the network. */
 export function serveControl({ directory }: LocalnetLayout, network: ByronLocalnet): Promise<OrderServer> {
   const obey = async (order: ByronOrder): Promise<unknown> => {
     const member = network.member(order.node);
@@ -32,7 +32,7 @@ export function serveControl({ directory }: LocalnetLayout, network: ByronLocaln
   return serveOrders({ wanted: join(directory, 'control.sock'), schema: orderSchema, obey });
 }
 
-/** Sends one order to the network that runs in the directory; resolves with its answer. @throws LOCALNET_…, the network's own */
+/** Sends one command to the running network and resolves with its response. @throws LOCALNET_…, or the network's own error */
 export function giveOrder(layout: LocalnetLayout, order: ByronOrder): Promise<unknown> {
   const { directory } = layout;
   const absent = (): CodedError =>

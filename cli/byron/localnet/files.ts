@@ -6,17 +6,17 @@ import type { LocalnetLayout } from '../../localnet/files.ts';
 
 const port = z.int().min(1).max(65_535);
 const nodeSchema = z.strictObject({
-  /** Counts from 1. */
+  /** Starts at 1. */
   number: z.int().min(1),
   home: z.string(),
-  /** `stopped`: by the user; `down`: it died and is started again soon. */
+  /** `stopped`: stopped by the user. `down`: crashed, and about to be restarted. */
   state: z.enum(['starting', 'running', 'down', 'stopped']),
-  /** Null while it does not run. */
+  /** Null while it is not running. */
   pid: z.int().nullable(),
-  /** On 127.0.0.1, for other nodes and for metrics. */
+  /** The N2N and metrics ports on 127.0.0.1. */
   port,
   metrics_port: port,
-  /** For programs on this machine. */
+  /** The socket for local clients. */
   socket: z.string(),
   log: z.string(),
 });
@@ -25,9 +25,9 @@ export type ByronNodeStatus = z.infer<typeof nodeSchema>;
 const statusSchema = z.strictObject({
   version: z.literal(1),
   network: z.literal('byron'),
-  /** The process that runs the network; null while none does. */
+  /** The process that runs the network, or null. */
   pid: z.int().nullable(),
-  /** Unix socket that `byron localnet node` and `pay` talk to; null while nothing runs. */
+  /** The Unix socket used by `byron localnet node` and `pay`; null while the network is stopped. */
   control: z.string().nullable(),
   nodes: z.array(nodeSchema).min(1),
 });

@@ -17,25 +17,25 @@ import { type ByronLocalnetStatus, type ByronNodeStatus, readStatus, writeStatus
 
 const MAGIC = 459_045_235;
 const DEFAULT_NODES = 3;
-/** Nodes that each one dials; they talk in both directions. */
+/** Peers that each node dials. Connections are duplex. */
 const NEIGHBOURS = 3;
 const ACCOUNTS = 8;
 const BALANCE = 1_000_000_000_000_000n;
-/** Until the nodes of a new network are up. */
+/** Time for the nodes of a new network to start. */
 const START_s = 3;
 
 export interface NetworkPlan {
-  /** Undefined: as many as there are, 3 for a new network. */
+  /** Undefined keeps the existing count, or means 3 for a new network. */
   readonly nodes: number | undefined;
-  /** Undefined: as it is, 10 and 1000 for a new network. */
+  /** Undefined keeps the existing values, or means 10 and 1000 for a new network. */
   readonly k: number | undefined;
   readonly slot_ms: number | undefined;
-  /** Each node is connected with the one before and the one behind, and asks nobody for more. */
+  /** Connect each node only to its two neighbours, without peer sharing. */
   readonly isLine: boolean;
 }
 
 /**
- * Opens the network of a directory, made on first use, with ports that are free now.
+ * Opens the directory's network, creating it on first use, and assigns free ports.
  * @throws LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORTS_EXHAUSTED
  */
 export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan): Promise<ByronLocalnetStatus> {
@@ -55,7 +55,7 @@ export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan):
     const hasPrometheus = ['127.0.0.1', node.metrics_port];
     writeWhole(config, `${JSON.stringify({ ...before, hasPrometheus, network }, null, 2)}\n`);
     const next = [...nodes.slice(node.number), ...nodes.slice(0, node.number - 1)];
-    // Both dial: whoever was away is back at once.
+    // Both sides dial, so a restarted node reconnects immediately.
     const isBeside = ({ number }: ByronNodeStatus): boolean => Math.abs(number - node.number) === 1;
     const near = plan.isLine ? nodes.filter(isBeside) : next.slice(0, NEIGHBOURS);
     const accessPoints = near.map(({ port }) => ({ address: '127.0.0.1', port }));
@@ -98,11 +98,11 @@ function create(
   });
   writeAccounts(layout, accounts);
   const { heavyDelegation } = JSON.parse(genesis);
-  // Half of the nodes may be down, and the others go on.
+  // The chain keeps growing with half of the nodes down.
   const PBftSignatureThreshold = Math.min(1, 2 / count + 1 / k);
   const nodes = delegates.map(({ seed, chainCode }, i) => {
     const home = homeLayout(layout.home(i + 1));
-    // Left by a start that was interrupted.
+    // Left over from an interrupted start.
     rmSync(home.home, { recursive: true, force: true });
     mkdirSync(home.keys, { recursive: true, mode: 0o700 });
     writeFileSync(join(home.keys, 'delegate.json'), keyFile(seed, chainCode), { mode: 0o600 });

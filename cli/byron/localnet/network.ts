@@ -14,7 +14,7 @@ import { ChainView } from './chain-view.ts';
 import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './files.ts';
 import { idOf, type Payment, Payments, type Wish } from './payments.ts';
 
-/** Within these the payment before is in a block. */
+/** Slots to wait for the previous transfer to be included. */
 const PATIENCE_slots = 10;
 const ORIGIN = { slot: 0n, hash: new Uint8Array() };
 
@@ -23,7 +23,7 @@ export interface Member {
   readonly view: ChainView;
 }
 
-/** The nodes of one directory as processes, and the chain as each of them has it. localnet.json follows every change. */
+/** Runs a directory's nodes as processes and tracks each one's chain. localnet.json reflects every change. */
 export class ByronLocalnet {
   readonly genesis: Genesis;
   readonly members: readonly Member[];
@@ -32,7 +32,7 @@ export class ByronLocalnet {
   readonly #note: (text: string) => void;
   #status: ByronLocalnetStatus;
 
-  /** @param script the command line itself */
+  /** @param script the path of the CLI */
   constructor(layout: LocalnetLayout, status: ByronLocalnetStatus, script: string, note: (text: string) => void) {
     const home = homeLayout(layout.home(1));
     const { signatureShare, genesis_file } = loadByronConfig(home);
@@ -48,24 +48,24 @@ export class ByronLocalnet {
     }));
   }
 
-  /** The slot of this moment; negative before the chain begins. */
+  /** The current slot; negative before the chain starts. */
   get slot(): bigint {
     return slotAt(this.genesis, Date.now());
   }
 
-  /** Those that run. */
+  /** The running nodes. */
   get running(): readonly Member[] {
     return this.members.filter(({ node }) => node.status.state === 'running');
   }
 
-  /** Those of them that have as many blocks as any: others are still catching up. */
+  /** The running nodes with the longest chain. The others are still syncing. */
   get current(): readonly Member[] {
     const numbers = this.running.map(({ view }) => view.state.tip?.number ?? -1n);
     const best = numbers.reduce((a, b) => (a > b ? a : b), 0n);
     return this.running.filter((_, i) => numbers[i] === best);
   }
 
-  /** Whether all that run have the same last block. */
+  /** Whether all running nodes have the same tip. */
   get agrees(): boolean {
     const tips = new Set(this.running.map(({ view }) => view.tip));
     return tips.size === 1 && !tips.has('');
@@ -100,7 +100,7 @@ export class ByronLocalnet {
     throw new CodedError('NODE_NUMBER', `there is no node ${number}: use a number from 1 to ${this.members.length}`);
   }
 
-  /** Makes a transaction and brings it to a node; returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
+  /** Builds a transaction, submits it to a node and returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
   async pay(wish: Wish, { node, view }: Member): Promise<string> {
     const payment = this.payments.make(wish, view.state, this.slot);
     try {
@@ -112,7 +112,7 @@ export class ByronLocalnet {
     return idOf(payment);
   }
 
-  /** The same for a person, who waits while the account is paying something else. */
+  /** Like `pay`, but waits while the account has another transfer pending. */
   async payInTurn(wish: Wish, member: Member): Promise<string> {
     for (let slots = 1; ; slots++) {
       try {
@@ -124,9 +124,9 @@ export class ByronLocalnet {
     }
   }
 
-  /** Brings payments to a node again that are in no block after a while: it takes those that it has once. */
+  /** Resubmits overdue transfers. A node ignores those that it already has. */
   async repeat({ node }: Member): Promise<void> {
-    // What it refuses is in a block that it has and that is not seen here yet, or comes again.
+    // A rejected transfer is either in a block that has not been seen here yet, or will be resubmitted.
     for (const payment of this.payments.overdue(this.slot)) await this.#submit(payment, node).catch(() => undefined);
   }
 
@@ -135,7 +135,7 @@ export class ByronLocalnet {
     this.payments.submitted(payment, this.slot);
   }
 
-  /** For as long as this process runs. */
+  /** Runs until this process exits. */
   async #follow({ node, view }: Member): Promise<void> {
     const { magic, k } = this.genesis;
     try {

@@ -9,12 +9,12 @@ import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { sign } from '../../../wasm/ed25519.ts';
 import type { Account } from './accounts.ts';
 
-/** What one input and two outputs cost, and some more. */
+/** The fee for one input and two outputs, with a margin. */
 const FEE = 200_000n;
-/** A payment that is in no block after so many slots is submitted again: its node may have died with it. */
+/** A transfer that is not included after this many slots is resubmitted, because its node may have crashed. */
 const PATIENCE_slots = 8n;
 
-/** Who pays whom, by the numbers of their accounts, from 1: all that a person says of a transaction. */
+/** A transfer between two accounts, numbered from 1. */
 export interface Wish {
   readonly from: number;
   readonly to: number;
@@ -33,14 +33,14 @@ interface Pending extends Payment {
   submitted: bigint;
 }
 
-/** Makes transactions out of wishes, and remembers them until they are in a block. */
+/** Builds transfers and tracks them until they are in a block. */
 export class Payments {
   readonly #accounts: readonly Account[];
   readonly #genesis: Genesis;
   readonly #pending = new Map<string, Pending>();
   /**
-   * Outputs that a block has spent, with the slot in which that was seen: a node that is behind still shows them. They are not kept for
-   * long, for the block may be taken back.
+   * Recently spent outputs, with the slot in which that was seen: a lagging node still shows them. They expire soon, because
+   * the block may be rolled back.
    */
   readonly #justSpent = new Map<string, bigint>();
   #confirmed = 0;
@@ -62,7 +62,7 @@ export class Payments {
     return this.#confirmed;
   }
 
-  /** Makes a payment whose money nothing else is made of, until it is dropped. @throws CodedError USAGE, BYRON_NO_MONEY */
+  /** Builds a transfer and reserves its input until it is dropped. @throws CodedError USAGE, BYRON_NO_MONEY */
   make({ from, to, lovelace }: Wish, { outputs }: LedgerState, slot: bigint): Payment {
     const { magic, addressMagic } = this.#genesis;
     const payer = this.#account(from);
@@ -92,13 +92,13 @@ export class Payments {
     return payment;
   }
 
-  /** A node has taken it, and may have put it into a block before it said so. */
+  /** A node accepted the transfer, and may have included it in a block before responding. */
   submitted({ id }: Payment, slot: bigint): void {
     const pending = this.#pending.get(latin1(id));
     if (pending !== undefined) pending.submitted = slot;
   }
 
-  /** No node has taken it. */
+  /** No node accepted the transfer. */
   dropped({ id }: Payment): void {
     this.#pending.delete(latin1(id));
   }
@@ -115,7 +115,7 @@ export class Payments {
     }
   }
 
-  /** Payments to be submitted again. */
+  /** Transfers to resubmit. */
   overdue(slot: bigint): Payment[] {
     return [...this.#pending.values()].filter(({ submitted }) => submitted + PATIENCE_slots < slot);
   }

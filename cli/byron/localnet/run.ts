@@ -12,21 +12,21 @@ import { type NetworkPlan, prepareNetwork } from './make.ts';
 import { ByronLocalnet } from './network.ts';
 import { ByronScreen } from './screen.ts';
 
-/** Looked at when so much of a slot is over: its block is everywhere then. */
+/** The fraction of a slot after which its block has reached all nodes. */
 const LOOK_AT = 0.6;
-/** Time for the last payments to be in blocks, and for all nodes to have the same last one. */
+/** Time for the last transfers to be included and for all nodes to reach the same tip. */
 const SETTLE_slots = 20n;
-/** What each payment of the network itself moves. */
+/** The amount of each generated transfer. */
 const AMOUNT = 1_000_000n;
 
 export interface ByronLocalnetOptions extends NetworkPlan {
   readonly directory: string;
-  /** End after so many slots, and check; undefined: run until interrupted. */
+  /** Stop after this many slots and check the result. Undefined runs until interrupted. */
   readonly slots: number | undefined;
-  /** Payments that the network makes by itself in each slot. */
+  /** Generated transfers per slot. */
   readonly payments: number;
   readonly json: boolean;
-  /** Script that runs a node: the command line itself. */
+  /** The script that runs a node: the CLI itself. */
   readonly script: string;
 }
 
@@ -40,7 +40,7 @@ export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<n
   try {
     const status = await prepareNetwork(layout, options);
     const network = new ByronLocalnet(layout, status, options.script, (text) => table.print(text));
-    // Whatever happens to this process, no node is left behind.
+    // However this process exits, it leaves no node running.
     const lastResort = (): void => network.killNow();
     process.on('exit', lastResort);
     const control = await serveControl(layout, network);
@@ -76,7 +76,7 @@ async function run(
   const first = network.slot > 0n ? network.slot : 0n;
   const end = slots === undefined ? undefined : first + BigInt(slots);
   let isInterrupted = false;
-  /** Looks once in each slot until there is reason to stop. */
+  /** Checks once per slot until the stop condition holds. */
   const each = async (isOver: (slot: bigint) => boolean, act: (slot: bigint) => Promise<void>): Promise<void> => {
     while (!isInterrupted && !isOver(network.slot)) {
       const next_ms = slotStart_ms(network.genesis, network.slot + 1n) - Date.now();
@@ -105,7 +105,7 @@ async function run(
   }
 }
 
-/** Each account pays the next one, at one node after the other. */
+/** Each account pays the next one, through the nodes in turn. */
 async function payAround(
   network: ByronLocalnet,
   slot: bigint,

@@ -12,14 +12,14 @@ import type { ByronLocalnet, Member } from './network.ts';
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
 const WORDS = [1, 4];
 const LOOK_TIMEOUT_ms = 1_000;
-/** Where lines stay, one for so many slots. */
+/** Without a live table, print a line every this many slots. */
 const LINE_slots = 5n;
 
-/** What the user sees: a live table, or a line now and then. */
+/** The display: a live table or periodic lines. */
 export class ByronScreen {
   readonly #table: LiveTable;
   readonly #network: ByronLocalnet;
-  /** Numbers of the nodes by the names of the keys with which they sign. */
+  /** Node numbers by delegate key hash. */
   readonly #makers: ReadonlyMap<string, number>;
   readonly #clients: readonly NodeClient[];
 

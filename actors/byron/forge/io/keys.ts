@@ -23,13 +23,13 @@ const CERTIFICATE = z.object({
   cert: z.string().regex(/^[0-9a-f]{128}$/),
 });
 
-/** What this node makes blocks with. */
+/** The credentials for forging. */
 export interface MakerKeys {
   readonly seed: Uint8Array;
   /** The public key, with its chain code. */
   readonly delegate: Uint8Array;
   readonly genesisKey: Uint8Array;
-  /** The certificate, as blocks carry it. */
+  /** The delegation certificate, in its block encoding. */
   readonly mandate: Uint8Array;
 }
 

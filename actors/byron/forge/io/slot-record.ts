@@ -4,22 +4,19 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../runtime/file-lock.ts';
 import { crc32 } from '../../../../wasm/hash.ts';
 
-/** Slot u64 and the CRC-32 of it, twice: a write that is torn leaves the other one. */
+/** A u64 slot and its CRC-32. There are two copies, so a torn write leaves one intact. */
 const COPY_BYTES = 12;
 const COPIES = 2;
 
-/**
- * The last slot that a block was signed for, on the disk before the signature is made: there are never two blocks for one slot, whatever
- * happens in between.
- */
+/** The last signed slot. It is synced to disk before signing, so no crash can lead to two blocks in one slot. */
 export class SlotRecord {
   readonly #path: string;
   readonly #fd: number;
   readonly #unlock: () => void;
   #last: bigint | undefined;
-  /** The one that was written last. */
+  /** The copy that was written last. */
   #copy = COPIES - 1;
-  /** A copy is not as it was written: it may have been of a later slot than the other one. */
+  /** One copy is corrupt. It may have held a later slot than the other. */
   readonly isDamaged: boolean;
 
   private constructor(path: string, fd: number, unlock: () => void) {
@@ -52,12 +49,12 @@ export class SlotRecord {
     });
   }
 
-  /** `undefined` where nothing is known: no slot up to the present one may be signed for then. */
+  /** `undefined` if unknown, in which case no slot up to the current one may be signed. */
   get last(): bigint | undefined {
     return this.#last;
   }
 
-  /** Remembers a slot; only then may be signed for it. @throws CodedError FORGE_SLOT_SIGNED, FORGE_RECORD_IO */
+  /** Records a slot. It may be signed only after this returns. @throws CodedError FORGE_SLOT_SIGNED, FORGE_RECORD_IO */
   advance(slot: bigint): void {
     if (this.#last !== undefined && slot <= this.#last) {
       const message = `Refusing to sign slot ${slot}: a block was already signed for slot ${this.#last}.`;

@@ -2,25 +2,25 @@ import type { Certificate } from '../../chain/governance.ts';
 import { keyName } from '../../chain/hashes.ts';
 import { refusal } from './refusal.ts';
 
-/** Who makes blocks on whose behalf. Keys are named by their hashes. Never changed: a block makes a new one. */
+/** The delegation state, by key hash. Immutable: a block produces a new one. */
 export interface Delegation {
   readonly active: readonly Mandate[];
   readonly scheduled: readonly Mandate[];
-  /** Who issued a certificate for which epoch: one each. */
+  /** Certificates issued, by issuer and epoch. Only one per pair is allowed. */
   readonly issued: readonly { readonly epoch: bigint; readonly issuer: string }[];
 }
 
 interface Mandate {
   readonly issuer: string;
   readonly delegate: string;
-  /** The slot from which it counts. */
+  /** The slot in which it becomes active. */
   readonly since: bigint;
 }
 
-/** Which rule a certificate breaks: `rule` of the error. */
+/** The `rule` field of a delegation error. */
 export type DelegationRule = 'issuer' | 'epoch' | 'once_an_epoch' | 'once_a_slot' | 'signature';
 
-/** At the start every genesis key speaks for itself, until its certificate is taken up at once. */
+/** Each genesis key starts as its own delegate. The genesis certificates then activate immediately. */
 export function firstDelegation(certificates: ReadonlyMap<string, Certificate>): Delegation {
   const issuers = [...certificates.keys()];
   const scheduled = [...certificates].map(([issuer, { delegate }]) => ({
@@ -32,18 +32,18 @@ export function firstDelegation(certificates: ReadonlyMap<string, Certificate>):
   return activate({ active, scheduled, issued: [] }, 0n, 0n);
 }
 
-/** The genesis key that a delegate speaks for. */
+/** The genesis key that a delegate signs for. */
 export function issuerOf({ active }: Delegation, delegate: string): string | undefined {
   return active.find((mandate) => mandate.delegate === delegate)?.issuer;
 }
 
-/** Whose turn a slot is: the genesis keys take turns, in the order of their names. Blocks of others are valid, too. */
+/** The slot leader: round-robin over the genesis keys, sorted by hash. Blocks from other delegates are still valid. */
 export function leaderAt({ active }: Delegation, slot: bigint): Mandate {
   const keys = [...active].sort((a, b) => (a.issuer < b.issuer ? -1 : 1));
   return keys[Number(slot % BigInt(keys.length))] as Mandate;
 }
 
-/** Takes up what is due at a slot, and forgets what no longer matters. */
+/** Activates the delegations that are due at a slot and prunes obsolete entries. */
 export function activate(delegation: Delegation, slot: bigint, epoch: bigint): Delegation {
   if (delegation.scheduled.length === 0 && delegation.issued.length === 0) return delegation;
   const due = delegation.scheduled.some(({ since }) => since <= slot);
@@ -64,7 +64,7 @@ export function activate(delegation: Delegation, slot: bigint, epoch: bigint): D
   };
 }
 
-/** @param since the slot from which certificates of this block count */
+/** @param since the slot in which this block's certificates become active */
 export function schedule(
   delegation: Delegation,
   certificate: Certificate,

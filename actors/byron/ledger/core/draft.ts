@@ -8,7 +8,7 @@ import { refusal } from './refusal.ts';
 import { applyAgain, applyTransaction } from './transactions.ts';
 import { endorse, type ProposalRule, propose, type Updates, vote } from './updates.ts';
 
-/** Where a draft begins: what time alone has made of the state at a slot. */
+/** The ledger state ticked to a slot. */
 interface Beginning {
   readonly slot: bigint;
   readonly epoch: bigint;
@@ -20,10 +20,7 @@ interface Beginning {
   readonly outputs: OutputChanges;
 }
 
-/**
- * What a block changes, while it is applied or put together. Nothing of the ledger changes. What is added is taken whole, or refused
- * and the draft is as before.
- */
+/** The changes of a block that is being applied or assembled. The ledger itself is not modified. Each addition is atomic. */
 export class Draft {
   readonly slot: bigint;
   readonly outputs: OutputChanges;
@@ -47,7 +44,7 @@ export class Draft {
     return this.#updates;
   }
 
-  /** They are those of the start, whatever is added: updates take effect with an epoch. */
+  /** Constant within a block, because updates take effect only at an epoch boundary. */
   get parameters(): Parameters {
     return this.#updates.parameters;
   }
@@ -58,13 +55,13 @@ export class Draft {
     this.#delegation = schedule(this.#delegation, certificate, epoch, slot + 2n * k, isSigned);
   }
 
-  /** @param unsigned has the witnesses whose signature is not valid. @throws CodedError BYRON_TX_…, BYRON_SIZE */
+  /** @param unsigned the witnesses with invalid signatures @throws CodedError BYRON_TX_…, BYRON_SIZE */
   addTransaction(transaction: Transaction, id: Uint8Array, unsigned: ReadonlySet<object>): void {
     const { addressMagic } = this.#start;
     applyTransaction(this.outputs, transaction, id, { parameters: this.parameters, addressMagic, unsigned });
   }
 
-  /** Adds one that was good in another draft with the same parameters; false if its inputs are gone. */
+  /** Reapplies a transaction that was valid under the same parameters. Returns false if an input is spent. */
   addAgain(transaction: Transaction, id: Uint8Array): boolean {
     return applyAgain(this.outputs, transaction, id);
   }
@@ -84,7 +81,7 @@ export class Draft {
     this.#updates = vote(this.#updates, one, voter, isSigned, this.slot, this.#delegation.active.length);
   }
 
-  /** The block is of a version of the protocol, which says that its maker is ready for it. */
+  /** Records the issuer's endorsement of the block's protocol version. */
   endorse(version: Version, maker: string): void {
     const keys = this.#delegation.active.length;
     this.#updates = endorse(this.#updates, version, maker, this.slot, this.#start.k, keys);

@@ -1,18 +1,18 @@
 import type { Genesis } from '../../chain/genesis.ts';
 import { latin1 } from '../../chain/hashes.ts';
 
-/** An output that nobody spent yet. */
+/** An unspent output. */
 export interface Entry {
   readonly address: Uint8Array;
   readonly lovelace: bigint;
 }
 
-/** Transaction id and index, as the key of a map. */
+/** Encodes a transaction id and an output index as a map key. */
 export function outputKey(transaction: Uint8Array, index: number): string {
   return latin1(transaction) + String.fromCharCode(index);
 }
 
-/** The other way round. */
+/** Decodes such a key. */
 export function outputOf(key: string): { transaction: Uint8Array; index: number } {
   return {
     transaction: new Uint8Array(Buffer.from(key.slice(0, -1), 'latin1')),
@@ -26,10 +26,10 @@ export function genesisOutputs({ entries }: Genesis): Map<string, Entry> {
   );
 }
 
-/** What one block changes of the unspent outputs. They change only when all of it is good. */
+/** One block's changes to the UTxO set. They are committed only if the whole block is valid. */
 export class OutputChanges {
   readonly #before: Map<string, Entry>;
-  /** `undefined` is spent. */
+  /** `undefined` marks a spent output. */
   readonly #changes = new Map<string, Entry | undefined>();
 
   constructor(before: Map<string, Entry>) {
@@ -48,7 +48,7 @@ export class OutputChanges {
     this.#changes.set(key, entry);
   }
 
-  /** Returns what `restore` takes them back with. */
+  /** Applies the changes and returns their undo data. */
   commit(): FormerOutputs {
     if (this.#changes.size === 0) return NOTHING;
     const former = new Map([...this.#changes.keys()].map((key) => [key, this.#before.get(key)]));
@@ -57,7 +57,7 @@ export class OutputChanges {
   }
 }
 
-/** Outputs as they were before a block; `undefined` did not exist. */
+/** The previous values of the outputs that a block changed. `undefined` marks one that did not exist. */
 export type FormerOutputs = ReadonlyMap<string, Entry | undefined>;
 
 const NOTHING: FormerOutputs = new Map();

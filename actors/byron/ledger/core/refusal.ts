@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { ByronErrorCode } from '../../chain/errors.ts';
 
-/** Why a block is refused. */
+/** Creates the error for an invalid block. */
 export function refusal(code: ByronErrorCode, message: string, data: Record<string, unknown> = {}): CodedError {
   return new CodedError(code, message, data);
 }

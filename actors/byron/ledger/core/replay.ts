@@ -3,16 +3,16 @@ import { type Block, decodeBlock } from '../../chain/block.ts';
 import { checkBlocks } from '../../chain/checked-block.ts';
 import type { Ledger } from './ledger.ts';
 
-/** Hashes and signatures are checked for so many blocks at once: more gain little and are held longer. */
+/** Blocks per batch of hashes and signatures. Larger batches gain little and hold more memory. */
 const BATCH = 512;
-/** Or fewer, where they are large. */
+/** Size limit of a batch. */
 const BATCH_BYTES = 8_000_000;
 
 /**
- * Applies stored blocks, in their order, and counts them.
- * @param count of objects that came before: errors name the number
- * @returns the count afterwards
- * @throws CodedError with the reason for which a block is refused; those before it are applied
+ * Applies stored blocks in order.
+ * @param count the number of preceding blocks, for error messages
+ * @returns the new count
+ * @throws CodedError for the first invalid block; the blocks before it stay applied
  */
 export function replay(ledger: Ledger, stored: Iterable<Uint8Array>, count = 0): number {
   let next = count;
@@ -33,7 +33,7 @@ export function replay(ledger: Ledger, stored: Iterable<Uint8Array>, count = 0):
       const { value, done } = blocks.next();
       block = done ? undefined : decodeBlock(value);
     } catch (error) {
-      // First the ones before it: they may be refused themselves.
+      // Apply the preceding blocks first: one of them may be invalid too.
       flush();
       return located(next + 1, undefined, () => {
         throw error;
@@ -49,7 +49,7 @@ export function replay(ledger: Ledger, stored: Iterable<Uint8Array>, count = 0):
   }
 }
 
-/** Names the object in an error about it. */
+/** Adds the block's position to an error. */
 function located<T>(object: number, block: Block | undefined, act: () => T): T {
   try {
     return act();

@@ -52,7 +52,7 @@ const FILE = z.object({
   outputs: z.array(z.tuple([hash, z.int().min(0).max(0xffff), bytes, natural])),
 });
 
-/** A state as JSON: bytes in hex, amounts as text. */
+/** Encodes a state as JSON, with bytes in hex and amounts as strings. */
 export function saveState({ genesis, state }: Pick<Ledger, 'genesis' | 'state'>): string {
   const outputs = [...state.outputs].map(([key, { address, lovelace }]) => {
     const { transaction, index } = outputOf(key);

@@ -1,14 +1,14 @@
-/** Of the last k blocks, one genesis key may sign at most this share; networks of few keys need a larger one. */
+/**
+ * The PBFT signature threshold: the fraction of the last k blocks that one genesis key may sign. Networks with few keys need
+ * more.
+ */
 export const SIGNATURE_SHARE = 0.22;
 
-/**
- * Who signed the last blocks, in a ring: no genesis key may have too many of them. The share is always one of k, even while
- * there are fewer blocks.
- */
+/** A ring buffer of the signers of the last k blocks. The threshold is always a fraction of k, even on a shorter chain. */
 export class Signers {
   readonly #k: number;
   readonly #last: string[];
-  /** Where the oldest one stands once the ring is full. */
+  /** Index of the oldest entry once the ring is full. */
   #oldest = 0;
   readonly #counts = new Map<string, number>();
 
@@ -18,13 +18,13 @@ export class Signers {
     for (const signer of this.#last) this.#change(signer, 1);
   }
 
-  /** How many of the last k blocks would be signed for a key if it were for the next one, too. */
+  /** How many of the last k blocks a key would have signed if it signed the next one. */
   countWith(signer: string): number {
     const leaving = this.#last.length === this.#k ? this.#last[this.#oldest] : undefined;
     return (this.#counts.get(signer) ?? 0) + (leaving === signer ? 0 : 1);
   }
 
-  /** Returns the one that is no longer among the last, if they were k. */
+  /** Returns the signer that left the window, if it was full. */
   add(signer: string): string | undefined {
     this.#change(signer, 1);
     if (this.#last.length < this.#k) {
@@ -38,7 +38,7 @@ export class Signers {
     return left;
   }
 
-  /** Takes the last one back. @param left what `add` returned for it */
+  /** Rolls back the last entry. @param left the result of its `add` */
   remove(left: string | undefined): void {
     const newest = left === undefined ? this.#last.length - 1 : (this.#oldest + this.#k - 1) % this.#k;
     this.#change(this.#last[newest] as string, -1);
@@ -51,7 +51,7 @@ export class Signers {
     this.#oldest = newest;
   }
 
-  /** The oldest one first. */
+  /** Oldest first. */
   list(): string[] {
     return [...this.#last.slice(this.#oldest), ...this.#last.slice(0, this.#oldest)];
   }

@@ -10,18 +10,18 @@ export interface Tip {
   readonly isBoundary: boolean;
 }
 
-/** What a header says of the place of its block. */
+/** The header fields that place a block in the chain. */
 interface Claim {
   readonly magic: number;
   readonly previous: Uint8Array;
   readonly epoch: bigint;
-  /** Absent of a boundary block. */
+  /** Absent for a boundary block. */
   readonly slotInEpoch?: number;
   readonly number: bigint;
 }
 
 /**
- * The slot of a block that may follow the tip, by its header alone.
+ * Checks that a header extends the tip, and returns its absolute slot.
  * @param tip `undefined` before the first block
  * @throws CodedError BYRON_MAGIC, BYRON_PREVIOUS, BYRON_BOUNDARY, BYRON_SLOT, BYRON_BLOCK_NUMBER
  */

@@ -7,7 +7,7 @@ import { LOVELACE_MAX, type Transaction } from '../../chain/transaction.ts';
 import { type Entry, type OutputChanges, outputKey } from './outputs.ts';
 import { refusal } from './refusal.ts';
 
-/** Fees are written in parts of this of a lovelace. */
+/** Fee parameters are scaled by this factor. */
 const FEE_PARTS = 1_000_000_000n;
 const UNKNOWN_BYTES_MAX = 128;
 
@@ -19,8 +19,8 @@ interface Rules {
 }
 
 /**
- * Spends what a transaction spends and adds its outputs. What is checked first decides the reason that is given, and is in the
- * order of the nodes of that time.
+ * Spends a transaction's inputs and adds its outputs. The order of the checks determines the reported error, and matches
+ * Byron-era nodes.
  */
 export function applyTransaction(outputs: OutputChanges, transaction: Transaction, id: Uint8Array, rules: Rules): void {
   const name = toHex(id);
@@ -43,8 +43,8 @@ export function applyTransaction(outputs: OutputChanges, transaction: Transactio
 }
 
 /**
- * Applies a transaction that was good on an earlier state with the same parameters: all that can have changed is that an input is
- * gone. Returns false then, and changes nothing.
+ * Reapplies a transaction that was valid under the same parameters, so only its inputs need checking. Returns false, and
+ * changes nothing, if one is spent.
  */
 export function applyAgain(outputs: OutputChanges, transaction: Transaction, id: Uint8Array): boolean {
   const keys = transaction.inputs.map(({ transaction: from, index }) => outputKey(from, index));
@@ -87,7 +87,7 @@ function checkWitnesses(
   }
 }
 
-/** @param spent an input that is named twice counts once */
+/** @param spent a duplicated input counts once */
 function checkFee(
   { size, outputs }: Transaction,
   spent: ReadonlyMap<string, Entry>,
@@ -131,7 +131,7 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
   }
 }
 
-/** @param place without an index: the attributes are those of the transaction itself */
+/** @param place has no index for the transaction's own attributes */
 function checkUnknown(bytes: number, place: { transaction: string; index?: number }): void {
   if (bytes < UNKNOWN_BYTES_MAX) return;
   const message = `Transaction ${place.transaction} has an attribute map with ${bytes} bytes of unknown attributes.`;

@@ -3,34 +3,34 @@ import type { Proposal, Version, Vote } from '../../chain/governance.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
 import { refusal } from './refusal.ts';
 
-/** Thresholds are written in parts of this. */
+/** Thresholds are scaled by this factor. */
 const WHOLE = 1_000_000_000_000_000n;
 const NAME = /^[ -~]{0,12}$/;
 const SYSTEM = /^[ -~]{0,10}$/;
 
-/** Proposals that change nothing and are in the chain all the same: slots of the network that Cardano tried its releases on. */
+/** Slots of Cardano's staging network whose proposals change nothing but are on the chain anyway. */
 const EMPTY_PROPOSALS: Readonly<Record<number, readonly bigint[]>> = { 633343913: [969_188n, 1_915_231n] };
 
-/** Protocol version, parameters and what is proposed to change them. Never changed: a block makes a new one. */
+/** The update state: protocol version, parameters and pending proposals. Immutable: a block produces a new one. */
 export interface Updates {
   readonly version: Version;
   readonly parameters: Parameters;
   readonly applications: Readonly<Record<string, number>>;
   readonly proposals: readonly Pending[];
-  /** Versions that enough makers of blocks are ready for, the newest first. */
+  /** Versions with enough endorsements, newest first. */
   readonly candidates: readonly Candidate[];
 }
 
 interface Pending {
   readonly id: string;
   readonly slot: bigint;
-  /** `undefined` where the proposal changes nothing of the protocol. */
+  /** `undefined` if the proposal does not change the protocol. */
   readonly protocol: { readonly version: Version; readonly parameters: Parameters } | undefined;
   readonly application: { readonly name: string; readonly version: number } | undefined;
   /** Genesis keys, as in `endorsers`. */
   readonly voters: readonly string[];
   readonly confirmed: bigint | undefined;
-  /** Who made a block of the proposed version since the confirmation became final. */
+  /** Genesis keys that issued a block with the proposed version after its confirmation became stable. */
   readonly endorsers: readonly string[];
 }
 
@@ -40,7 +40,7 @@ interface Candidate {
   readonly parameters: Parameters;
 }
 
-/** Which rule a proposal breaks: `rule` of the error. */
+/** The `rule` field of a proposal error. */
 export type ProposalRule =
   | 'proposer'
   | 'signature'
@@ -56,14 +56,14 @@ export type ProposalRule =
   | 'application_name'
   | 'system_name';
 
-/** The same of a vote. */
+/** The `rule` field of a vote error. */
 export type VoteRule = 'proposal' | 'voter' | 'once' | 'signature';
 
 export function firstUpdates(parameters: Parameters): Updates {
   return { version: [0, 0, 0], parameters, applications: {}, proposals: [], candidates: [] };
 }
 
-/** At the first slot of an epoch: the newest candidate that is old enough takes effect, and all else is void. */
+/** At an epoch boundary, adopts the newest stable candidate and discards all other proposals. */
 export function adopt(updates: Updates, firstSlot: bigint, k: bigint): Updates {
   const due = updates.candidates.find(({ slot }) => slot + 4n * k <= firstSlot);
   if (due === undefined) return updates;
@@ -71,7 +71,7 @@ export function adopt(updates: Updates, firstSlot: bigint, k: bigint): Updates {
   return { version, parameters, applications: updates.applications, proposals: [], candidates: [] };
 }
 
-/** @param magic of the network. @throws CodedError BYRON_PROPOSAL */
+/** @param magic the protocol magic @throws CodedError BYRON_PROPOSAL */
 export function propose(
   updates: Updates,
   proposal: Proposal,
@@ -123,10 +123,7 @@ function applicationChange(updates: Updates, proposal: Proposal): Pending['appli
   return { name, version };
 }
 
-/**
- * @param voter the genesis key that the vote counts for; `undefined`: there is none
- * @throws CodedError BYRON_VOTE
- */
+/** @param voter the genesis key that the vote counts for, if any @throws CodedError BYRON_VOTE */
 export function vote(
   updates: Updates,
   { proposal }: Vote,
@@ -153,7 +150,7 @@ export function vote(
   return replace({ ...updates, applications }, { ...pending, voters, confirmed });
 }
 
-/** A block of a version says that its maker is ready for it; proposals that waited for too long are dropped. */
+/** Records a block's endorsement of its protocol version, and drops expired proposals. */
 export function endorse(
   updates: Updates,
   version: Version,

@@ -18,10 +18,10 @@ export function keyOf({ host, port }: PeerAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** From where an address can be dialled: 0 its own machine, 1 the same private network, 2 anywhere. */
+/** The scope of an address: 0 loopback, 1 private, 2 public. */
 export type Reach = 0 | 1 | 2;
 
-/** `undefined` if there is no peer behind it: a group of machines, or one that every machine has for itself. */
+/** `undefined` for an address that cannot be a peer, such as a multicast or link-local one. */
 export function reachOf(host: string): Reach | undefined {
   return host.includes(':') ? reachOfGroups(groupsOf(host)) : reachOfOctets(host.split('.').map(Number));
 }
@@ -42,7 +42,7 @@ function reachOfGroups(groups: readonly number[]): Reach | undefined {
   return first >> 13 === 1 ? 2 : undefined;
 }
 
-/** The eight numbers of an IPv6 address, of which "::" leaves zeros out. */
+/** The eight groups of an IPv6 address, with "::" expanded. */
 export function groupsOf(host: string): number[] {
   const [left = '', right = ''] = host.split('::');
   const numbers = (part: string): number[] =>
@@ -52,7 +52,7 @@ export function groupsOf(host: string): number[] {
   return [...before, ...new Array<number>(Math.max(0, 8 - before.length - after.length)).fill(0), ...after];
 }
 
-/** An IPv4 address as a socket names it that also takes IPv6. */
+/** Strips the prefix of an IPv4-mapped address. */
 export function plainHost(host: string): string {
   return host.replace(/^::ffff:(?=\d+\.)/, '');
 }

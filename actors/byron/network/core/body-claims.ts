@@ -1,16 +1,16 @@
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { OfferedHeader } from './header.ts';
 
-/** Who sends nothing for so long loses its blocks to the next peer that has them. */
+/** A peer that sends nothing for this long loses its blocks to another peer. */
 export const STALL_ms = 10_000;
 
-/** Who fetches which block, so that none is asked for twice unless a peer stalls. */
+/** Tracks which peer is fetching which block, so that a block is requested twice only after a stall. */
 export class BodyClaims<P> {
   readonly #takers = new Map<string, P>();
-  /** When each last sent a block. */
+  /** When each peer last sent a block. */
   readonly #progress_ms = new Map<P, number>();
 
-  /** Takes the first of these blocks that nobody else fetches, up to one that somebody does. */
+  /** Assigns these blocks to the peer, up to the first one that another peer is fetching. */
   take(peer: P, blocks: readonly OfferedHeader[], now_ms: number): readonly OfferedHeader[] {
     const isFree = ({ point }: OfferedHeader): boolean => {
       const taker = this.#takers.get(toHex(point.hash));
@@ -27,7 +27,7 @@ export class BodyClaims<P> {
     this.#progress_ms.set(peer, now_ms);
   }
 
-  /** The peer fetches nothing more of what it took. */
+  /** Releases all blocks assigned to the peer. */
   release(peer: P): void {
     for (const [hash, taker] of this.#takers) if (taker === peer) this.#takers.delete(hash);
     this.#progress_ms.delete(peer);

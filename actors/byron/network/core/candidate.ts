@@ -2,7 +2,7 @@ import type { Point } from '../../storage/protocol.ts';
 import type { OfferedHeader } from './header.ts';
 import { isSamePoint } from './protocols/point.ts';
 
-/** The chain of one peer, behind the last block of it that this node has. */
+/** A peer's candidate chain: its headers after the last block that this node has. */
 export class Candidate {
   #after: Point;
   #headers: OfferedHeader[] = [];
@@ -11,7 +11,7 @@ export class Candidate {
     this.#after = intersection;
   }
 
-  /** A block that is stored here. */
+  /** The stored block that the headers extend. */
   get after(): Point {
     return this.#after;
   }
@@ -24,15 +24,16 @@ export class Candidate {
     this.#headers.push(header);
   }
 
-  /** The peer left its chain at this point. */
+  /** The peer rolled back to this point. */
   rollBack(point: Point): void {
     const kept = this.#headers.findIndex((header) => isSamePoint(header.point, point));
     this.#headers = this.#headers.slice(0, kept + 1);
-    // It lies before what is missing here: all up to it is stored, or the peer gave another chain in the beginning.
+    // The point precedes all missing blocks: either everything up to it is stored, or the peer's initial intersection was on
+    // another chain.
     if (kept < 0) this.#after = point;
   }
 
-  /** The block of this header is stored now, and all before it. */
+  /** This block and its ancestors are now stored. */
   stored({ point }: OfferedHeader): void {
     const at = this.#headers.findIndex((header) => isSamePoint(header.point, point));
     if (at < 0) return;

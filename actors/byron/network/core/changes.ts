@@ -1,9 +1,9 @@
-/** Lets many wait for the next change of something, without missing one that comes while they look. */
+/** Lets many tasks wait for the next change without missing one that happens while they read. */
 export class Changes {
   #count = 0;
   #waiting: (() => void)[] = [];
 
-  /** Look at this before the thing itself, and give it to `after`. */
+  /** Read this before reading the state, and pass it to `after`. */
   get count(): number {
     return this.#count;
   }

@@ -1,10 +1,10 @@
 import type { OfferedHeader } from './header.ts';
 
-/** Blocks that are asked for with one request: what arrives together is checked together. */
+/** Blocks per request. Blocks that arrive together are verified together. */
 const RANGE_BLOCKS = 500;
 const RANGE_BYTES = 2_000_000;
 
-/** Cuts a run of blocks into ranges. @param k some servers end a range after k + 1 blocks */
+/** Splits consecutive blocks into ranges. @param k some servers end a range after k + 1 blocks */
 export function rangesOf(run: readonly OfferedHeader[], k: number): readonly (readonly OfferedHeader[])[] {
   const ranges: OfferedHeader[][] = [];
   const most = Math.min(RANGE_BLOCKS, k + 1);

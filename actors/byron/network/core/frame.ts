@@ -3,11 +3,11 @@ import { peerFault } from './fault.ts';
 
 /** Time (µs), mode and protocol, length. */
 const HEADER_BYTES = 8;
-/** What is put into one frame: so much of one protocol goes before another has its turn. */
+/** Payload per frame: what one mini-protocol sends before the next gets its turn. */
 export const FRAME_PAYLOAD_BYTES = 12_288;
 const FROM_RESPONDER = 0x8000;
 
-/** Who sends in a conversation: the one that opened it, or the other. */
+/** The sender's role in the mini-protocol. */
 export type Side = 'initiator' | 'responder';
 
 export interface Frame {
@@ -16,7 +16,7 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** @param time_us any clock's: only its low 32 bits are sent */
+/** @param time_us from any clock; only the low 32 bits are sent */
 export function encodeFrame({ protocol, from, payload }: Frame, time_us: number): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + payload.length);
   const view = new DataView(bytes.buffer);
@@ -27,7 +27,7 @@ export function encodeFrame({ protocol, from, payload }: Frame, time_us: number)
   return bytes;
 }
 
-/** Puts frames together from the pieces in which they arrive. */
+/** Reassembles frames from socket chunks. */
 export class FrameReader {
   #rest: Uint8Array = new Uint8Array();
 
@@ -36,7 +36,7 @@ export class FrameReader {
     return this.#rest.length > 0;
   }
 
-  /** The frames that end in this piece. @throws PEER_PROTOCOL */
+  /** Yields the frames that this chunk completes. @throws PEER_PROTOCOL */
   *push(piece: Uint8Array): Generator<Frame> {
     const bytes = this.#rest.length === 0 ? piece : join(this.#rest, piece);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -4,19 +4,19 @@ import { digest } from '../../chain/hashes.ts';
 import type { KindedHeader, Point } from '../../storage/protocol.ts';
 import { readHeader } from './protocols/chain-sync.ts';
 
-/** Where a block stands on its chain. */
+/** A block's position in its chain. */
 export interface Place {
   readonly point: Point;
   readonly blockNumber: bigint;
 }
 
-/** A header that a peer offers. The rules are storage's. */
+/** A header from a peer. Storage validates it. */
 export interface OfferedHeader extends KindedHeader, Place {
-  /** Of its block, as the peer says; some say 0. */
+  /** The block size that the peer announced. Some peers send 0. */
   readonly size: number;
 }
 
-/** @param content as chain-sync carries it @param k epochs have ten times as many slots */
+/** @param content the chain-sync encoding @param k an epoch has 10k slots */
 export function readOffered(content: Uint8Array, k: number): OfferedHeader {
   const offered = readHeader(content);
   return { ...offered, ...placeOf(decodeHeader(offered.kind, offered.header), k) };
@@ -27,7 +27,7 @@ export function placeOf({ isBoundary, bytes, epoch, slotInEpoch, number }: Heade
   return { point: { slot, hash: digest(hashedHeader(isBoundary, bytes)) }, blockNumber: number };
 }
 
-/** True if a block, a pair of its kind and itself, has this header. */
+/** True if the stored block, [kind, block], has this header. */
 export function hasHeader(block: Uint8Array, { kind, header }: KindedHeader): boolean {
   const { isBoundary, bytes } = headerOf(block);
   return isBoundary === (kind === 0) && equalBytes(bytes, header);

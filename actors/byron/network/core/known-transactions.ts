@@ -3,7 +3,7 @@ import { LruMap } from '../../../../wasm/lru.ts';
 
 const REMEMBERED = 10_000;
 
-/** Which transactions need not be fetched: those that this node has or had, and those that a peer is just sending. */
+/** Transactions that need not be fetched: those already seen, and those in flight from another peer. */
 export class KnownTransactions {
   readonly #seen = new LruMap<string, true>(REMEMBERED);
   readonly #coming = new Map<string, Promise<void>>();
@@ -13,8 +13,8 @@ export class KnownTransactions {
   }
 
   /**
-   * Fetches those of the transactions that are new here, while others who are offered them wait.
-   * @param work is not called if there are none
+   * Fetches the offered transactions that are new. Other peers that offer them wait for the result.
+   * @param work not called if none is new
    */
   async fetchNew<T extends { readonly id: Uint8Array }>(
     offered: readonly T[],
@@ -22,13 +22,13 @@ export class KnownTransactions {
   ): Promise<void> {
     const coming = (): Promise<void> | undefined =>
       offered.map(({ id }) => this.#coming.get(toHex(id))).find((one) => one !== undefined);
-    // Whoever waited, too, may be sending them by now.
+    // Another waiter may have started fetching them in the meantime.
     for (let other = coming(); other; other = coming()) await other;
     const fresh = offered.filter(({ id }) => this.#seen.get(toHex(id)) === undefined);
     if (fresh.length === 0) return;
     const keys = fresh.map(({ id }) => toHex(id));
     const done = work(fresh);
-    // Who waits only wants to know when it is over.
+    // Waiters need only the completion, not the error.
     const over = done.catch(() => undefined);
     for (const key of keys) this.#coming.set(key, over);
     try {

@@ -1,28 +1,28 @@
 import { peerFault } from './fault.ts';
 
-/** Arrays, maps and tags inside each other; a transaction has less than half as many. */
+/** Maximum nesting of arrays, maps and tags. Real transactions use less than half of it. */
 const DEPTH_MAX = 32;
 const FIRST_BYTES = 1_024;
 const KEPT_BYTES = 65_536;
 const BREAK = 0xff;
 const INDEFINITE = 31;
-/** Elements that are still to come of a list whose length nobody said. */
+/** The remaining count of an indefinite-length item. */
 const UNTIL_BREAK = -1;
 
 /**
- * Cuts a stream into messages: each is one CBOR value, and begins and ends anywhere in a frame. Every byte is looked at once,
- * in however many pieces a message comes.
+ * Splits a stream into messages. Each is one CBOR value and may start or end anywhere in a frame. Every byte is scanned
+ * once, however it is chunked.
  */
 export class MessageCutter {
   #bytes = new Uint8Array(FIRST_BYTES);
-  /** Where the message begins that is looked at, how far it was looked at, and where the data ends. */
+  /** Offsets of the current message, the scan position and the end of the data. */
   #start = 0;
   #at = 0;
   #end = 0;
-  /** How many values are missing in each list that is open. */
+  /** Values remaining in each open container. */
   readonly #open: number[] = [];
 
-  /** Bytes that came and were not taken. */
+  /** Bytes received but not consumed. */
   get waitingBytes(): number {
     return this.#end - this.#start;
   }
@@ -33,10 +33,10 @@ export class MessageCutter {
     this.#end += piece.length;
   }
 
-  /** The next message, if all of it is there. @throws PEER_PROTOCOL if it is longer than `maxBytes`, or no CBOR */
+  /** Returns the next complete message, if any. @throws PEER_PROTOCOL if it exceeds `maxBytes` or is not CBOR */
   next(maxBytes: number): Uint8Array | undefined {
     const isWhole = this.#scan();
-    // A string may end far behind what is there.
+    // A string may end far beyond the received data.
     if (this.#at - this.#start > maxBytes) throw peerFault(`a message of more than ${maxBytes} bytes`);
     if (!isWhole) return undefined;
     const message = this.#bytes.slice(this.#start, this.#at);
@@ -44,7 +44,7 @@ export class MessageCutter {
     return message;
   }
 
-  /** Goes on until the message ends (true) or the data does. */
+  /** Scans to the end of the message (true) or of the data (false). */
   #scan(): boolean {
     if (this.#open.length === 0 && this.#at > this.#start) return this.#at <= this.#end;
     while (this.#at < this.#end) {
@@ -54,7 +54,7 @@ export class MessageCutter {
     return false;
   }
 
-  /** Passes over the head of one value, and over all of a string. False if the head is cut off. */
+  /** Skips one value's header, or a whole string. Returns false if the header is incomplete. */
   #value(): boolean {
     const first = this.#bytes[this.#at] as number;
     if (first === BREAK) {
@@ -89,7 +89,7 @@ export class MessageCutter {
     this.#open.push(values);
   }
 
-  /** A value ended, and with it every list of which it was the last. */
+  /** Completes a value, and every container in which it was the last. */
   #ended(): void {
     for (let last = this.#open.length - 1; last >= 0; last--) {
       const missing = this.#open[last] as number;
@@ -106,7 +106,7 @@ export class MessageCutter {
     if (this.#end + length <= this.#bytes.length) return;
     const waiting = this.#bytes.subarray(this.#start, this.#end);
     const needed = waiting.length + length;
-    // At least half of it is free then, or each piece would move all that waits. What one large message took is given back.
+    // Keep at least half of the buffer free, or every chunk would move all pending data. Shrink it after a large message.
     const fits = needed * 2 <= this.#bytes.length && this.#bytes.length <= KEPT_BYTES;
     const target = fits ? this.#bytes : new Uint8Array(Math.max(FIRST_BYTES, needed * 2));
     target.set(waiting);

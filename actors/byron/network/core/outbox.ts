@@ -7,9 +7,9 @@ interface Queue {
   bytes: number;
 }
 
-/** What waits to be sent. The protocols take turns, a frame each, so that a long answer holds up nobody else's. */
+/** The egress queue. Mini-protocols send one frame each in round-robin order, so a long response does not block the others. */
 export class Outbox {
-  /** Only those that have something, in the order of their turns. */
+  /** The non-empty queues, in round-robin order. */
   readonly #queues = new Map<string, Queue>();
 
   push(protocol: number, from: Side, bytes: Uint8Array): void {
@@ -20,7 +20,7 @@ export class Outbox {
     this.#queues.set(key, queue);
   }
 
-  /** Bytes of one side of a protocol that wait. */
+  /** Bytes queued for one side of a mini-protocol. */
   waitingBytes(protocol: number, from: Side): number {
     return this.#queues.get(keyOf(protocol, from))?.bytes ?? 0;
   }

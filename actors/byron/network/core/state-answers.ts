@@ -9,18 +9,15 @@ const DAY_ms = 86_400_000;
 const PICOSECONDS_PER_ms = 1_000_000_000n;
 const NULL = Uint8Array.of(0xf6);
 
-/** What the genesis says of time. */
+/** The time parameters of the genesis file. */
 export interface Calendar {
   readonly start_ms: number;
   readonly slot_ms: number;
-  /** Blocks that can be taken back: an epoch has ten times as many slots. */
+  /** The security parameter. An epoch has 10k slots. */
   readonly k: number;
 }
 
-/**
- * The result of a query of a local client. This era knows no query for balances: wallets follow the chain.
- * @throws PEER_PROTOCOL
- */
+/** Answers a local state query. Byron has no balance query, so wallets follow the chain. @throws PEER_PROTOCOL */
 export function answerQuery(query: Uint8Array, tip: Tip, calendar: Calendar): Uint8Array {
   const reader = new Reader(query);
   const length = reader.array();
@@ -32,7 +29,7 @@ export function answerQuery(query: Uint8Array, tip: Tip, calendar: Calendar): Ui
   throw unknown();
 }
 
-/** Of the ledger, which may be that of another era, or of eras as such. */
+/** A ledger query, possibly for another era, or a hard fork query. */
 function answerBlockQuery(reader: Reader, calendar: Calendar): Uint8Array {
   reader.record(2);
   const kind = reader.small();
@@ -51,7 +48,7 @@ function systemStart({ start_ms }: Calendar): Uint8Array {
   return record(uint(year), uint(day), uint(BigInt(start_ms % DAY_ms) * PICOSECONDS_PER_ms));
 }
 
-/** One era without an end: where it begins, how long epochs and slots are, how far ahead that is certain. */
+/** A single unbounded era: its start, epoch size, slot length and safe zone. */
 function eraHistory({ slot_ms, k }: Calendar): Uint8Array {
   const begin = record(uint(0), uint(0), uint(0));
   const certain = record(uint(0), uint(2 * k), record(uint(0)));

@@ -5,7 +5,7 @@ const port = z.int().min(1).max(65_535);
 const place = z.object({ address: z.string().min(1), port });
 const count = z.int().min(0).max(1_000);
 
-/** Of today's nodes. */
+/** The current topology format. */
 const ROOTS = z.object({
   localRoots: z
     .array(
@@ -22,23 +22,23 @@ const ROOTS = z.object({
   bootstrapPeers: z.array(place).nullish(),
 });
 
-/** Of the nodes of 2019. */
+/** The 2019 topology format. */
 const PRODUCERS = z.object({
   Producers: z.array(z.object({ addr: z.string().min(1), port, valency: count.default(1) })),
 });
 
-/** Where a peer is, by the name or address that an operator wrote. */
+/** A peer's host name or IP address, and its port, as configured. */
 export interface Place {
   readonly address: string;
   readonly port: number;
 }
 
-/** Peers of the operator's, of which so many are to be followed, and so many connected. */
+/** A group of local roots, with its hot and warm valencies. */
 interface LocalGroup {
   readonly places: readonly Place[];
   readonly hot: number;
   readonly warm: number;
-  /** Whether others may be told of them. */
+  /** Whether they may be shared with other peers. */
   readonly advertise: boolean;
 }
 
@@ -47,7 +47,7 @@ export interface Topology {
   readonly public: readonly Place[];
 }
 
-/** @param text a topology file, old or new @throws TOPOLOGY_INVALID */
+/** @param text a topology file in either format @throws TOPOLOGY_INVALID */
 export function readTopology(text: string): Topology {
   const json = parse(text);
   if (typeof json === 'object' && json !== null && 'Producers' in json) {

@@ -1,10 +1,10 @@
 import type { Point } from '../../storage/protocol.ts';
 import { isSamePoint, ORIGIN } from './protocols/point.ts';
 
-/** More blocks than any network of this era can take back. */
+/** More than the maximum rollback of any Byron network. */
 const REMEMBERED = 2_200;
 
-/** Where somebody was on a chain: what it needs to go on after a break, or on another branch. */
+/** A follower's recent points, used to find an intersection after a reconnect or a fork. */
 export class Trail {
   #points: Point[];
 
@@ -21,13 +21,13 @@ export class Trail {
     if (this.#points.length > 2 * REMEMBERED) this.#points = this.#points.slice(-REMEMBERED);
   }
 
-  /** Goes back to a point; one that is not remembered lies before all that are. */
+  /** Rolls back to a point. An unknown point precedes all stored ones. */
   rollBack(point: Point): void {
     const kept = this.#points.findLastIndex((one) => isSamePoint(one, point));
     this.#points = kept < 0 ? [point] : this.#points.slice(0, kept + 1);
   }
 
-  /** Points to go on from: dense at the end, then further and further apart. */
+  /** Intersection candidates: dense near the tip, then increasingly sparse. */
   checkpoints(): Point[] {
     const points: Point[] = [];
     for (let [back, next] = [1, 2]; back <= this.#points.length; [back, next] = [next, back + next]) {

@@ -17,14 +17,14 @@ import { serveState } from './serve/state-query.ts';
 import { serveMempool } from './serve/tx-monitor.ts';
 import type { Shared } from './shared.ts';
 
-/** Wallets and explorers of one machine; more is a mistake in a loop. */
+/** Enough for the wallets and explorers of one machine. More suggests a client that leaks connections. */
 const MAX_CLIENTS = 128;
-/** Linux takes 107 bytes, macOS 103. */
+/** Linux allows 107 bytes, macOS 103. */
 const MAX_PATH_BYTES = 103;
-/** The owner and his group. */
+/** Owner and group. */
 const MODE = 0o660;
 
-/** Serves programs on this machine over a unix socket. */
+/** Serves local clients over a Unix socket. */
 export class Clients {
   readonly #path: string;
   readonly #offer: Offer;
@@ -95,7 +95,7 @@ export class Clients {
   }
 }
 
-/** Removes a socket that a killed node left. */
+/** Removes a stale socket left by a killed node. */
 async function makeRoom(path: string): Promise<void> {
   if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
     throw unusable(
@@ -120,7 +120,7 @@ function isAnswering(path: string): Promise<boolean> {
       socket.destroy();
       resolve(true);
     });
-    // Of another user: somebody may be there.
+    // Another user's socket may be in use.
     socket.on('error', (error) => resolve(hasCode(error, 'EACCES')));
   });
 }

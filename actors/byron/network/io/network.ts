@@ -29,7 +29,7 @@ export interface Environment {
   readonly metrics: Registry;
 }
 
-/** Other nodes on one side, programs on this machine on the other; the chain is storage's. */
+/** Wires up the node-to-node and node-to-client servers. Storage owns the chain. */
 export class Network {
   readonly #peers: Peers;
   readonly #clients: Clients | undefined;
@@ -41,7 +41,7 @@ export class Network {
     this.#storage = storage;
   }
 
-  /** @throws BYRON_GENESIS, TOPOLOGY_INVALID, PORT_BUSY, SOCKET_BUSY and what else hinders listening */
+  /** @throws BYRON_GENESIS, TOPOLOGY_INVALID, PORT_BUSY, SOCKET_BUSY and other listen errors */
   static async listen({ network: config, genesis: text }: NetworkStart, environment: Environment): Promise<Network> {
     const { clock, random, log } = environment;
     const genesis = readGenesis(text);
@@ -79,7 +79,7 @@ export class Network {
     return new Network(peers, clients, storage);
   }
 
-  /** Begins to dial. */
+  /** Starts dialling. */
   start(): void {
     this.#peers.start();
   }
@@ -94,7 +94,7 @@ export class Network {
     this.#storage.mempool.ring();
   }
 
-  /** Storage was replaced: whoever waits for something of it looks again. */
+  /** Storage restarted, so all waiting tasks must check again. */
   storageReplaced(): void {
     this.#storage.replaced();
   }

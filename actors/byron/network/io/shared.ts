@@ -7,7 +7,7 @@ import type { Calendar } from '../core/state-answers.ts';
 import type { NetworkMetrics } from '../metrics.ts';
 import type { StorageLink } from './storage-link.ts';
 
-/** What the conversations with all peers share. */
+/** The state shared by all connections. */
 export interface Shared {
   readonly storage: StorageLink;
   readonly calendar: Calendar;
@@ -15,7 +15,7 @@ export interface Shared {
   readonly random: Random;
   readonly metrics: NetworkMetrics;
   readonly transactions: KnownTransactions;
-  /** Which peer fetches which block, and when that changed. */
+  /** Block assignments, and a notifier for changes to them. */
   readonly claims: BodyClaims<object>;
   readonly claimed: Changes;
 }

@@ -8,21 +8,21 @@ import type { MempoolItem, StorageProtocol, Verdict } from '../../storage/protoc
 import { Changes } from '../core/changes.ts';
 import { rest } from './wait.ts';
 
-/** A storage that is replaced is back by then. */
+/** Longer than a restart of storage. */
 const PATIENCE_ms = 30_000;
 const PASSING = ['ACTOR_RESTARTED', 'MAILBOX_FULL'];
 
 type Asks = StorageProtocol['ask'];
 
-/** The chain and the mempool of this node, for all conversations. Connections outlive a restart of storage: questions wait for it. */
+/** The connections' client of the storage actor. Requests wait through a storage restart, so connections survive it. */
 export class StorageLink {
   readonly #peer: Peer<StorageProtocol>;
   readonly #clock: Clock;
   readonly #random: Random;
-  /** Of the chosen chain. */
+  /** Notified when the selected chain changes. */
   readonly chain = new Changes();
   readonly mempool = new Changes();
-  /** Lives of storage: the tickets of a mempool are of one of them. */
+  /** Counts storage restarts. Mempool tickets are valid only within one instance. */
   #lives = 1;
 
   constructor(peer: Peer<StorageProtocol>, clock: Clock, random: Random) {
@@ -54,7 +54,7 @@ export class StorageLink {
     }
   }
 
-  /** Offers items to the mempool, and while that is full waits for as long as somebody wants to know. */
+  /** Submits items to the mempool, and retries while it is full and the caller is still connected. */
   async submit(items: MempoolItem[], isWanted: () => boolean): Promise<readonly Verdict[]> {
     for (;;) {
       const { verdicts } = await this.ask('submit', { items, wait: true });

@@ -1,11 +1,11 @@
-/** Where the bytes of a block are. */
+/** A block's location on disk. */
 export interface Place {
   readonly file: number;
   readonly offset: number;
   readonly size: number;
 }
 
-/** A block that may still become part of the chain, or be taken back. Hashes are kept as short strings: keys of maps. */
+/** A volatile block. Its hashes are short strings, for use as map keys. */
 export interface BranchBlock {
   readonly hash: string;
   readonly previous: string;
@@ -16,13 +16,13 @@ export interface BranchBlock {
   readonly place: Place;
 }
 
-/** Whether a chain that ends with one block is chosen over one that ends with the other. */
+/** Whether the chain that ends in one block is preferred to the chain that ends in the other. */
 export function isBetter(one: Pick<BranchBlock, 'number' | 'isBoundary'>, other: typeof one | undefined): boolean {
   if (other === undefined || one.number > other.number) return true;
   return one.number === other.number && one.isBoundary && !other.isBoundary;
 }
 
-/** All blocks that are not final, as they follow each other. Some may wait for one that is missing. */
+/** The tree of volatile blocks. Some may be waiting for a missing parent. */
 export class Branches {
   readonly #blocks = new Map<string, BranchBlock>();
   readonly #followers = new Map<string, BranchBlock[]>();
@@ -42,7 +42,7 @@ export class Branches {
     else followers.push(block);
   }
 
-  /** The ends of all branches that go on from these blocks, or end with them; the best ones first, of equal ones the elder. */
+  /** The tips of all branches through these blocks, best first, and oldest first among equals. */
   ends(from: Iterable<string>): BranchBlock[] {
     const ends: BranchBlock[] = [];
     const seen = new Set<string>();
@@ -58,7 +58,7 @@ export class Branches {
     return ends.sort((a, b) => (isBetter(a, b) ? -1 : isBetter(b, a) ? 1 : cameBefore(a, b)));
   }
 
-  /** The blocks up to this one, from behind the last that `isBase`; `undefined` where one between them is missing. */
+  /** The path from the last block that `isBase` (exclusive) to this one, or `undefined` if it has a gap. */
   pathTo(end: BranchBlock, isBase: (hash: string) => boolean): BranchBlock[] | undefined {
     const path: BranchBlock[] = [];
     for (let block: BranchBlock | undefined = end; block !== undefined; block = this.#blocks.get(block.previous)) {
@@ -68,7 +68,7 @@ export class Branches {
     return undefined;
   }
 
-  /** Removes a block that is not valid, and all that follow it. Returns them. */
+  /** Removes an invalid block and its descendants, and returns them. */
   prune(hash: string): BranchBlock[] {
     const removed: BranchBlock[] = [];
     const open = [hash];
@@ -81,7 +81,7 @@ export class Branches {
     return removed;
   }
 
-  /** Removes blocks of earlier slots, as far as none that came before them is of a later one. Returns them. */
+  /** Removes blocks of earlier slots in arrival order, stopping at the first later one. Returns them. */
   forgetBefore(slot: bigint): BranchBlock[] {
     const removed: BranchBlock[] = [];
     for (const block of this.#blocks.values()) {

@@ -4,14 +4,14 @@ import { latin1 } from '../../chain/hashes.ts';
 const ENTRY_BYTES = 56;
 const HASH_AT = 16;
 const SLOT_AT = 48;
-/** Behind `82 kind 83`. */
+/** The header follows the bytes `82 kind 83`. */
 const HEADER_OFFSET = 3;
 const VERSION = 1;
-/** The room for entries doubles when it is used up. */
+/** Initial capacity, which doubles when full. */
 const FIRST_ENTRIES = 64;
 const OFFSET_BYTES = 4;
 
-/** What an index says of a block. */
+/** An index entry. */
 export interface IndexedBlock {
   readonly isBoundary: boolean;
   readonly slot: bigint;
@@ -22,12 +22,12 @@ export interface IndexedBlock {
 }
 
 /**
- * Where the blocks of one epoch lie in their file, in the form that nodes of this network keep it: a secondary index with an entry for
- * each block, and a primary one that finds these by slot.
+ * The index of one chunk, in cardano-node's format: a secondary index with an entry per block, and a primary index from
+ * slots to those entries.
  */
 export class ChunkIndex {
   readonly epoch: bigint;
-  /** In an epoch. */
+  /** Slots per epoch. */
   readonly slots: number;
   #entries: Buffer;
   #count = 0;
@@ -39,7 +39,10 @@ export class ChunkIndex {
     this.#entries = Buffer.alloc(FIRST_ENTRIES * ENTRY_BYTES);
   }
 
-  /** Reads a secondary index; `undefined` where it is damaged. The block file tells whether it begins with a boundary block. */
+  /**
+   * Reads a secondary index, or returns `undefined` if it is corrupt. The chunk file tells whether it starts with a boundary
+   * block.
+   */
   static read(epoch: bigint, slots: number, secondary: Uint8Array, hasBoundary: boolean): ChunkIndex | undefined {
     if (secondary.length % ENTRY_BYTES !== 0) return undefined;
     const index = new ChunkIndex(epoch, slots);
@@ -84,7 +87,7 @@ export class ChunkIndex {
     return Number(this.#entries.readBigUInt64BE(position * ENTRY_BYTES));
   }
 
-  /** The position of a block; `undefined` where there is none of this slot and hash. */
+  /** The position of the block with this slot and hash, if any. */
   find(slot: bigint, hash: Uint8Array): number | undefined {
     let low = 0;
     for (let high = this.#count; low < high; ) {
@@ -99,20 +102,20 @@ export class ChunkIndex {
     return undefined;
   }
 
-  /** Forgets blocks from a position on. */
+  /** Truncates the index to `count` blocks. */
   cut(count: number): void {
     this.#count = count;
     this.#hasBoundary &&= count > 0;
   }
 
-  /** The file of the secondary index, or what it gains with the blocks from a position on. */
+  /** Encodes the secondary index, from a position on. */
   secondary(from = 0): Uint8Array {
     return this.#entries.subarray(from * ENTRY_BYTES, this.#count * ENTRY_BYTES);
   }
 
   /**
-   * The file of the primary index once the epoch is over: a version, and for each slot, the boundary block being one of its own before them,
-   * where its entry in the secondary one begins.
+   * Encodes the primary index of a finished epoch: a version, then the secondary index offset for each slot. The boundary
+   * block has its own slot before the others.
    */
   primary(): Uint8Array {
     const table = Buffer.alloc(1 + OFFSET_BYTES * (this.slots + 2));
@@ -124,12 +127,12 @@ export class ChunkIndex {
     return table;
   }
 
-  /** How much of the primary index is written while the epoch lasts: it ends after the last block. */
+  /** Length of the primary index during the epoch: it ends after the last block. */
   get openPrimaryBytes(): number {
     return placeAt(this.#count === 0 ? 1 : this.#place(this.#count - 1) + 2);
   }
 
-  /** Blocks lie in the order of their slots, which are those of the epoch. */
+  /** Checks that the slots are ascending and within the epoch. */
   #isSound(): boolean {
     let last = -1;
     for (let i = 0; i < this.#count; i++) {
@@ -140,7 +143,7 @@ export class ChunkIndex {
     return true;
   }
 
-  /** Of a block in the primary index. */
+  /** A block's slot in the primary index. */
   #place(position: number): number {
     return this.#isBoundary(position) ? 0 : Number(this.#slotOf(position) - this.epoch * BigInt(this.slots)) + 1;
   }

@@ -3,16 +3,16 @@ import type { Entry, FormerOutputs } from '../../ledger/core/outputs.ts';
 import { Signers } from '../../ledger/core/signers.ts';
 
 /**
- * What a ledger was some blocks ago, to be read in pieces while it goes on: it has the outputs of today, and beside them what
- * those were that have changed since.
+ * A view of a past ledger state that can be read incrementally while the ledger advances. It overlays the current UTxO set
+ * with the old values of the outputs that have changed.
  */
 export class FormerState {
-  /** Without outputs. */
+  /** The state without its UTxO set. */
   readonly state: LedgerState;
   readonly #today: ReadonlyMap<string, Entry>;
   readonly #changed = new Map<string, Entry | undefined>();
 
-  /** @param undos of the blocks since then, the oldest first */
+  /** @param undos the undo data of the blocks since then, oldest first */
   constructor(now: LedgerState, undos: readonly Undo[], k: number) {
     const { tip, delegation, updates } = undos[0]?.before ?? now;
     const left = undos.flatMap((undo) => undo.left ?? []);
@@ -24,12 +24,12 @@ export class FormerState {
     for (const { outputs } of undos) this.note(outputs);
   }
 
-  /** Must be told of every block that is applied while this is read. */
+  /** Must be called for every block that is applied while this view is read. */
   note(outputs: FormerOutputs): void {
     for (const [key, entry] of outputs) if (!this.#changed.has(key)) this.#changed.set(key, entry);
   }
 
-  /** Outputs of then; one may come twice if it changes meanwhile. */
+  /** The outputs of the past state. One that changes during iteration may be yielded twice. */
   *outputs(): Generator<readonly [string, Entry]> {
     for (const one of this.#today) if (!this.#changed.has(one[0])) yield one;
     for (const [key, entry] of this.#changed) if (entry !== undefined) yield [key, entry];

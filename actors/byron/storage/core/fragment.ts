@@ -1,9 +1,9 @@
 import type { BranchBlock } from './branches.ts';
 
-/** The chosen chain behind its last final block. */
+/** The selected chain after the immutable tip. */
 export class Fragment {
   readonly #blocks: BranchBlock[] = [];
-  /** Counted from the first block that ever was in it. */
+  /** Positions, counted from the first block ever added. */
   readonly #ordinals = new Map<string, number>();
   #shifted = 0;
 
@@ -30,7 +30,7 @@ export class Fragment {
     this.#blocks.push(block);
   }
 
-  /** Takes the last one back. */
+  /** Rolls back the last block. */
   pop(): void {
     const block = this.#blocks.pop();
     if (block !== undefined) this.#ordinals.delete(block.hash);
@@ -40,7 +40,7 @@ export class Fragment {
     return this.#blocks.slice(from, to);
   }
 
-  /** Forgets the first ones: they are final. */
+  /** Drops the first blocks, which have become immutable. */
   shift(count: number): void {
     for (const { hash } of this.#blocks.splice(0, count)) this.#ordinals.delete(hash);
     this.#shifted += count;

@@ -15,11 +15,11 @@ import type { Draft } from '../../ledger/core/draft.ts';
 
 interface Common {
   readonly id: Uint8Array;
-  /** As they will be in a block. */
+  /** The bytes as they will appear in a block. */
   readonly bytes: Uint8Array;
 }
 
-/** What waits for a block. The numbers of the kinds are those of the network. */
+/** A mempool item. The kind numbers are those of the wire protocol. */
 export type Item =
   | (Common & { readonly kind: 0; readonly transaction: Transaction })
   | (Common & { readonly kind: 1; readonly certificate: Certificate })
@@ -27,7 +27,7 @@ export type Item =
   | (Common & { readonly kind: 3; readonly vote: Vote });
 
 /**
- * Reads an item in the only form in which nodes pass it on: they encode it again, so that it would have another id in any other.
+ * Decodes an item, which must be canonical: other nodes re-encode it, which would change the id of any other encoding.
  * @throws CodedError BYRON_MALFORMED
  */
 export function decodeItem(kind: number, bytes: Uint8Array): Item {
@@ -49,7 +49,7 @@ function readItem(kind: number, reader: Reader, bytes: Uint8Array): Item {
   throw reader.fault('a known mempool item type (0 to 3)', 0);
 }
 
-/** What is signed in it, with what carries the signature. */
+/** The item's signatures, each with the object that carries it. */
 export function signaturesOf(item: Item, magic: number): [SignedMessage, object][] {
   if (item.kind === 0)
     return item.transaction.witnesses.map((witness) => [signedByWitness(witness, item.id, magic), witness]);
@@ -58,7 +58,7 @@ export function signaturesOf(item: Item, magic: number): [SignedMessage, object]
   return [[signedByVoter(item.vote, magic), item.vote]];
 }
 
-/** @param unsigned carries a signature that is not valid. @throws CodedError with the reason for which it is refused */
+/** @param unsigned the objects with invalid signatures @throws CodedError with the reason for the rejection */
 export function addItem(draft: Draft, item: Item, unsigned: ReadonlySet<object>): void {
   if (item.kind === 0) draft.addTransaction(item.transaction, item.id, unsigned);
   else if (item.kind === 1) draft.addCertificate(item.certificate, !unsigned.has(item.certificate));

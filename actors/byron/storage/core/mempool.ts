@@ -3,24 +3,24 @@ import { latin1 } from '../../chain/hashes.ts';
 import type { Draft } from '../../ledger/core/draft.ts';
 import { addItem, type Item } from './mempool-item.ts';
 
-/** Of a block: its header, what is around it, and room for certificates and an update. */
+/** Block space reserved for the header, the wrappers, certificates and an update. */
 const BLOCK_OVERHEAD_BYTES = 1_686n;
-/** It holds what fills so many blocks. */
+/** Mempool capacity, in blocks. */
 const BLOCKS = 2;
 const ALL_SIGNED: ReadonlySet<object> = new Set();
 
 export interface PendingItem {
   readonly item: Item;
-  /** Rises with every item. */
+  /** Increases with every item added. */
   readonly ticket: bigint;
 }
 
-/** What a block has room for beside its header. */
+/** The space available for a block's body. */
 export function bodyBytes({ parameters }: Draft): number {
   return Number(parameters.maxBlockSize - BLOCK_OVERHEAD_BYTES);
 }
 
-/** What waits for a block, in order of arrival: all of it is valid one after the other behind the chosen chain. */
+/** Pending items in arrival order. They are valid when applied in that order to the selected chain. */
 export class Mempool {
   #draft: Draft;
   #pending: PendingItem[] = [];
@@ -48,7 +48,7 @@ export class Mempool {
     return this.#ticket;
   }
 
-  /** What the items make of the ledger. */
+  /** The ledger state after all items. */
   get draft(): Draft {
     return this.#draft;
   }
@@ -61,7 +61,7 @@ export class Mempool {
     return this.#bytes + bytes.length <= this.capacity;
   }
 
-  /** Adds an item that is not there yet. @throws CodedError with the reason for which it is refused */
+  /** Adds a new item. @throws CodedError with the reason for the rejection */
   add(item: Item, unsigned: ReadonlySet<object>): void {
     addItem(this.#draft, item, unsigned);
     this.#ticket++;
@@ -69,9 +69,9 @@ export class Mempool {
   }
 
   /**
-   * Follows a change of the chain. Returns what it no longer has: most of that is in a block now.
-   * @param draft behind the chain as it is now
-   * @param returned from blocks that were taken back: they go before the others
+   * Revalidates the items after a chain change, and returns those it removed, most of which are now in a block.
+   * @param draft the state at the new tip
+   * @param returned items from rolled-back blocks, which go first
    */
   renew(draft: Draft, returned: readonly Item[]): Item[] {
     const before = this.#pending;
@@ -101,8 +101,8 @@ export class Mempool {
   }
 
   /**
-   * What a block can take, in order, up to the first item that does not fit. A block has one proposal at most.
-   * @param draft of the block: what is taken is in it afterwards
+   * Selects a block's items in order, up to the first that does not fit. A block has at most one proposal.
+   * @param draft the block's state, to which the selected items are applied
    */
   behind(draft: Draft, fits: (item: Item) => boolean): Item[] {
     const hasSameRules = draft.parameters === this.#draft.parameters;
@@ -123,7 +123,7 @@ export class Mempool {
   }
 }
 
-/** Adds an item that was good once; false if it no longer is behind what the draft has. */
+/** Reapplies a previously valid item. Returns false if it is no longer valid. */
 function isValid(draft: Draft, item: Item, hasSameRules: boolean): boolean {
   if (item.kind === 0 && hasSameRules) return draft.addAgain(item.transaction, item.id);
   try {

@@ -11,7 +11,7 @@ import type { Item } from './mempool-item.ts';
 
 const TEXT = new TextEncoder();
 
-/** Where an item was refused. */
+/** The context of a rejection. */
 interface Circumstances {
   readonly draft: Draft;
   readonly magic: number;
@@ -19,10 +19,7 @@ interface Circumstances {
   readonly epoch: bigint;
 }
 
-/**
- * The reason for a refusal in the form that nodes of this network give to a wallet, which may look into it.
- * @param error what the ledger said of the item
- */
+/** Encodes a rejection in the format that Cardano nodes send to wallets, which may parse it. @param error the ledger's error */
 export function publishedReason(item: Item, error: CodedError, at: Circumstances): Uint8Array {
   return record(record(uint(0), record(uint(item.kind), reasonOf(item, error, at))));
 }
@@ -50,7 +47,7 @@ function transactionReason(transaction: Transaction, id: Uint8Array, error: Code
     case 'BYRON_TX_OUTPUT':
       return record(uint(1), record(uint(1)));
     case 'BYRON_TX_WITNESS':
-      // Other nodes leave an input without a witness unchecked, and pass over a witness without an input.
+      // Other nodes do not check an input without a witness, and ignore a witness without an input.
       return witnesses.length < inputs.length
         ? invalid(uint(4), encodeInput(inputs[witnesses.length] as Transaction['inputs'][0]))
         : invalid(uint(2), encodeWitness(witnesses[inputs.length] as Witness), uint(magic), blob(id));
@@ -97,7 +94,7 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
   const software = record(text(application), uint(applicationVersion));
   const tooLarge = (most: bigint, size: bigint): Uint8Array => record(uint(most), uint(size));
   const next = { ...parameters, ...changes };
-  // Of two things that can be wrong with a name, the first one is its length.
+  // A name's length is checked before its characters.
   const misnamed = (name: string, longest: number, tooLong: number): Uint8Array =>
     record(uint(name.length > longest ? tooLong : 1 - tooLong), text(name));
   switch (rule) {
@@ -114,7 +111,7 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
     case 'signature':
       return record(uint(5));
     case 'application':
-      // The versions that are in use would stand here with systems and installers, which the ledger does not keep.
+      // The format lists the current versions with their installers here, but the ledger does not keep those.
       return record(uint(6), head(5, 0), software);
     case 'block_size':
       return record(uint(7), tooLarge(parameters.maxBlockSize, next.maxBlockSize));
@@ -159,7 +156,7 @@ function text(value: string): Uint8Array {
   return join(head(3, bytes.length), bytes);
 }
 
-/** A hash that is known by its hex text. */
+/** Encodes a hash given in hex. */
 function hex(name: string): Uint8Array {
   return blob(new Uint8Array(Buffer.from(name, 'hex')));
 }

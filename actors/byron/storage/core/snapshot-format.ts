@@ -5,8 +5,9 @@ import type { Entry } from '../../ledger/core/outputs.ts';
 import { loadState, saveState } from '../../ledger/core/saved-state.ts';
 
 /**
- * A state on the disk: a mark, the version of this form, the length of the state without outputs and that as JSON; then the outputs, each
- * as transaction, index u16, lovelace u64, length of the address u16, address; then the CRC-32 of everything before.
+ * The snapshot format: a marker, the format version, and the length-prefixed JSON of the state without its UTxO set. Then
+ * each output as transaction id, index u16, lovelace u64, address length u16 and address. Last, the CRC-32 of all preceding
+ * bytes.
  */
 const MARK = Buffer.from('potoroo byron ledger');
 const VERSION = 1;
@@ -14,10 +15,10 @@ const HEAD_BYTES = MARK.length + 8;
 const HASH_BYTES = 32;
 const OUTPUT_BYTES = HASH_BYTES + 12;
 export const CHECKSUM_BYTES = 4;
-/** Outputs are written in pieces of this: between two of them the thread does other work. */
+/** Outputs are written in chunks of this size, yielding to the event loop in between. */
 const PIECE_BYTES = 1_000_000;
 
-/** @param state its outputs are not written here */
+/** @param state its UTxO set is not included */
 export function encodeHead(genesis: Genesis, state: LedgerState): Uint8Array {
   const text = Buffer.from(saveState({ genesis, state: { ...state, outputs: new Map() } }));
   const head = Buffer.alloc(HEAD_BYTES);
@@ -27,7 +28,7 @@ export function encodeHead(genesis: Genesis, state: LedgerState): Uint8Array {
   return Buffer.concat([head, text]);
 }
 
-/** The outputs in pieces; they are read while this is, and may change meanwhile where the caller takes care of it. */
+/** Encodes the outputs lazily, in chunks. The caller must handle changes made during iteration. */
 export function* encodeOutputs(outputs: Iterable<readonly [string, Entry]>): Generator<Uint8Array> {
   let piece = Buffer.allocUnsafe(PIECE_BYTES);
   let at = 0;
@@ -47,7 +48,10 @@ export function* encodeOutputs(outputs: Iterable<readonly [string, Entry]>): Gen
   yield piece.subarray(0, at);
 }
 
-/** Reads a state; `undefined` where the bytes are damaged, or of another version. @throws CodedError BYRON_STATE of another network */
+/**
+ * Decodes a snapshot, or returns `undefined` if it is corrupt or has another version.
+ * @throws CodedError BYRON_STATE if it belongs to another network
+ */
 export function decodeSnapshot(bytes: Buffer, genesis: Genesis): LedgerState | undefined {
   const end = bytes.length - CHECKSUM_BYTES;
   if (end < HEAD_BYTES || Buffer.compare(bytes.subarray(0, MARK.length), MARK) !== 0) return undefined;

@@ -11,7 +11,7 @@ export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): big
   return epoch * slots + BigInt(slotInEpoch);
 }
 
-/** What is known of a stored block by its header: its place among others. @param slots of an epoch */
+/** Derives a stored block's position from its header. @param slots slots per epoch */
 export function branchBlock(header: Header, hash: Uint8Array, slots: bigint, place: Place): BranchBlock {
   return {
     hash: latin1(hash),
@@ -24,7 +24,7 @@ export function branchBlock(header: Header, hash: Uint8Array, slots: bigint, pla
   };
 }
 
-/** The hash that a short string stands for. */
+/** Decodes a hash from its map key form. */
 export function hashOf(name: string): Uint8Array {
   return new Uint8Array(Buffer.from(name, 'latin1'));
 }

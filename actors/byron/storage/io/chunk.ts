@@ -6,19 +6,19 @@ import { hashOfHeader, slotOfHeader } from '../core/stored-block.ts';
 import { GrowingFile } from './disk.ts';
 import { storedIn } from './volatile-files.ts';
 
-/** Where the header stands in a stored block: behind `82 kind 83`. */
+/** Offset of the header in a stored block, after the bytes `82 kind 83`. */
 export const HEADER_AT = 3;
-/** Read at a time where all is checked. */
+/** Read size during a full check. */
 const PIECE_BYTES = 4_000_000;
 
-/** A block that becomes final. */
+/** A block that is moved to the ImmutableDB. */
 export interface FinalBlock extends Omit<IndexedBlock, 'offset' | 'crc'> {
   readonly stored: Uint8Array;
 }
 
-/** The final blocks of one epoch: a file of blocks and two of indices. */
+/** The immutable blocks of one epoch: a chunk file and two index files. */
 export class Chunk {
-  /** Without an ending. */
+  /** Without a file extension. */
   readonly path: string;
   readonly index: ChunkIndex;
   readonly #blocks: GrowingFile;
@@ -33,7 +33,7 @@ export class Chunk {
     this.#secondary = GrowingFile.open(`${path}.secondary`);
   }
 
-  /** @param path without an ending. @throws CodedError BYRON_DATABASE_… */
+  /** @param path without a file extension @throws CodedError BYRON_DATABASE_… */
   static create(path: string, epoch: bigint, slots: number): Chunk {
     const blocks = GrowingFile.open(`${path}.chunk`);
     blocks.cut(0);
@@ -43,8 +43,9 @@ export class Chunk {
   }
 
   /**
-   * Opens what is there and checks it: the last block always, because files are torn at their end, all of them if `isThorough`.
-   * The index on the disk may still be another one (`writeIndex`). `damagedBytes`: what was cut off, from the first damaged block on.
+   * Opens and checks a chunk: always its last block, because files tear at the end, and every block if `isThorough`. The
+   * index on disk may still differ (see `writeIndex`). `damagedBytes` is the amount truncated from the first corrupt block
+   * on.
    */
   static open(path: string, { epoch, slots, isThorough, adopt }: ChunkOptions): { chunk: Chunk; damagedBytes: number } {
     const blocks = GrowingFile.open(`${path}.chunk`);
@@ -65,7 +66,7 @@ export class Chunk {
     return { chunk: new Chunk(path, index, blocks), damagedBytes };
   }
 
-  /** @throws CodedError BYRON_DATABASE_…; then nothing of them is written */
+  /** @throws CodedError BYRON_DATABASE_…, in which case none is written */
   append(blocks: readonly FinalBlock[]): void {
     const { count, openPrimaryBytes } = this.index;
     const { length } = this.#blocks;
@@ -102,7 +103,7 @@ export class Chunk {
     return end - this.index.offset(position);
   }
 
-  /** The hash that the first block names as its predecessor. */
+  /** The previous hash of the first block. */
   previous(): Uint8Array {
     return decodeHeader(this.index.at(0).isBoundary ? 0 : 1, this.header(0)).previous;
   }
@@ -111,7 +112,7 @@ export class Chunk {
     return this.index.at(this.index.count - 1).hash;
   }
 
-  /** The epoch is over: completes the primary index, and has the disk take everything. */
+  /** Finishes the epoch: completes the primary index and syncs all files. */
   finish(): void {
     this.#primary.append(this.index.primary().subarray(this.#primary.length));
     this.sync();
@@ -125,7 +126,7 @@ export class Chunk {
     for (const file of [this.#blocks, this.#secondary, this.#primary]) file.close();
   }
 
-  /** Writes the files of the index anew where they are not what the blocks say; true if one was. @param isOver another epoch follows */
+  /** Rewrites the index files that do not match the blocks. Returns true if any did not. @param isOver another epoch follows */
   writeIndex(isOver: boolean): boolean {
     const whole = this.index.primary();
     const primary = isOver ? whole : whole.subarray(0, this.index.openPrimaryBytes);
@@ -143,11 +144,11 @@ interface ChunkOptions {
   readonly epoch: bigint;
   readonly slots: number;
   readonly isThorough: boolean;
-  /** Takes over the blocks of a file from an offset on: whole ones behind a damaged one. */
+  /** Salvages the complete blocks that follow a corrupt one, from an offset in a file. */
   readonly adopt: (path: string, from: number) => void;
 }
 
-/** The position of the first block that is not as it was written. The last one is looked at by `readEnd`. */
+/** The position of the first corrupt block. `readEnd` checks the last one. */
 function firstDamaged(blocks: GrowingFile, index: ChunkIndex): number | undefined {
   const last = index.count - 1;
   for (let first = 0; first < last; ) {
@@ -165,8 +166,8 @@ function firstDamaged(blocks: GrowingFile, index: ChunkIndex): number | undefine
 }
 
 /**
- * Reads the file from the last block that the index has, or all of it where there is none: blocks may lie behind that one. Cuts off
- * what is damaged, and returns how much that was.
+ * Scans the file from the last indexed block, or from the start without an index, because more blocks may follow. Truncates
+ * corrupt data and returns its size.
  */
 function readEnd(blocks: GrowingFile, index: ChunkIndex): number {
   const { length } = blocks;

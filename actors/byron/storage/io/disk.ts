@@ -1,7 +1,10 @@
 import { closeSync, constants, fdatasyncSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 
-/** Runs what reads or writes the database. @throws CodedError BYRON_DATABASE_FULL, BYRON_DATABASE_IO, or its own */
+/**
+ * Runs a database operation and maps system errors to coded ones.
+ * @throws CodedError BYRON_DATABASE_FULL, BYRON_DATABASE_IO, or the operation's own
+ */
 export function onDisk<T>(path: string, action: () => T): T {
   try {
     return action();
@@ -28,10 +31,7 @@ export function diskError(path: string, error: unknown): unknown {
   );
 }
 
-/**
- * A file that grows at its end. What was written survives the end of the process, because the system has it; `sync` makes it
- * survive a loss of power.
- */
+/** An append-only file. Writes survive a process crash, and after `sync` also a power failure. */
 export class GrowingFile {
   readonly path: string;
   readonly #fd: number;
@@ -43,7 +43,7 @@ export class GrowingFile {
     this.#length = fstatSync(fd).size;
   }
 
-  /** Opens the file, or makes an empty one. @throws CodedError BYRON_DATABASE_… */
+  /** Opens or creates the file. @throws CodedError BYRON_DATABASE_… */
   static open(path: string): GrowingFile {
     return onDisk(path, () => new GrowingFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644)));
   }
@@ -52,19 +52,19 @@ export class GrowingFile {
     return this.#length;
   }
 
-  /** Writes at the end. After an error the file counts as it was. @throws CodedError BYRON_DATABASE_… */
+  /** Appends bytes. After an error the logical size is unchanged. @throws CodedError BYRON_DATABASE_… */
   append(bytes: Uint8Array): void {
     try {
       let done = 0;
       while (done < bytes.length) done += writeSync(this.#fd, bytes, done, bytes.length - done, this.#length + done);
     } catch (error) {
-      // What is left of it is written over by the next bytes, or cut off by the next start.
+      // A partial write is overwritten by the next append, or truncated at the next start.
       throw diskError(this.path, error);
     }
     this.#length += bytes.length;
   }
 
-  /** @throws CodedError BYRON_DATABASE_IO where there is less */
+  /** @throws CodedError BYRON_DATABASE_IO if the file is too short */
   read(offset: number, size: number): Uint8Array {
     return onDisk(this.path, () => {
       const bytes = new Uint8Array(size);
@@ -78,13 +78,13 @@ export class GrowingFile {
     });
   }
 
-  /** Leaves the first `length` bytes. */
+  /** Truncates the file to `length` bytes. */
   cut(length: number): void {
     onDisk(this.path, () => ftruncateSync(this.#fd, length));
     this.#length = length;
   }
 
-  /** Has other content from here on. */
+  /** Replaces the file's content. */
   replace(bytes: Uint8Array): void {
     this.cut(0);
     this.append(bytes);

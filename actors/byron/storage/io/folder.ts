@@ -10,22 +10,22 @@ import { type Header, headerOf } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import { onDisk } from './disk.ts';
 
-/** A process that is ending may still hold the lock for so long. */
+/** Lock attempts: a process that is exiting may still hold the lock. */
 const LOCK_LOOKS = 20;
 const LOOK_ms = 100;
-/** The header of a boundary block is a tenth of this. */
+/** Ten times the size of a boundary block's header. */
 const FIRST_BYTES = 1_000;
 
-/** The folder of a database, held by this process. */
+/** A database directory that this process has locked. */
 export interface Folder {
-  /** What held it before has ended in order. */
+  /** The previous process shut down cleanly. */
   readonly isClean: boolean;
-  /** @param isClean nothing is left to be written */
+  /** @param isClean all data is flushed */
   release(isClean: boolean): void;
 }
 
 /**
- * Takes the folder of a database for this process and this network, or makes it.
+ * Locks a database directory, creating it if needed, and checks its network.
  * @throws CodedError BYRON_DATABASE_LOCKED, BYRON_DATABASE_FOREIGN, BYRON_DATABASE_…
  */
 export async function takeFolder(path: string, genesis: Genesis, log: Logger): Promise<Folder> {
@@ -43,7 +43,7 @@ export async function takeFolder(path: string, genesis: Genesis, log: Logger): P
           try {
             if (isDone) writeWhole(clean, '');
           } catch {
-            // Without the mark the next start looks at every block, and nothing is lost.
+            // Without the marker, the next start only has to check every block.
           } finally {
             unlock();
           }
@@ -70,7 +70,7 @@ async function lock(path: string): Promise<() => void> {
   }
 }
 
-/** The magic is in a file of its own; the first block tells two networks of one magic apart, and speaks where that file is torn. */
+/** The magic has its own file. The first block distinguishes networks with the same magic, and decides if that file is torn. */
 function checkNetwork(path: string, { magic, hash }: Genesis, log: Logger): void {
   const file = join(path, 'protocolMagicId');
   const found = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
@@ -95,7 +95,7 @@ function firstHeader(path: string): Header | undefined {
     const bytes = new Uint8Array(FIRST_BYTES);
     return headerOf(bytes.subarray(0, readSync(fd, bytes)));
   } catch (error) {
-    // Damaged: that is for who opens the chain.
+    // Corruption is handled when the chain is opened.
     if (hasCode(error, 'BYRON_MALFORMED')) return undefined;
     throw error;
   } finally {

@@ -10,15 +10,15 @@ import { Chunk, type FinalBlock } from './chunk.ts';
 import { onDisk } from './disk.ts';
 
 const NAME = /^(\d{5,})\.chunk$/;
-/** Open beside the last one, for peers that fetch old blocks: one of them reads one or two at a time. */
+/** Older chunks kept open for peers that fetch history. Each peer reads one or two at a time. */
 const CHUNKS_OPEN = 16;
 /**
- * Epochs behind a damaged one that are kept until the blocks between are there again; each takes some megabytes of memory until
- * then. Those after them are fetched again.
+ * Epochs after a corrupt one that are kept until the gap is fetched. Each takes a few megabytes of memory meanwhile. Later
+ * epochs are fetched again.
  */
 const EPOCHS_KEPT = 30;
 
-/** Where a final block is. */
+/** An immutable block's location. */
 export interface FinalPlace {
   readonly epoch: number;
   readonly position: number;
@@ -27,20 +27,20 @@ export interface FinalPlace {
 export interface ImmutableOptions {
   readonly folder: string;
   readonly genesis: Genesis;
-  /** Reads every block: what ran before has not ended in order. */
+  /** Check every block, after an unclean shutdown. */
   readonly isThorough: boolean;
-  /** Takes over whole blocks behind a damaged one, from an offset of a file on. */
+  /** Salvages the complete blocks that follow a corrupt one, from an offset in a file. */
   readonly adopt: (path: string, from: number) => void;
   readonly log: Logger;
 }
 
-/** The blocks that are final, an epoch a chunk, in the form that other nodes of this network keep them. */
+/** The ImmutableDB: one chunk per epoch, in cardano-node's format. */
 export class Immutable {
   readonly #folder: string;
   readonly #slots: number;
   /** Epochs that have blocks, in order. */
   readonly #epochs: number[];
-  /** Of earlier epochs; the one that was used last is the last. */
+  /** Open chunks of earlier epochs, least recently used first. */
   readonly #open = new Map<number, Chunk>();
   #last: Chunk | undefined;
   #tip: Tip | undefined;
@@ -53,7 +53,7 @@ export class Immutable {
     if (last !== undefined) this.#tip = this.tipAt({ epoch: Number(last.index.epoch), position: last.index.count - 1 });
   }
 
-  /** Opens the chain up to the first damage, and repairs that. @throws CodedError BYRON_DATABASE_… */
+  /** Opens the chain up to the first corruption, and repairs it. @throws CodedError BYRON_DATABASE_… */
   static open({ folder, genesis, isThorough, adopt, log }: ImmutableOptions): Immutable {
     const slots = 10 * genesis.k;
     const found = onDisk(folder, () => {
@@ -92,12 +92,12 @@ export class Immutable {
     return new Immutable(folder, slots, epochs, last);
   }
 
-  /** The last final block; `undefined` where there is none yet. */
+  /** The immutable tip, or `undefined` if the database is empty. */
   get tip(): Tip | undefined {
     return this.#tip;
   }
 
-  /** Blocks that follow the tip, in their order. @throws CodedError BYRON_DATABASE_…; then a part of them may be there */
+  /** Appends blocks in chain order. @throws CodedError BYRON_DATABASE_…, in which case some may have been written */
   append(blocks: readonly (FinalBlock & { readonly number: bigint })[]): void {
     for (let first = 0; first < blocks.length; ) {
       const epoch = this.#epochOf(blocks[first] as FinalBlock);
@@ -118,7 +118,7 @@ export class Immutable {
     return position === undefined ? undefined : { epoch, position };
   }
 
-  /** The place after this one, or the first one; `undefined` at the tip. */
+  /** The next location, or the first one. `undefined` at the tip. */
   next(place: FinalPlace | undefined): FinalPlace | undefined {
     if (place !== undefined && place.position + 1 < this.#chunk(place.epoch).index.count)
       return { epoch: place.epoch, position: place.position + 1 };
@@ -142,13 +142,13 @@ export class Immutable {
     return this.#chunk(epoch).header(position);
   }
 
-  /** The block at a place as the end of a chain. */
+  /** The block at a location, as a tip. */
   tipAt(place: FinalPlace): Tip {
     const { hash, slot, isBoundary } = this.at(place);
     return { hash, slot, isBoundary, number: decodeHeader(isBoundary ? 0 : 1, this.header(place)).number };
   }
 
-  /** Has the disk take what was appended. */
+  /** Syncs the appended blocks to disk. */
   sync(): void {
     this.#last?.sync();
   }
@@ -191,7 +191,7 @@ export class Immutable {
     return low;
   }
 
-  /** The chunk that is written to: a new one with a new epoch. */
+  /** The chunk to append to. A new epoch starts a new one. */
   #chunkFor(epoch: number): Chunk {
     if (this.#last !== undefined && Number(this.#last.index.epoch) === epoch) return this.#last;
     this.#last?.finish();
@@ -207,7 +207,7 @@ export class Immutable {
   }
 }
 
-/** Blocks behind a gap are no longer final: they wait for those between, and nobody has to fetch them again. */
+/** Blocks after a gap become volatile again. They wait for the gap to be filled and need not be fetched again. */
 function setAside(folder: string, names: readonly string[], adopt: ImmutableOptions['adopt'], log: Logger): void {
   let kept = 0;
   for (const name of names) {

@@ -10,11 +10,11 @@ import { CHECKSUM_BYTES, decodeSnapshot, encodeHead, encodeOutputs } from '../co
 import { diskError, onDisk } from './disk.ts';
 
 const NAME = /^(\d+)\.state$/;
-/** While it is written. */
+/** Suffix of a snapshot that is being written. */
 const UNFINISHED = '.new';
 const KEPT = 2;
 
-/** States of the ledger, each at a final block, from which a start needs to apply only the blocks after it. */
+/** Ledger snapshots at immutable blocks. On start, only the blocks after the snapshot are replayed. */
 export class Snapshots {
   readonly #folder: string;
   readonly #genesis: Genesis;
@@ -25,15 +25,15 @@ export class Snapshots {
     this.#genesis = genesis;
     onDisk(folder, () => {
       mkdirSync(folder, { recursive: true });
-      // Of a process that was killed while it wrote.
+      // Remove partial files left by a killed process.
       for (const name of readdirSync(folder))
         if (name.endsWith(UNFINISHED)) rmSync(join(folder, name), { force: true });
     });
   }
 
   /**
-   * The newest state that is whole and fits; others are removed.
-   * @param fits whether its last block is on the chain
+   * Returns the newest intact snapshot that fits, and removes those that do not.
+   * @param fits whether its tip is on the chain
    */
   newest(fits: (state: LedgerState) => boolean, onDamaged: (path: string) => void): LedgerState | undefined {
     for (const slot of this.#slots()) {
@@ -46,7 +46,7 @@ export class Snapshots {
     return undefined;
   }
 
-  /** Writes a state, a piece at a time, and removes old ones. @throws CodedError BYRON_DATABASE_… */
+  /** Writes a snapshot incrementally and removes old ones. @throws CodedError BYRON_DATABASE_… */
   async write(former: FormerState): Promise<void> {
     const path = this.#path(former.state.tip?.slot ?? 0n);
     const fresh = `${path}${UNFINISHED}`;

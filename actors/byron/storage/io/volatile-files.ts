@@ -11,18 +11,18 @@ const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 
 interface VolatileFile {
   readonly file: GrowingFile;
-  /** Blocks that are still wanted. */
+  /** Number of blocks that are still needed. */
   wanted: number;
   written: number;
 }
 
-/** What a file was cut by when it was opened. */
+/** A truncation made when a file was opened. */
 export interface Cut {
   readonly path: string;
   readonly bytes: number;
 }
 
-/** Blocks that may still be taken back, one behind the other in files of a thousand, in the order in which they came. */
+/** The VolatileDB: blocks in arrival order, in files of 1,000. */
 export class VolatileFiles {
   readonly #folder: string;
   readonly #files = new Map<number, VolatileFile>();
@@ -43,7 +43,7 @@ export class VolatileFiles {
     });
   }
 
-  /** Takes over the blocks of another file, from an offset on. That file is gone if it was taken over whole. */
+  /** Imports the blocks of another file from an offset on. A file that is imported whole is removed. */
   adopt(path: string, from: number): void {
     const next = this.#lastNumber + 1;
     if (from === 0) {
@@ -58,7 +58,7 @@ export class VolatileFiles {
     source.close();
   }
 
-  /** Every block that is there, in order of its arrival. Cuts off the end of a file that is no whole block, and tells of it. */
+  /** Yields all blocks in arrival order. An incomplete block at the end of a file is truncated and reported. */
   *blocks(onCut: (cut: Cut) => void): Generator<{ header: Header; place: Place }> {
     const numbers = [...this.#files.keys()].sort((a, b) => a - b);
     for (const number of numbers) {
@@ -72,7 +72,7 @@ export class VolatileFiles {
     this.#current = numbers.at(-1) ?? -1;
   }
 
-  /** @throws CodedError BYRON_DATABASE_…; then none of them is written */
+  /** @throws CodedError BYRON_DATABASE_…, in which case none is written */
   append(blocks: readonly Uint8Array[]): Place[] {
     let one = this.#files.get(this.#current);
     if (one === undefined || one.written >= this.#blocksPerFile) {
@@ -89,18 +89,18 @@ export class VolatileFiles {
     });
   }
 
-  /** @param from within the block. @throws CodedError BYRON_DATABASE_IO */
+  /** @param from an offset within the block @throws CodedError BYRON_DATABASE_IO */
   read({ file, offset, size }: Place, from = 0, length = size - from): Uint8Array {
     return (this.#files.get(file) as VolatileFile).file.read(offset + from, length);
   }
 
-  /** Nobody wants these blocks here any more. Returns whether there are files now that `collect` would remove. */
+  /** Marks blocks as no longer needed. Returns true if `collect` would now remove a file. */
   forget(places: Iterable<Place>): boolean {
     for (const { file } of places) (this.#files.get(file) as VolatileFile).wanted--;
     return this.#unwanted().length > 0;
   }
 
-  /** Removes files that nobody wants a block of. */
+  /** Removes the files that hold no needed block. */
   collect(): void {
     for (const [number, { file }] of this.#unwanted()) {
       file.close();
@@ -138,7 +138,7 @@ interface Found {
   readonly offset: number;
 }
 
-/** The blocks of a file from an offset on. What follows the last whole one is cut off. */
+/** Yields a file's blocks from an offset on, and truncates anything after the last complete one. */
 export function* storedIn(file: GrowingFile, from: number, onCut: (cut: Cut) => void): Generator<Found> {
   for (let at = from; at < file.length; ) {
     const piece = file.read(at, Math.min(PIECE_BYTES, file.length - at));

@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 
-/** What is read when telemetry asks, instead of being kept up to date. */
+/** Values that are read at scrape time. */
 export interface Gauges {
   peers(): number;
   connections(): number;

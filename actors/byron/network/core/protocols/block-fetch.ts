@@ -6,7 +6,7 @@ import { encodeBlock, readBlock } from './chain-sync.ts';
 import { encodePoint, readPoint } from './point.ts';
 
 export type BlockFetchMessage =
-  /** Both ends belong to the range. */
+  /** Both ends are inclusive. */
   | { readonly type: 'range'; readonly from: Point; readonly to: Point }
   | { readonly type: 'done' | 'start' | 'none' | 'end' }
   /** The pair of kind and block. */

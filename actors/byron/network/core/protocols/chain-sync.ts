@@ -4,13 +4,13 @@ import type { KindedHeader, Point, StoredBlock, StoredHeader, Tip } from '../../
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 
-/** Nothing but this era is on the chain. */
+/** The era index. Byron is the only era on this chain. */
 const BYRON = 0;
 const HEADER_BYTES_MAX = 65_535;
 
 export type ChainSyncMessage =
   | { readonly type: 'next' | 'await' | 'done' }
-  /** `content` is a header between nodes and a block for local clients, as CBOR. */
+  /** `content` is CBOR: a header for N2N and a block for N2C. */
   | { readonly type: 'forward'; readonly content: Uint8Array; readonly tip: Tip }
   | { readonly type: 'backward' | 'found'; readonly point: Point; readonly tip: Tip }
   | { readonly type: 'find'; readonly points: readonly Point[] }
@@ -22,7 +22,7 @@ interface Limits {
   readonly answer_ms: number;
 }
 
-/** How long a server may take for a new block is up to the client: it depends on the slots of the network. */
+/** The client sets the timeout for a new block, because it depends on the network's slot length. */
 function states({ maxBytes, idle_ms, answer_ms }: Limits): Record<string, State<ChainSyncMessage>> {
   const moved = { forward: 'idle', backward: 'idle' };
   const answer = { speaker: 'server', maxBytes, timeout_ms: answer_ms } as const;
@@ -95,12 +95,12 @@ export const localChainSync: MiniProtocol<ChainSyncMessage> = {
   states: states({ maxBytes: 4_000_000, idle_ms: FOREVER, answer_ms: FOREVER }),
 };
 
-/** A header as a peer gets it; `size` is what its block will have. */
+/** Encodes a header for N2N chain-sync. `size` is the size of its block. */
 export function encodeHeader({ kind, size, header }: StoredHeader): Uint8Array {
   return record(uint(BYRON), record(record(uint(kind), uint(size)), embedded(header)));
 }
 
-/** The kind, the announced size (some send 0) and the header, which is not looked at. */
+/** Reads the kind, the announced size (some peers send 0) and the undecoded header. */
 export function readHeader(content: Uint8Array): KindedHeader & { readonly size: number } {
   const reader = new Reader(content);
   reader.record(2);
@@ -115,12 +115,12 @@ export function readHeader(content: Uint8Array): KindedHeader & { readonly size:
   return { kind, size, header };
 }
 
-/** A block as a local client gets it, and as block-fetch sends it. */
+/** Encodes a block for N2C chain-sync and block-fetch. */
 export function encodeBlock({ bytes }: Pick<StoredBlock, 'bytes'>): Uint8Array {
   return embedded(bytes);
 }
 
-/** @returns the pair of its kind and itself, as it is stored */
+/** @returns the stored form, [kind, block] */
 export function readBlock(reader: Reader): Uint8Array {
   reader.tag(24n);
   return reader.blob();

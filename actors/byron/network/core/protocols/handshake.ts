@@ -3,11 +3,11 @@ import { head, join, record, text, uint } from '../../../chain/writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
-/** Between nodes, or between a node and programs on its machine: these set a bit in the numbers of their versions. */
+/** Node-to-node or node-to-client. N2C version numbers have an extra bit set. */
 export type Network = 'node' | 'client';
 const CLIENT_BIT = 0x8000;
 const VERSIONS = { node: [7, 16], client: [9, 23] } as const;
-/** From these versions on, an offer says more. */
+/** The versions that added fields to the version data. */
 const NODE_SHARING = 11;
 const NODE_PERAS = 16;
 const CLIENT_QUERY = 15;
@@ -15,13 +15,13 @@ const MAX_BYTES = 5_760;
 const TIMEOUT_ms = 10_000;
 const MAX_REASON_LENGTH = 512;
 
-/** What one side says of itself. */
+/** One side's version data. */
 export interface Offer {
   readonly magic: number;
-  /** It only asks on this connection, and answers nothing. */
+  /** It runs no responders on this connection. */
   readonly initiatorOnly: boolean;
   readonly peerSharing: boolean;
-  /** It only wants to know the versions. */
+  /** It only queries the supported versions. */
   readonly query: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface Agreement extends Offer {
   readonly version: number;
 }
 
-/** Versions with what is offered in each, as written. */
+/** Encoded version data by version number. */
 type Table = ReadonlyMap<number, Uint8Array>;
 
 export type Refusal =
@@ -79,12 +79,12 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
   },
 };
 
-/** What is offered in all versions that this node speaks. */
+/** Proposes all versions that this node supports. */
 export function proposal(network: Network, offer: Offer): HandshakeMessage {
   return { type: 'propose', table: tableOf(network, offer) };
 }
 
-/** The answer to a proposal: the highest version that both speak, if both are of one network. */
+/** Answers a proposal with the highest common version, provided the network magic matches. */
 export function answer(network: Network, own: Offer, table: Table): { reply: HandshakeMessage; agreement?: Agreement } {
   const common = versionsOf(network).filter((version) => table.has(version));
   const version = common.at(-1);
@@ -105,7 +105,7 @@ export function answer(network: Network, own: Offer, table: Table): { reply: Han
   return { reply: { type: 'accept', version, data }, agreement: { ...agreed, version } };
 }
 
-/** What was agreed by an acceptance; `undefined` if it is of another network or was not proposed. */
+/** The result of an accept message, or `undefined` if it names another network or a version that was not proposed. */
 export function accepted(network: Network, own: Offer, version: number, data: Uint8Array): Agreement | undefined {
   if (!versionsOf(network).includes(version)) return undefined;
   const theirs = readOffer(network, version, data);

@@ -41,7 +41,7 @@ export const peerSharing: MiniProtocol<PeerSharingMessage> = {
   },
 };
 
-/** The octets of an IPv4 address are one number with the first of them lowest; an IPv6 address is four with the highest first. */
+/** An IPv4 address is one little-endian word. An IPv6 address is four big-endian words. */
 function encodeAddress({ host, port }: PeerAddress): Uint8Array {
   if (!host.includes(':')) {
     const word = host.split('.').reduceRight((sum, octet) => sum * 256 + Number(octet), 0);
@@ -64,7 +64,7 @@ function readAddress(reader: Reader): PeerAddress {
   if (tag !== 1 || length !== 6) throw reader.fault('a peer address', start);
   const words = Array.from({ length: 4 }, () => reader.small());
   const groups = words.flatMap((word) => [word >>> 16, word & 0xffff]);
-  // In the short form, in which the system names its own addresses.
+  // Use the compressed form, in which the operating system reports its own addresses.
   const { hostname } = new URL(`http://[${groups.map((group) => group.toString(16)).join(':')}]`);
   return { host: hostname.slice(1, -1), port: reader.small(0xffff) };
 }

@@ -10,7 +10,7 @@ export function isOrigin({ hash }: Point): boolean {
   return hash.length === 0;
 }
 
-/** A boundary block may share its slot with the next block: only hashes tell points apart. */
+/** A boundary block may share its slot with the next block, so only hashes are compared. */
 export function isSamePoint(a: Point, b: Point): boolean {
   return equalBytes(a.hash, b.hash);
 }
@@ -24,7 +24,7 @@ export function readPoint(reader: Reader): Point {
   const length = reader.array();
   if (length === 0) return ORIGIN;
   const point = length === 2 && { slot: reader.uint(), hash: reader.blob() };
-  // A hash of another length is that of no block; none at all would be the origin.
+  // A hash of another length matches no block. An empty one would be mistaken for the origin.
   if (!point || isOrigin(point)) throw reader.fault('a chain point', start);
   return point;
 }
@@ -38,7 +38,7 @@ export function readTip(reader: Reader): Tip {
   return { point: readPoint(reader), blockNumber: reader.uint() };
 }
 
-/** An array of definite or indefinite length: programs differ in what they send. */
+/** Reads an array of definite or indefinite length: clients send either. */
 export function readList<T>(reader: Reader, read: () => T): T[] {
   if (reader.bytes[reader.at] === 0x9f) return reader.list(read);
   return Array.from({ length: reader.array() }, read);

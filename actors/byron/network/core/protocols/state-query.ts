@@ -3,7 +3,7 @@ import type { Point } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { encodePoint, readPoint } from './point.ts';
 
-/** Of which state a client asks: after a block, after the last one, or after the last one that stays. */
+/** The state to acquire: at a point, at the tip, or at the immutable tip. */
 export type Target = { readonly at: 'point'; readonly point: Point } | { readonly at: 'tip' | 'immutable' };
 
 export type StateQueryMessage =

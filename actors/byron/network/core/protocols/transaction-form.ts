@@ -9,12 +9,12 @@ const KIND_MAX = 3;
 const ERAS = ['Byron', 'Shelley', 'Allegra', 'Mary', 'Alonzo', 'Babbage', 'Conway', 'Dijkstra'];
 
 /**
- * How a peer writes transactions and their ids. Haskell nodes name the kind, `[0, [0, transaction]]`; other programs write
- * Byron like the eras after it, `[0, 24(transaction)]`. Neither reads the other form.
+ * How a peer encodes transactions and their ids. Haskell nodes include the kind, `[0, [0, transaction]]`. Some third-party
+ * clients encode Byron like the later eras, `[0, 24(transaction)]`. Neither reads the other encoding.
  */
 export type Form = 'kind' | 'embedded';
 
-/** What is known of the peer of one connection: that of the last thing that it sent. */
+/** The encoding that the peer of a connection used last. */
 export interface Dialect {
   form: Form;
 }
@@ -25,7 +25,7 @@ export interface ItemId {
   readonly id: Uint8Array;
 }
 
-/** What was sent belongs to a later era. */
+/** An item of a later era. */
 export interface Foreign {
   readonly era: number;
 }
@@ -47,7 +47,7 @@ export function encodeItem({ kind, bytes }: MempoolItem, form: Form): Uint8Array
   return record(uint(BYRON), form === 'kind' ? record(uint(kind), bytes) : embedded(bytes));
 }
 
-/** A transaction with its witnesses, a certificate, a proposal or a vote, as it was sent. */
+/** Decodes a transaction with its witnesses, a certificate, a proposal or a vote, keeping its original bytes. */
 export function decodeItem(content: Uint8Array): { readonly item: MempoolItem; readonly form: Form } | Foreign {
   return decoded(content, (reader) => {
     const era = reader.small();
@@ -64,7 +64,7 @@ export function decodeItem(content: Uint8Array): { readonly item: MempoolItem; r
   });
 }
 
-/** Why an item of a later era is refused, in the form of the published rejections. */
+/** Encodes the published rejection for an item of a later era. */
 export function eraMismatch({ era }: Foreign): Uint8Array {
   const named = (index: number): Uint8Array => record(uint(index), text(ERAS[index] ?? 'unknown'));
   return record(named(era), named(BYRON));

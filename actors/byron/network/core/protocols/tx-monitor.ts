@@ -2,18 +2,18 @@ import type { Reader } from '../../../chain/reader.ts';
 import { record, uint } from '../../../chain/writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
-/** What a mempool has, in bytes and transactions. */
+/** Mempool capacity and usage, in bytes and transactions. */
 export interface MempoolSizes {
   readonly capacity: number;
   readonly bytes: number;
   readonly count: number;
 }
 
-/** A local client looks at the mempool as it was in one moment. */
+/** Lets a local client inspect a snapshot of the mempool. */
 export type TxMonitorMessage =
   | { readonly type: 'done' | 'acquire' | 'release' | 'next' | 'sizes' }
   | { readonly type: 'acquired'; readonly slot: bigint }
-  /** Ids and transactions as CBOR; none: the last one was before. */
+  /** Ids and transactions are CBOR. An absent transaction marks the end of the snapshot. */
   | { readonly type: 'transaction'; readonly content: Uint8Array | undefined }
   | { readonly type: 'has'; readonly id: Uint8Array }
   | { readonly type: 'hasIt'; readonly has: boolean }
@@ -76,7 +76,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
   },
 };
 
-/** Messages without fields, by their numbers. */
+/** Messages without fields, by tag. */
 const PLAIN = [
   'done',
   'acquire',

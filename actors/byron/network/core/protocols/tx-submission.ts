@@ -3,7 +3,7 @@ import { list, record, uint } from '../../../chain/writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
-/** How many transactions may be offered and not acknowledged. */
+/** Maximum number of offered but unacknowledged transactions. */
 export const UNACKNOWLEDGED_MAX = 10;
 
 export interface OfferedId {
@@ -11,10 +11,13 @@ export interface OfferedId {
   readonly size: number;
 }
 
-/** Here the client has transactions, and the server asks for them. Ids and transactions are CBOR: see transaction-form.ts. */
+/**
+ * In this mini-protocol the client has the transactions and the server requests them. Ids and transactions are CBOR: see
+ * transaction-form.ts.
+ */
 export type TxSubmissionMessage =
   | { readonly type: 'init' | 'done' }
-  /** Who waits for ids gets at least one, or the end. */
+  /** A blocking request is answered with at least one id, or with `done`. */
   | { readonly type: 'waitForIds' | 'askForIds'; readonly acknowledged: number; readonly wanted: number }
   | { readonly type: 'ids'; readonly ids: readonly OfferedId[] }
   | { readonly type: 'request'; readonly ids: readonly Uint8Array[] }

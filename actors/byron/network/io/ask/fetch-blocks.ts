@@ -9,16 +9,16 @@ import type { Shared } from '../shared.ts';
 import { changed, rest } from '../wait.ts';
 import { type Followed, STRAY_ms } from './follow-headers.ts';
 
-/** Headers that storage looks at together. */
+/** Headers per validation request to storage. */
 const HEADERS_AT_ONCE = 1_000;
-/** Ranges on the way: while one is checked, the next arrives. */
+/** Pipelined ranges: the next one arrives while one is verified. */
 const RANGES_AHEAD = 3;
-/** A peer that has no block of a header that it sent is about to say that it left that chain. */
+/** A peer that lacks the block for a header it sent is about to announce a rollback. This is the wait for it. */
 const SWITCH_ms = 10_000;
 const INVALID_REST_ms = 200_000;
 const FORGOTTEN_REST_ms = 180_000;
 
-/** Fetches the blocks of a peer's chain that this node lacks, and stores them, until it is told to stop. */
+/** Fetches and stores the missing blocks of a peer's chain until stopped. */
 export async function fetchBlocks(
   channel: Channel<BlockFetchMessage>,
   followed: Followed,
@@ -45,7 +45,7 @@ export async function fetchBlocks(
   await channel.send({ type: 'done' });
 }
 
-/** The first blocks of the peer's chain that are not here; those before them are no longer looked at. */
+/** Returns the first missing blocks of the candidate, and drops the stored headers before them. */
 async function findMissing(followed: Followed, shared: Shared): Promise<readonly OfferedHeader[]> {
   const { candidate } = followed;
   const { storage, clock } = shared;
@@ -67,13 +67,13 @@ async function findMissing(followed: Followed, shared: Shared): Promise<readonly
   if (refused) return leaveStray(followed, shared);
   const missing = headers.slice(known);
   if (early_ms <= 0) return missing;
-  // The last one is of a slot that has not begun.
+  // The last header's slot has not started yet.
   if (missing.length > 1) return missing.slice(0, -1);
   await rest(clock, early_ms);
   return missing;
 }
 
-/** Waits until the peer leaves a chain that cannot be chosen here. */
+/** Waits for the peer to leave a chain that forks too deeply to be selected. */
 async function leaveStray(followed: Followed, { clock }: Shared): Promise<readonly OfferedHeader[]> {
   const { candidate, news } = followed;
   const [stray] = candidate.headers;
@@ -86,7 +86,7 @@ async function leaveStray(followed: Followed, { clock }: Shared): Promise<readon
   return [];
 }
 
-/** False if the peer does not have all of them any more. */
+/** Returns false if the peer no longer has all of the blocks. */
 async function fetchRun(
   channel: Channel<BlockFetchMessage>,
   run: readonly OfferedHeader[],
@@ -103,7 +103,7 @@ async function fetchRun(
     const range = ranges[answered] as readonly OfferedHeader[];
     const blocks = await receiveRange(channel, range, shared);
     if (!blocks) {
-      // What was asked for behind it is answered, too, and of no use.
+      // Drain the responses to the requests that were already pipelined.
       for (answered++; answered < asked; answered++) await receiveRange(channel, ranges[answered] ?? [], shared);
       return false;
     }

@@ -8,19 +8,19 @@ import type { Channel } from '../link/channel.ts';
 import type { Shared } from '../shared.ts';
 import { rest } from '../wait.ts';
 
-/** Requests on the way while the peer is far ahead; near its tip there is one. */
+/** Pipelined requests while the peer is far ahead. Near its tip there is only one. */
 const AHEAD = 200;
-/** How long a chain may stand still, in slots. Random, so that not all peers are given up at once. */
+/** Slots that a peer's chain may stall. Randomized, so that not all peers are dropped at once. */
 const SILENCE_SLOTS = { least: 135, more: 134 };
 const NO_INTERSECTION_REST_ms = 120_000;
-/** A peer that was away has so much time to go over to the chain of this node. */
+/** Time that a peer on a deep fork has to switch to this node's chain. */
 export const STRAY_ms = 120_000;
 const LOOK_ms = 1_000;
 
 /**
- * The last block that the peer has in common with this node. One that was away may have gone on alone: it fetches the chain of this node
- * over the same connection, and is waited for.
- * @throws PEER_CHAIN if it does not come
+ * Finds the intersection with the peer's chain. A peer that was offline may be on a deep fork, so this waits while it
+ * fetches this node's chain over the same connection.
+ * @throws PEER_CHAIN if no intersection appears in time
  */
 export async function findIntersection(channel: Channel<ChainSyncMessage>, { storage, clock }: Shared): Promise<Point> {
   const find = async (points: Point[]): Promise<Extract<ChainSyncMessage, { tip: Tip }>> => {
@@ -30,7 +30,7 @@ export async function findIntersection(channel: Channel<ChainSyncMessage>, { sto
   for (const end_ms = clock.monotonic_ms() + STRAY_ms; clock.monotonic_ms() < end_ms; await rest(clock, LOOK_ms)) {
     const recent = await find((await storage.ask('checkpoints', {})).points);
     if (recent.type === 'found') return recent.point;
-    // Or it is far behind, on the same chain.
+    // The peer may instead be far behind on the same chain.
     const { point } = await storage.ask('intersect', { points: [recent.tip.point] });
     const last = point && (await find([point]));
     if (last?.type === 'found') return last.point;
@@ -38,22 +38,22 @@ export async function findIntersection(channel: Channel<ChainSyncMessage>, { sto
   throw chainFault("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_ms);
 }
 
-/** One peer that is followed, for the two who do it: one has its headers, the other fetches their blocks. */
+/** The state that chain-sync and block-fetch share for one hot peer. */
 export interface Followed {
   readonly candidate: Candidate;
-  /** Rings when there are more headers, when blocks were stored, and when it is to end. */
+  /** Notified on new headers, stored blocks and shutdown. */
   readonly news: Changes;
   isStopping: boolean;
 }
 
-/** Keeps the candidate at what the peer says of its chain, until it is told to stop. */
+/** Runs chain-sync to keep the candidate up to date, until stopped. */
 export async function followHeaders(
   channel: Channel<ChainSyncMessage>,
   followed: Followed,
   { calendar, random }: Shared,
 ): Promise<void> {
   const { candidate, news } = followed;
-  // A fork is adopted once it is longer, from k blocks back at most.
+  // A fork starts at most k blocks back, and is adopted once it is longer.
   const room = 2 * calendar.k + AHEAD;
   const slot_ms = Math.max(1_000, calendar.slot_ms);
   let distance = 1;
@@ -71,11 +71,11 @@ export async function followHeaders(
     if (message.type === 'forward') {
       const header = readOffered(message.content, calendar.k);
       candidate.extend(header);
-      // A boundary block has the number of its predecessor: one request more than needed does no harm.
+      // A boundary block shares its predecessor's number. One extra request is harmless.
       distance = Math.max(1, Number(message.tip.blockNumber - header.blockNumber));
     } else if (message.type === 'backward') {
       candidate.rollBack(message.point);
-      // How far that is from the tip, the next header tells.
+      // The next header will tell the distance to the tip.
       distance = 1;
     }
     news.ring();

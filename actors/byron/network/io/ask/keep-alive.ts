@@ -6,7 +6,7 @@ import { rest } from '../wait.ts';
 
 const INTERVAL_ms = 10_000;
 
-/** Asks a peer for as long as it is connected whether it is there. */
+/** Sends keep-alive requests for as long as the peer is connected. */
 export async function keepAsking(
   channel: Channel<KeepAliveMessage>,
   clock: Clock,

@@ -7,10 +7,10 @@ import type { Channel } from '../link/channel.ts';
 import type { Shared } from '../shared.ts';
 import type { StorageLink } from '../storage-link.ts';
 
-/** An id that is sent has two wrappers around the transaction. */
+/** Size of the two wrappers around a transaction on the wire. */
 const WRAPPER_BYTES = 4;
 
-/** Offers what comes to the mempool of this node to a peer, each transaction once. */
+/** Offers each new mempool transaction to a peer once. */
 export async function offerTransactions(
   channel: Channel<TxSubmissionMessage>,
   { storage, transactions, metrics }: Shared,
@@ -40,7 +40,10 @@ export async function offerTransactions(
   }
 }
 
-/** What is still offered. @throws PEER_PROTOCOL if the peer asks for more than may be on the way, or waits while something is */
+/**
+ * Returns the ids that remain outstanding.
+ * @throws PEER_PROTOCOL if the peer exceeds the window, or blocks while ids are outstanding
+ */
 function acknowledge(
   offered: readonly MempoolEntry[],
   { type, acknowledged, wanted }: Extract<TxSubmissionMessage, { acknowledged: number }>,
@@ -56,7 +59,7 @@ function acknowledge(
   return rest;
 }
 
-/** What comes next in the mempool. @param place how far it was offered; a new mempool begins anew */
+/** The next mempool items. @param place the last offered position; it resets when storage restarts */
 async function pending(
   storage: StorageLink,
   place: { ticket: bigint; life: number },

@@ -5,7 +5,7 @@ import { peerFault } from '../../core/fault.ts';
 import { MessageCutter } from '../../core/message-cutter.ts';
 import { Conversation, FOREVER, type Message, type MiniProtocol, type Role } from '../../core/mini-protocol.ts';
 
-/** One conversation on a connection: whole messages, each in its turn, within the limits of its protocol. */
+/** One mini-protocol instance on a connection. It enforces agency and the protocol's limits. */
 export class Channel<M extends Message> {
   readonly #protocol: MiniProtocol<M>;
   readonly #role: Role;
@@ -14,7 +14,7 @@ export class Channel<M extends Message> {
   readonly #conversation: Conversation<M>;
   readonly #cutter = new MessageCutter();
   #ended: Error | undefined;
-  /** Calls whoever waits for data. */
+  /** Wakes the pending receive. */
   #wake: () => void = () => undefined;
 
   constructor(protocol: MiniProtocol<M>, role: Role, clock: Clock, write: (bytes: Uint8Array) => Promise<void>) {
@@ -25,7 +25,7 @@ export class Channel<M extends Message> {
     this.#conversation = new Conversation(protocol, role);
   }
 
-  /** Requests that were sent and not answered. */
+  /** Number of outstanding requests. */
   get unanswered(): number {
     return this.#conversation.unanswered;
   }
@@ -34,7 +34,7 @@ export class Channel<M extends Message> {
     return this.#ended === undefined;
   }
 
-  /** Resolves once there is room for more. A client may send requests before the last one is answered. */
+  /** Resolves once the egress queue has room. A client may pipeline requests. */
   async send(message: M): Promise<void> {
     if (this.#ended) throw this.#ended;
     this.#conversation.sent(message.type);
@@ -42,9 +42,9 @@ export class Channel<M extends Message> {
   }
 
   /**
-   * What the peer says next.
-   * @param most_ms where the protocol sets no limit
-   * @throws PEER_PROTOCOL, BYRON_MALFORMED, PEER_TIMEOUT, or why the connection ended
+   * Receives the next message.
+   * @param most_ms a timeout for states in which the protocol sets none
+   * @throws PEER_PROTOCOL, BYRON_MALFORMED, PEER_TIMEOUT, or the reason why the connection closed
    */
   async receive(most_ms = FOREVER): Promise<M> {
     const awaited = this.#conversation.awaited;
@@ -65,7 +65,7 @@ export class Channel<M extends Message> {
     }
   }
 
-  /** Waits until the peer begins, however long that takes. */
+  /** Waits, without a timeout, for the peer's first bytes. */
   async begun(): Promise<void> {
     while (this.#cutter.waitingBytes === 0) {
       if (this.#ended) throw this.#ended;
@@ -89,7 +89,7 @@ export class Channel<M extends Message> {
     this.#wake();
   }
 
-  /** False if nothing came in time. */
+  /** Resolves to false on timeout. */
   #arrival(deadline_ms: number): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (arrived: boolean): void => {

@@ -7,30 +7,30 @@ import type { Message, MiniProtocol, Role } from '../../core/mini-protocol.ts';
 import { Outbox } from '../../core/outbox.ts';
 import { Channel } from './channel.ts';
 
-/** A frame that began must end, and what was written must be taken. */
+/** Timeouts for completing a partial frame, and for the peer to read. */
 const FRAME_TIMEOUT_ms = 30_000;
 const WRITE_TIMEOUT_ms = 60_000;
-/** Of one conversation: whoever sends more waits. */
+/** Egress queue limit per mini-protocol. Beyond it the sender waits. */
 const UNSENT_BYTES = 262_144;
-/** Of conversations that the peer began before this side did. */
+/** Limit on data buffered for mini-protocols that this side has not opened yet. */
 const EARLY_BYTES = 65_535;
 /** A buffered frame costs far more memory than a payload of one byte. */
 const EARLY_FRAMES = 256;
-/** For the last words to a peer that does not read. */
+/** Time to flush the final messages to a peer that does not read. */
 const LAST_WORDS_ms = 2_000;
 
-/** What is counted of all connections. */
+/** Traffic counters shared by all connections. */
 export interface Traffic {
   moved(direction: 'in' | 'out', bytes: number): void;
 }
 
-/** The end of a channel that the connection knows. */
+/** The receiving side of a channel. */
 interface Receiver {
   push(payload: Uint8Array): void;
   end(error: Error): void;
 }
 
-/** Several conversations over one socket. Whatever is wrong with any of them ends it, and only it. */
+/** Multiplexes mini-protocols over one socket. An error in any of them closes this connection and no other. */
 export class Connection {
   readonly #socket: Socket;
   readonly #clock: Clock;
@@ -38,7 +38,7 @@ export class Connection {
   readonly #frames = new FrameReader();
   readonly #outbox = new Outbox();
   readonly #channels = new Map<string, Receiver>();
-  /** What came for conversations that are not open yet; `undefined` once all are. */
+  /** Frames for mini-protocols that are not open yet; `undefined` once all are open. */
   #early: Frame[] | undefined = [];
   #earlyBytes = 0;
   #isPumping = false;
@@ -48,7 +48,7 @@ export class Connection {
   #cancelWrite: (() => void) | undefined;
   #cancelUnused: (() => void) | undefined;
   #reason: Error | undefined;
-  /** Settles with the reason of the end. */
+  /** Resolves with the reason when the connection closes. */
   readonly closed: Promise<Error>;
   readonly #settle: (reason: Error) => void;
 
@@ -72,7 +72,7 @@ export class Connection {
     return this.#reason === undefined;
   }
 
-  /** Begins a conversation as the client, which speaks first, or waits for one as the server. */
+  /** Opens a mini-protocol as the client (initiator) or the server (responder). */
   open<M extends Message>(protocol: MiniProtocol<M>, role: Role): Channel<M> {
     const own: Side = role === 'client' ? 'initiator' : 'responder';
     const theirs: Side = role === 'client' ? 'responder' : 'initiator';
@@ -83,7 +83,7 @@ export class Connection {
     return channel;
   }
 
-  /** All conversations are open: from now on the peer may speak nowhere else. */
+  /** Declares that all mini-protocols are open. Data for any other is now a violation. */
   settled(): void {
     const early = this.#early ?? [];
     this.#early = undefined;
@@ -97,15 +97,15 @@ export class Connection {
     if (this.isOpen) this.#cancelUnused = this.#closeAfter(timeoutMs, 'the peer started no mini-protocol');
   }
 
-  /** Goes on with a task of this connection, which ends with it. */
+  /** Runs a task whose failure closes the connection. */
   run(task: Promise<void>): void {
     task.catch((error: Error) => this.close(error));
   }
 
-  /** Ends the connection now. */
+  /** Closes the connection immediately. */
   close(reason: Error): void {
     if (this.#reason) return;
-    // Only what the peer sent is read here.
+    // Everything decoded here came from the peer.
     const fault = hasCode(reason, 'BYRON_MALFORMED') ? peerFault(`an undecodable message. ${reason.message}`) : reason;
     this.#reason = this.#lastWords ?? fault;
     this.#cancelFrame?.();
@@ -117,7 +117,7 @@ export class Connection {
     this.#settle(this.#reason);
   }
 
-  /** Ends the connection once everything was sent. */
+  /** Closes the connection after flushing. */
   finish(reason: Error): void {
     this.#lastWords = reason;
     this.#clock.after(LAST_WORDS_ms, () => this.close(reason));
@@ -141,7 +141,7 @@ export class Connection {
       : undefined;
   }
 
-  /** Does what a peer gave reason for: a breach of the protocol ends the connection. */
+  /** Handles peer input. An error closes the connection. */
   #guarded(work: () => void): void {
     try {
       work();
@@ -174,7 +174,7 @@ export class Connection {
     }
   }
 
-  /** Frames are made at the end of a turn of the event loop: short messages share them. */
+  /** Frames are built at the end of the event loop turn, so that short messages share them. */
   #schedule(): void {
     if (this.#isPumping) return;
     this.#isPumping = true;
@@ -194,7 +194,7 @@ export class Connection {
     }
     this.#isPumping = false;
     this.#freeRoom();
-    // The peer closes its side once it has read that: to cut the line now could lose it.
+    // Half-close and let the peer close: destroying the socket now could lose the final message.
     if (this.#lastWords) this.#socket.end();
   }
 

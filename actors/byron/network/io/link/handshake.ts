@@ -11,7 +11,7 @@ import {
 } from '../../core/protocols/handshake.ts';
 import type { Connection } from './connection.ts';
 
-/** Opens a connection that this side made. @throws PEER_REFUSED */
+/** Runs the handshake on an outbound connection. @throws PEER_REFUSED */
 export async function introduce(connection: Connection, network: Network, offer: Offer): Promise<Agreement> {
   const channel = connection.open(handshake, 'client');
   await channel.send(proposal(network, offer));
@@ -22,7 +22,7 @@ export async function introduce(connection: Connection, network: Network, offer:
   return agreement;
 }
 
-/** Answers who made a connection to this side. `undefined` if that was all: the connection ends. */
+/** Runs the handshake on an inbound connection. Returns `undefined` after a refusal or a query, which end the connection. */
 export async function welcome(connection: Connection, network: Network, offer: Offer): Promise<Agreement | undefined> {
   const channel = connection.open(handshake, 'server');
   const message = await channel.receive();

@@ -2,7 +2,7 @@ import type { Message, MiniProtocol } from '../../core/mini-protocol.ts';
 import type { Channel } from './channel.ts';
 import type { Connection } from './connection.ts';
 
-/** Answers a peer in one protocol, as often as it begins again. */
+/** Runs a responder, and restarts it whenever the peer starts the mini-protocol again. */
 export function serve<M extends Message>(
   connection: Connection,
   protocol: MiniProtocol<M>,

@@ -15,13 +15,13 @@ import { rest } from '../wait.ts';
 import { resolveRoots } from './roots.ts';
 import { PeerSession } from './session.ts';
 
-/** How often the governor looks at its peers. */
+/** Interval at which the governor runs. */
 const TICK_ms = 1_000;
-/** How often names are looked up again, and one peer is asked for others. */
+/** Intervals of DNS resolution and of peer-sharing requests. */
 const RESOLVE_ms = 60_000;
 const ASK_ms = 60_000;
 const ASKED_PEERS = 10;
-/** Where there are many connections, new ones wait, so that old ones may end. */
+/** Above this fraction of the connection limit, new connections are delayed so that old ones can close. */
 const BUSY_PART = 0.75;
 const BUSY_WAIT_ms = 5_000;
 /** An initiator-only peer answers no keep-alive requests. It loses its slot unless it starts a mini-protocol in this time. */
@@ -29,10 +29,10 @@ const UNUSED_MS = 60_000;
 /** Idle time before TCP probes begin. They free the slot of such a peer if its host vanishes. */
 const TCP_KEEP_ALIVE_MS = 60_000;
 
-/** Reasons that are not of every day. */
+/** Close reasons that are logged as warnings. */
 const FAULTS = new Set(['PEER_PROTOCOL', 'PEER_CHAIN', 'PEER_REFUSED', 'INTERNAL_ERROR']);
 
-/** All other nodes: listens for them, dials them, and does what the governor decides. */
+/** Accepts and dials node-to-node connections, and carries out the governor's decisions. */
 export class Peers {
   readonly #config: NetworkConfig;
   readonly #topology: Topology;
@@ -80,7 +80,7 @@ export class Peers {
     if (typeof address === 'object' && address) this.#port = address.port;
   }
 
-  /** Where other nodes reach this one. */
+  /** This node's listen address. */
   get address(): string {
     return keyOf({ host: this.#config.host, port: this.#port });
   }
@@ -155,7 +155,7 @@ export class Peers {
     const peer = { host: plainHost(remoteAddress), port: remotePort, inboundId: this.#nextInboundId++ };
     this.#accepted++;
     socket.once('close', () => this.#accepted--);
-    // Who goes away while it waits is no error of ours.
+    // A peer may disconnect during the delay.
     socket.on('error', () => undefined);
     if (this.#accepted > this.#config.max_connections * BUSY_PART) await rest(this.#shared.clock, BUSY_WAIT_ms);
     if (socket.destroyed || this.#isStopped) {
@@ -228,13 +228,13 @@ export class Peers {
     this.#asked_ms = now_ms;
     const told = await session.askForPeers(ASKED_PEERS);
     const least = reachOf(session.peer.host) ?? 0;
-    // An address of a nearer network than the teller's leads to somebody else here.
+    // An address with a narrower scope than its source would point to a different machine here.
     const usable = told.filter((peer) => peer.port > 0 && (reachOf(peer.host) ?? -1) >= least && !this.#isSelf(peer));
     this.#governor.learn(usable, this.#shared.clock.monotonic_ms());
     this.#govern();
   }
 
-  /** Operators give all their nodes the same list of peers. */
+  /** Operators often give all their nodes the same peer list. */
   #isSelf({ host, port }: PeerAddress): boolean {
     if (port !== this.#port) return false;
     const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);

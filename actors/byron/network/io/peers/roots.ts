@@ -10,7 +10,7 @@ export interface Roots {
   readonly public: readonly PeerAddress[];
 }
 
-/** The peers of a topology, all addresses of each name. A name that does not resolve now has none. */
+/** Resolves every name in the topology to all its addresses. A name that fails to resolve has none. */
 export async function resolveRoots(topology: Topology, log: Logger): Promise<Roots> {
   const addressesOf = async (places: readonly Place[]): Promise<PeerAddress[]> =>
     (await Promise.all(places.map((place) => resolve(place, log)))).flat();
@@ -18,7 +18,7 @@ export async function resolveRoots(topology: Topology, log: Logger): Promise<Roo
   return { local: await Promise.all(local), public: await addressesOf(topology.public) };
 }
 
-/** By the resolver of the machine, which knows its files of hosts and how long an answer holds. */
+/** Uses the system resolver, which honours the hosts file and caching. */
 async function resolve({ address, port }: Place, log: Logger): Promise<PeerAddress[]> {
   if (isIP(address)) return [{ host: address, port }];
   try {

@@ -23,21 +23,21 @@ import { servePeers } from '../serve/peer-sharing.ts';
 import { takeTransactions } from '../serve/transactions.ts';
 import type { Shared } from '../shared.ts';
 
-/** For the last words of all conversations. */
+/** Time for all mini-protocols to terminate. */
 const LEAVE_ms = 10_000;
 
 export interface SessionOptions {
-  /** Where the peer listens; of one that connected by itself, where it came from. */
+  /** The peer's listen address, or the source address of an inbound connection. */
   readonly peer: PeerAddress;
   readonly connection: Connection;
   readonly agreement: Agreement;
-  /** The peer made the connection. */
+  /** The peer opened the connection. */
   readonly isInbound: boolean;
   readonly shared: Shared;
   readonly knownPeers: (count: number) => readonly PeerAddress[];
 }
 
-/** Everything that is spoken with one node, once both know of which network they are. */
+/** Runs the mini-protocols with one peer after the handshake. */
 export class PeerSession {
   readonly peer: PeerAddress;
   readonly #connection: Connection;
@@ -45,7 +45,7 @@ export class PeerSession {
   readonly #dialect: Dialect = { form: 'kind' };
   readonly #sharing: Channel<PeerSharingMessage> | undefined;
   #followed: Followed | undefined;
-  /** Of the last keep-alive. */
+  /** Round-trip time of the last keep-alive. */
   roundTrip_ms: number | undefined;
 
   constructor({ peer, connection, agreement, isInbound, shared, knownPeers }: SessionOptions) {
@@ -64,19 +64,19 @@ export class PeerSession {
     connection.settled();
   }
 
-  /** Follows the chain of the peer, fetches its blocks, and offers it transactions. */
+  /** Promotes the peer to hot: starts chain-sync, block-fetch and tx-submission. */
   heat(): void {
     const connection = this.#connection;
     connection.run(this.#follow());
     connection.run(offerTransactions(connection.open(txSubmission, 'client'), this.#shared, this.#dialect));
   }
 
-  /** True if it can be asked for other peers now. */
+  /** True if a peer-sharing request can be sent now. */
   get sharesPeers(): boolean {
     return this.#sharing?.unanswered === 0;
   }
 
-  /** Asks the peer for others. */
+  /** Sends a peer-sharing request. */
   async askForPeers(count: number): Promise<readonly PeerAddress[]> {
     try {
       await this.#sharing?.send({ type: 'ask', count });
@@ -88,7 +88,7 @@ export class PeerSession {
     }
   }
 
-  /** Ends the conversations, and the connection after them. */
+  /** Terminates the mini-protocols, then closes the connection. */
   leave(): void {
     const reason = new CodedError('PEER_CLOSED', 'the peer was replaced by peer churn');
     this.#shared.clock.after(LEAVE_ms, () => this.#connection.close(reason));
@@ -102,7 +102,7 @@ export class PeerSession {
     const intersection = await findIntersection(headers, this.#shared);
     const followed: Followed = { candidate: new Candidate(intersection), news: new Changes(), isStopping: false };
     this.#followed = followed;
-    // Those who wait for news of a peer that is gone would wait for ever.
+    // Tasks that wait for this peer would otherwise wait forever.
     void connection.closed.then(() => this.#stopFollowing());
     connection.run(fetchBlocks(blocks, followed, this.#shared));
     await followHeaders(headers, followed, this.#shared);

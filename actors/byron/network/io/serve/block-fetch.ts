@@ -6,7 +6,7 @@ import type { Shared } from '../shared.ts';
 
 const BLOCKS_AT_ONCE = 100;
 
-/** Gives blocks to a peer until it is done. */
+/** The block-fetch responder. */
 export async function serveBlocks(channel: Channel<BlockFetchMessage>, shared: Shared): Promise<void> {
   for (;;) {
     const message = await channel.receive();
@@ -29,7 +29,7 @@ async function sendRange(
     });
     const last: StoredBlock | undefined = blocks?.at(-1);
     if (!blocks || !last) {
-      // Blocks of a branch can be forgotten while they are sent.
+      // Blocks on a fork may be garbage-collected while they are being sent.
       return channel.send({ type: after === null ? 'none' : 'end' });
     }
     if (after === null) await channel.send({ type: 'start' });

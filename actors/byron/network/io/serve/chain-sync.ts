@@ -6,7 +6,7 @@ import { Follower } from './follower.ts';
 const HEADERS_AT_ONCE = 100;
 const BLOCKS_AT_ONCE = 16;
 
-/** Headers for another node. */
+/** Follows headers, for N2N. */
 export function followChainHeaders(storage: StorageLink): Follower {
   return new Follower(storage, async (after) => {
     const { headers, ...answer } = await storage.ask('headersAfter', { after, limit: HEADERS_AT_ONCE });
@@ -14,7 +14,7 @@ export function followChainHeaders(storage: StorageLink): Follower {
   });
 }
 
-/** Blocks for a program on this machine. */
+/** Follows blocks, for N2C. */
 export function followChainBlocks(storage: StorageLink): Follower {
   return new Follower(storage, async (after) => {
     const { blocks, ...answer } = await storage.ask('blocksAfter', { after, limit: BLOCKS_AT_ONCE });
@@ -22,7 +22,7 @@ export function followChainBlocks(storage: StorageLink): Follower {
   });
 }
 
-/** Tells a client of the chain until it is done. */
+/** The chain-sync responder. */
 export async function serveChain(
   channel: Channel<ChainSyncMessage>,
   storage: StorageLink,

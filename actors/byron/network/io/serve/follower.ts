@@ -2,7 +2,7 @@ import type { Point, Tip } from '../../../storage/protocol.ts';
 import { ORIGIN } from '../../core/protocols/point.ts';
 import type { StorageLink } from '../storage-link.ts';
 
-/** What a follower gets next of a chain. */
+/** The next item for a follower. */
 export interface Entry {
   readonly point: Point;
   /** A header or a block, as it is sent. */
@@ -18,17 +18,17 @@ export type Step =
   | { readonly type: 'forward'; readonly content: Uint8Array; readonly tip: Tip }
   | { readonly type: 'backward'; readonly point: Point; readonly tip: Tip };
 
-/** Where somebody is who follows the chosen chain, and what comes next for it. */
+/** A chain-sync client's position on the selected chain. */
 export class Follower {
   readonly #storage: StorageLink;
   readonly #read: (after: Point) => Promise<Answer>;
-  /** The last that was given. */
+  /** The last point sent. */
   #at = ORIGIN;
-  /** A follower begins by being told where it is. */
+  /** A follower's first message is a rollback to its intersection. */
   #isTold = false;
   #ahead: Entry[] = [];
   #tip: Tip = { point: ORIGIN, blockNumber: 0n };
-  /** Changes of the chain when `ahead` was read. */
+  /** The chain's change count when `ahead` was read. */
   #readAt = 0;
 
   constructor(storage: StorageLink, read: (after: Point) => Promise<Answer>) {
@@ -36,7 +36,7 @@ export class Follower {
     this.#read = read;
   }
 
-  /** Begins again at the first of the points that is on the chain; stays where it is if none is. */
+  /** Moves to the first of the points that is on the chain. Stays in place if none is. */
   async find(points: readonly Point[]): Promise<{ point: Point | null; tip: Tip }> {
     const { point, tip } = await this.#storage.ask('intersect', { points: [...points] });
     if (point !== null) {
@@ -54,7 +54,7 @@ export class Follower {
       this.#isTold = true;
       return { type: 'backward', point: this.#at, tip };
     }
-    // What was read before the chain changed may not be on it any more.
+    // Entries read before the chain changed may have been rolled back.
     if (this.#ahead.length === 0 || this.#readAt !== this.#storage.chain.count) {
       const rollback = await this.#readOn();
       if (rollback !== null) return { type: 'backward', point: rollback, tip: this.#tip };

@@ -1,7 +1,7 @@
 import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../link/channel.ts';
 
-/** Answers a peer that asks whether this node is there. */
+/** The keep-alive responder. */
 export async function serveKeepAlive(channel: Channel<KeepAliveMessage>): Promise<void> {
   for (;;) {
     const message = await channel.receive();

@@ -4,7 +4,7 @@ import { type Dialect, decodeItem, eraMismatch } from '../../core/protocols/tran
 import type { Channel } from '../link/channel.ts';
 import type { StorageLink } from '../storage-link.ts';
 
-/** Takes transactions of a program on this machine, which waits while the mempool is full. */
+/** The local tx-submission responder. The client waits while the mempool is full. */
 export async function serveSubmission(
   channel: Channel<LocalSubmissionMessage>,
   storage: StorageLink,
@@ -21,7 +21,7 @@ export async function serveSubmission(
     dialect.form = sent.form;
     const [verdict] = await storage.submit([sent.item], () => channel.isOpen);
     const { code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
-    // There is no published reason for what cannot be read.
+    // The protocol has no rejection reason for undecodable items.
     if (code !== '' && reason.length === 0) throw peerFault(`a malformed transaction. ${why}`);
     await channel.send(code === '' ? { type: 'accepted' } : { type: 'rejected', reason });
   }

@@ -2,7 +2,7 @@ import type { PeerAddress } from '../../core/address.ts';
 import type { PeerSharingMessage } from '../../core/protocols/peer-sharing.ts';
 import type { Channel } from '../link/channel.ts';
 
-/** Tells a peer of others. */
+/** The peer-sharing responder. */
 export async function servePeers(
   channel: Channel<PeerSharingMessage>,
   known: (count: number) => readonly PeerAddress[],

@@ -5,7 +5,7 @@ import { answerQuery, type Calendar } from '../../core/state-answers.ts';
 import type { Channel } from '../link/channel.ts';
 import type { StorageLink } from '../storage-link.ts';
 
-/** Answers questions of a program on this machine about the state after one block. */
+/** The local state-query responder. */
 export async function serveState(
   channel: Channel<StateQueryMessage>,
   storage: StorageLink,
@@ -25,7 +25,7 @@ export async function serveState(
   }
 }
 
-/** Only the states after the last block and after the last one that stays are there. */
+/** Only the states at the tip and at the immutable tip can be acquired. */
 async function acquire(target: Target, storage: StorageLink): Promise<Tip | 'tooOld' | 'notOnChain'> {
   const { tip, immutable } = await storage.ask('tips', {});
   if (target.at !== 'point') return target.at === 'tip' ? tip : immutable;

@@ -4,7 +4,10 @@ import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '..
 import type { Channel } from '../link/channel.ts';
 import type { Shared } from '../shared.ts';
 
-/** Takes the transactions that a peer has and this node lacks. The mempool sets the pace: while it is full, nothing is asked for. */
+/**
+ * The tx-submission responder: fetches the peer's transactions that this node lacks. It requests nothing while the mempool
+ * is full.
+ */
 export async function takeTransactions(
   channel: Channel<TxSubmissionMessage>,
   shared: Shared,
@@ -32,7 +35,7 @@ async function take(
   const ids = offered.map(({ id }) => decodeId(id));
   dialect.form = ids[0]?.form ?? dialect.form;
   const { items: pending } = await storage.ask('pendingItems', { ids: ids.map(({ id }) => id) });
-  // In the bytes in which they came: programs differ in how they write ids.
+  // Request the ids in their original bytes, because clients encode them differently.
   const absent = ids.flatMap(({ id }, i) => (pending[i] ? [] : [{ id, sent: (offered[i] as OfferedId).id }]));
   await transactions.fetchNew(absent, async (missing) => {
     await channel.send({ type: 'request', ids: missing.map(({ sent }) => sent) });

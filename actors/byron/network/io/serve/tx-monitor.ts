@@ -7,16 +7,16 @@ import type { StorageLink } from '../storage-link.ts';
 
 const ENTRIES_AT_ONCE = 1_000;
 
-/** The mempool in one moment. */
+/** A snapshot of the mempool. */
 interface Snapshot {
   readonly slot: bigint;
   readonly sizes: MempoolSizes;
   readonly entries: readonly MempoolEntry[];
-  /** How many were given. */
+  /** Number of transactions sent. */
   given: number;
 }
 
-/** Shows the mempool to a program on this machine, as it was when that asked for it. */
+/** The local tx-monitor responder. */
 export async function serveMempool(
   channel: Channel<TxMonitorMessage>,
   storage: StorageLink,
@@ -28,7 +28,7 @@ export async function serveMempool(
     const message = await channel.receive();
     if (message.type === 'done') return;
     if (message.type === 'acquire') {
-      // Who has a snapshot and wants one gets it when something changed.
+      // A client that already has a snapshot gets the next one only after a change.
       if (snapshot) await storage.mempool.after(seen);
       seen = storage.mempool.count;
       snapshot = await take(storage);
@@ -65,7 +65,7 @@ async function answer(
     dialect.form = form;
     return { type: 'hasIt', has: snapshot.entries.some((entry) => equalBytes(entry.id, id)) };
   }
-  // Those that left the mempool since are passed over.
+  // Skip transactions that have left the mempool since.
   while (snapshot.given < snapshot.entries.length) {
     const { id } = snapshot.entries[snapshot.given++] as MempoolEntry;
     const { items } = await storage.ask('pendingItems', { ids: [id] });

@@ -7,9 +7,9 @@ import type { Random } from '../../../../../runtime/random.ts';
 import type { SignerProtocol } from '../../../../host/signer/protocol.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 
-/** Part of a certificate's life after which the next one is fetched: a third is left for a signer that restarts. */
+/** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;
-/** A certificate ends by the time of day, which may be put forward at any moment: it is looked at this often. */
+/** Expiry is in wall-clock time, which can jump forward, so it is checked at this interval. */
 const LOOK_ms = 60_000;
 
 export interface CertificateOptions {
@@ -19,11 +19,11 @@ export interface CertificateOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** There is a new certificate. */
+  /** The certificate was renewed. */
   renewed(): void;
 }
 
-/** This node's own certificate, always fresh. The signer may be down for a while: it is asked until it answers. */
+/** Keeps this node's certificate fresh, and retries while the signer is unavailable. */
 export class Certificates {
   readonly #options: CertificateOptions;
   #certificate: Uint8Array | undefined;
@@ -42,7 +42,7 @@ export class Certificates {
     return this.#address;
   }
 
-  /** The certificate to present, of a validator's key or of any other; undefined while there is none. */
+  /** The certificate to present, whether or not its key is a validator's. Undefined if there is no valid one. */
   get current(): Uint8Array | undefined {
     return this.#expires_ms > this.#options.clock.now() ? this.#certificate : undefined;
   }
@@ -66,7 +66,7 @@ export class Certificates {
       this.#renewAt(due_ms);
     } catch (error) {
       if (this.#stopped) return;
-      // The absence of a remote signer is in the log already.
+      // An unreachable remote signer is already logged.
       const level = this.#failures > 0 && hasCode(error, 'SIGNER_UNREACHABLE') ? 'debug' : 'warn';
       log[level]({ ...toErrorRecord(error), ttl_ms }, 'could not get a certificate from the signer; retrying');
       this.#cancel = clock.after(backoff_ms(this.#failures++, random.fraction()), () => void this.#renew());
@@ -82,15 +82,15 @@ export class Certificates {
     });
   }
 
-  /** Answers when to come again, by the time of day. */
+  /** Fetches a certificate and returns the wall-clock time of the next renewal. */
   async #fetch(): Promise<number> {
     const { signer, peerId, ttl_ms, clock } = this.#options;
     const identity = await signer.ask('identity', {});
     this.#address = toHex(identity.address);
     const wanted_ms = Math.floor(clock.now()) + ttl_ms;
-    // A remote signer that is away leaves its last one, which ends earlier.
+    // If a remote signer is unreachable, its last certificate is returned, which expires earlier.
     const { certificate, expires_ms } = await signer.ask('certify', { peerId, expires_ms: wanted_ms });
-    // What came over a thread is a view of its frame; this one is kept for long.
+    // Copy it: a value from another thread is a view that would retain its whole frame.
     this.#certificate = Uint8Array.from(certificate);
     this.#expires_ms = expires_ms;
     return clock.now() + (expires_ms - clock.now()) * RENEW_AT;

@@ -12,27 +12,27 @@ import { MessageParts } from '../../core/message-parts.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/outbox.ts';
 import type { Offence } from '../../core/score.ts';
 
-/** The hello is the first thing on a stream that was opened for it. */
+/** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_ms = 10_000;
-/** A verdict of refusal has this long to leave. */
+/** Time to flush a refusal. */
 const REFUSAL_TIMEOUT_ms = 1_000;
 /** The longest delay of a timer. */
 const MAX_DELAY_ms = 2 ** 31 - 1;
 
 export interface InboundEvents {
   judge(hello: Uint8Array): Judgement;
-  /** The peer is who it says; again at each renewal. */
+  /** The peer was authenticated. Called again on every renewal. */
   accepted(address: string): void;
   refused(code: string, reason: string, offence: Offence): void;
-  /** From a proven validator, in one frame. */
+  /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
-  /** Validators whose messages the peer wants to have passed on. */
+  /** Validators whose messages the peer wants forwarded. */
   wants(addresses: Uint8Array[]): void;
   offence(offence: Offence, error?: unknown): void;
   closed(): void;
 }
 
-/** The stream that a peer opened to send us its consensus messages. */
+/** The stream on which a peer sends its consensus messages. */
 export class InboundStream {
   readonly #framed: FramedStream;
   readonly #events: InboundEvents;
@@ -40,7 +40,7 @@ export class InboundStream {
   readonly #maxMessageBytes: number;
   /** Undefined until the hello was accepted. */
   #address: string | undefined;
-  /** Of a large message, which small ones overtake. */
+  /** Reassembles a large message, which small ones may overtake. */
   readonly #parts: MessageParts;
   #refused = false;
   #cancelExpiry: () => void;

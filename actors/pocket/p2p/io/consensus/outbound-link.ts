@@ -13,22 +13,22 @@ import type { Offence } from '../../core/score.ts';
 import { PATIENCE_ms } from '../libp2p-host.ts';
 
 export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.1.0';
-/** Peers of version 1.0 pass nothing on, and do not know the frame that asks for it. */
+/** Version 1.0 peers do not support forwarding or its request frame. */
 export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, '/potoroo/consensus/1.0.0'];
 
 export interface LinkEvents {
-  /** The hello to present now; undefined while the signer has not answered yet. */
+  /** The current hello, or undefined until the signer has issued a certificate. */
   hello(): Uint8Array | undefined;
   accepted(): void;
   refused(verdict: Verdict): void;
-  /** It was accepted and is not any more; it is opened again by itself. */
+  /** An accepted stream closed. It is reopened automatically. */
   lost(): void;
   sent(bytes: number, messages: number): void;
   dropped(messages: number): void;
   offence(offence: Offence, error: unknown): void;
 }
 
-/** The stream on which we send our consensus messages to one peer, opened again for as long as the connection lives. */
+/** The stream on which this node sends consensus messages to one peer. It is reopened for as long as the connection is open. */
 export class OutboundLink {
   readonly connection: Connection;
   readonly #clock: Clock;
@@ -39,7 +39,7 @@ export class OutboundLink {
   #accepted = false;
   #closed = false;
   #helloDue = false;
-  /** The list that the peer has not got yet. */
+  /** The forwarding request that has not been sent yet. */
   #wants: readonly Uint8Array[] | undefined;
   #opening = false;
   #flushing = false;
@@ -64,7 +64,7 @@ export class OutboundLink {
     return this.#outbox.size;
   }
 
-  /** Opens the stream, or presents the present certificate on it. */
+  /** Opens the stream, or sends the current certificate on it. */
   present(): void {
     if (this.#closed || this.#opening) return;
     this.#cancelRetry();
@@ -76,13 +76,13 @@ export class OutboundLink {
     this.#flush();
   }
 
-  /** Tells the peer whose messages it is to pass on, if it can. */
+  /** Asks the peer to forward these validators' messages, if it supports that. */
   want(addresses: readonly Uint8Array[]): void {
     this.#wants = addresses;
     this.#flush();
   }
 
-  /** Queues a message; all of one turn of the event loop share frames. */
+  /** Queues a message. Messages from one turn of the event loop share frames. */
   push(message: Uint8Array): void {
     const dropped = this.#outbox.push(message);
     if (dropped > 0) this.#events.dropped(dropped);

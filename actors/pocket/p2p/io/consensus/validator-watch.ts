@@ -10,7 +10,7 @@ import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 
 export interface ValidatorWatchOptions {
   readonly persistence: Peer<PersistenceProtocol>;
-  /** Those of the genesis: they have to do until persistence answers. */
+  /** The genesis validators, used until persistence responds. */
   readonly genesis: ValidatorSet;
   readonly clock: Clock;
   readonly random: Random;
@@ -18,15 +18,12 @@ export interface ValidatorWatchOptions {
   changed(): void;
 }
 
-/**
- * Who the validators are, as the chain goes on. Those of the set before the present one count, too: a peer may be a
- * block behind, or we may.
- */
+/** Tracks the validator set. The previous set also counts, because either side may be one block behind. */
 export class ValidatorWatch {
   readonly #options: ValidatorWatchOptions;
   #current: ReadonlySet<string>;
   #previous: ReadonlySet<string>;
-  /** The height whose block was the last one heard of; null while that is not known. */
+  /** The last committed height seen, or null if unknown. */
   #height: bigint | null = null;
   #failures = 0;
   #asking = false;
@@ -54,7 +51,7 @@ export class ValidatorWatch {
     return [...this.#current].sort();
   }
 
-  /** Asks persistence where the chain stands, until it answers. */
+  /** Requests the tip from persistence, retrying until it responds. */
   start(): void {
     if (this.#asking || this.#stopped) return;
     this.#asking = true;
@@ -66,12 +63,12 @@ export class ValidatorWatch {
     this.#cancel();
   }
 
-  /** A block is committed. @param validators null: the same as before */
+  /** Reports a committed block. @param validators the new validator set, or null if it is unchanged */
   committed(height: bigint, validators: readonly Validator[] | null): void {
     const isNext = this.#height !== null && height === this.#height + 1n;
     this.#height = height;
     if (validators !== null) this.#enter(validators);
-    // What changed in between was not told.
+    // Changes during the gap were missed.
     else if (!isNext) this.start();
   }
 

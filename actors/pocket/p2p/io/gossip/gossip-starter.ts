@@ -8,9 +8,9 @@ import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { Gossip } from './gossip.ts';
 
-/** From the admission of a peer to the start of gossip: dials that crossed ours have arrived by then. */
+/** Delay from admission to the start of gossip. Simultaneous dials have arrived by then. */
 const GOSSIP_DELAY_ms = 500;
-/** How often it is seen to that a validator still takes transactions from us. */
+/** Interval of the check that a validator is still subscribed. */
 const GOSSIP_CHECK_ms = 10_000;
 
 export interface GossipStarterOptions {
@@ -22,9 +22,9 @@ export interface GossipStarterOptions {
 }
 
 /**
- * Starts gossip with an admitted peer. Gossipsub keeps one stream for each peer and loses the peer when that
- * one is reset, whatever other connection there is: so it starts only when duplicates are resolved. It also
- * loses a peer for good when a stream is reset because the peer was slow: then only a new connection helps.
+ * Starts gossip with an admitted peer. Gossipsub keeps one stream per peer and forgets the peer when it is reset, even if
+ * another connection is open, so gossip starts only after duplicates are resolved. It also forgets a slow peer whose stream
+ * was reset, and only a new connection repairs that.
  */
 export class GossipStarter {
   readonly #options: GossipStarterOptions;

@@ -10,22 +10,22 @@ import type { P2pMetrics } from '../metrics.ts';
 import { limitGossipsub, reachesAnybody } from './gossipsub-limits.ts';
 
 /**
- * What one peer may bring in batches: 16,000 transactions a second, several times what a block interval
- * takes, with room for the batches of a peer that was cut off for some seconds.
+ * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers a
+ * peer that was disconnected for a few seconds.
  */
 const RATE = { perSecond: 4 * 1024 * 1024, burst: 16 * 1024 * 1024 };
-/** Batches that a peer may bring which is no validator. A node makes at most fifty a second, however many transactions it has. */
+/** Batch rate limit for non-validators. A node sends at most 50 batches a second, whatever its load. */
 const STRANGE_RATE = { perSecond: 100, burst: 200 };
-/** Batches in the hands of gossipsub at once; it copies each for every peer. */
+/** Concurrent publishes. Gossipsub copies each batch for every peer. */
 const MAX_PUBLISHING = 64;
 /**
- * What validators bring is handed over together, at most this late: judging a few transactions takes a node about as long as
- * judging a hundred. A fifth of the usual time between blocks.
+ * Transactions from validators are collected for up to this long, because validating a few costs about as much as validating
+ * a hundred. A fifth of the usual block interval.
  */
 const GATHER_ms = 100;
-/** So many wait for nothing. */
+/** This many are delivered immediately. */
 const GATHERED = 256;
-/** How often it is looked for a first peer while batches wait for one. */
+/** Polling interval while batches wait for a first peer. */
 const WAIT_ms = 250;
 
 export function gossipTopic(networkId: string): string {
@@ -35,16 +35,16 @@ export function gossipTopic(networkId: string): string {
 export interface GossipEvents {
   /** False while utility cannot take more. */
   ready(): boolean;
-  /** @param peerId of the peer that answers for them: what it brings is passed on only if it is admitted. Null: they are passed on already */
+  /** @param peerId the sender, whose transactions are forwarded only if admitted; null if they are already forwarded */
   transactions(transactions: Uint8Array[], peerId: string | null): void;
-  /** Whether a peer has proven to be a validator. */
+  /** Whether a peer is an authenticated validator. */
   isValidator(peerId: string): boolean;
   offence(peerId: string, offence: Offence, error?: unknown): void;
   /** Whether a peer is connected with another one. */
   hears(peerId: string, other: string): boolean;
 }
 
-/** Transactions from and to everyone. */
+/** Transaction gossip. */
 export class Gossip {
   readonly #host: Host;
   readonly #topic: string;
@@ -57,10 +57,10 @@ export class Gossip {
   readonly #batcher = new Batcher();
   #cancelFlush: (() => void) | undefined;
   #publishing = 0;
-  /** Batches for whoever comes, oldest first. */
+  /** Batches waiting for a first peer, oldest first. */
   readonly #waiting: Batch[] = [];
   #cancelWait: (() => void) | undefined;
-  /** Brought by validators, and not handed over yet. */
+  /** Transactions from validators that have not been delivered yet. */
   readonly #gathered: Uint8Array[] = [];
   #cancelGather: (() => void) | undefined;
 
@@ -99,7 +99,7 @@ export class Gossip {
     pubsub.subscribe(this.#topic);
   }
 
-  /** Peers known to take transactions. */
+  /** Peers subscribed to the topic. */
   get peers(): number {
     return this.#host.services.pubsub.getSubscribers(this.#topic).length;
   }
@@ -114,7 +114,7 @@ export class Gossip {
     this.#cancelGather?.();
   }
 
-  /** Sends transactions to everyone, in company of others. Larger ones than allowed are the caller's bug and left out. */
+  /** Gossips transactions in batches. An oversized transaction is a bug in the caller and is dropped. */
   send(transactions: readonly Uint8Array[]): void {
     for (const transaction of transactions) {
       if (transaction.length === 0 || transaction.length > this.#limits.maxItemBytes) {
@@ -131,7 +131,7 @@ export class Gossip {
     });
   }
 
-  /** What was sent to nobody counts as seen, and would not be sent again for a minute: it waits for the first peer. */
+  /** A batch published to no peer would still count as seen for a minute, so it waits for the first peer. */
   #publish(batch: Batch | undefined): void {
     if (batch === undefined) return;
     if (!reachesAnybody(this.#host.services.pubsub, this.#topic)) {
@@ -162,8 +162,8 @@ export class Gossip {
   }
 
   /**
-   * Judges a batch that is new to this node. What a validator brings goes on to other peers at once. Anybody can be another peer:
-   * what that one brings is passed on by utility, once it is admitted, so that a flood ends here.
+   * Validates a new batch. A validator's batch is forwarded immediately. Anyone can be a non-validator peer, so its
+   * transactions are forwarded only after utility admits them, which stops a flood here.
    */
   #take(peerId: string, data: Uint8Array): TopicValidatorResult {
     let transactions: Uint8Array[];
@@ -192,7 +192,7 @@ export class Gossip {
     this.#handOver(this.#gathered.splice(0), null);
   }
 
-  /** @param peerId who answers for them; null: they are passed on already */
+  /** @param peerId the sender, or null if they are already forwarded */
   #handOver(transactions: Uint8Array[], peerId: string | null): void {
     if (this.#events.ready()) this.#events.transactions(transactions, peerId);
     else this.#metrics.dropped.inc({ what: 'gossip_in' }, transactions.length);

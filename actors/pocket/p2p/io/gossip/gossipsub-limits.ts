@@ -9,13 +9,13 @@ interface Rpc {
   messages: GossipMessage[];
   [rest: string]: unknown;
 }
-/** What this file changes in gossipsub: most of it is private there, hence the pinned version. */
+/** The parts of gossipsub that this file patches. Most are private, which is why the version is pinned. */
 interface Internals {
   readonly streamsOutbound: ReadonlyMap<string, { readonly rawStream: Stream }>;
   /** Messages of the last heartbeats. */
   readonly mcache: { getGossipIDs(topics: Set<string>): ReadonlyMap<string, Uint8Array[]> };
   createOutboundStream(peer: PeerId, connection: Connection): Promise<void>;
-  /** Tells a peer at the next heartbeat which messages there are. */
+  /** Announces message ids to a peer at the next heartbeat. */
   pushGossip(id: string, have: { topicID: string; messageIDs: Uint8Array[] }): void;
   handleReceivedRpc(from: PeerId, rpc: Rpc): Promise<void>;
   sendRpc(id: string, rpc: Rpc): boolean;
@@ -24,31 +24,24 @@ interface Internals {
 }
 
 export interface GossipLimits {
-  /** Bytes that may wait for one peer; gossipsub would end its stream for good at twice as many. */
+  /** Bytes queued per peer. At twice this amount gossipsub would reset the stream permanently. */
   readonly maxWaitingBytes: number;
-  /** Whether the peer may bring so many bytes more now. */
+  /** Whether the peer's rate limit allows this many more bytes. */
   admits(peerId: string, bytes: number): boolean;
-  /** Messages that were not sent to a peer, because too much waits for it. */
+  /** Messages dropped because a peer's queue was full. */
   dropped(messages: number): void;
-  /** Whether the peer hears the source of a message itself, so that it needs no copy of ours. */
+  /** Whether the peer is connected to the message's source, and so needs no copy from this node. */
   hears(peerId: string, source: string): boolean;
 }
 
 /**
- * Five things that gossipsub leaves out.
- *
- * A message that comes too fast is not looked at, and so not known: the same one from another peer counts. Judged later, in
- * the validator of the topic, it would be a duplicate from then on, and a flood through one peer made the rest unheard.
- *
- * Who asks for several messages gets each by itself: all in one are more than a peer takes, which then ends the stream.
- *
- * What does not fit on the line to a slow peer is left out, and the stream lives on.
- *
- * A message goes on to those who cannot hear its source. Where all are connected, each gets it once and not from everybody.
- * It reaches everyone all the same: had all who could hand it to a node left that to their own source, the author would be
- * connected with that node.
- *
- * The author may have no stream to it yet. So who gets a stream is told what was said just before, and asks for what it lacks.
+ * Patches gossipsub in five ways. (1) A rate-limited message is dropped before it is marked as seen, so a copy from another
+ * peer still counts. Dropping it in the topic validator would let a flood through one peer suppress the others. (2)
+ * Requested messages are sent one by one, because a combined response could exceed the peer's limit and end the stream. (3)
+ * Messages that do not fit in a slow peer's queue are dropped, and the stream stays open. (4) A message is forwarded only to
+ * peers that are not connected to its source, so in a full mesh each peer gets one copy. It still reaches everyone: if every
+ * possible forwarder left a node to its own source, the author would be connected to that node. (5) The author may have no
+ * stream to that node yet, so a new stream is sent the recent message ids and the peer requests what it lacks.
  */
 export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dropped, hears }: GossipLimits): void {
   const internals = pubsub as unknown as Internals;
@@ -63,7 +56,7 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
 
   internals.createOutboundStream = async (peer, connection) => {
     const id = peer.toString();
-    // Asked for once for each version of the protocol that the peer speaks.
+    // Called once for each protocol version that the peer supports.
     if (internals.streamsOutbound.has(id)) return;
     await open(peer, connection);
     if (!internals.streamsOutbound.has(id)) return;
@@ -97,7 +90,7 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
   };
 }
 
-/** True if somebody takes this topic, and can be told: a peer may say so before there is a stream to it. */
+/** True if a subscriber of the topic has an open stream. A subscription may arrive before the stream exists. */
 export function reachesAnybody(pubsub: GossipSub, topic: string): boolean {
   const { streamsOutbound } = pubsub as unknown as Internals;
   return pubsub.getSubscribers(topic).some((peer) => streamsOutbound.has(peer.toString()));

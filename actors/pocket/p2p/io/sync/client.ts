@@ -10,22 +10,22 @@ import { decodeAnswer } from '../../core/sync-answer.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 export const SYNC_PROTOCOL = '/potoroo/sync/1.0.0';
-/** Requests in work at once; more are told to wait. What one peer serves at once. */
+/** Requests in flight, in total and per peer. More fail as busy. */
 export const MAX_REQUESTS = 8;
 const MAX_PER_PEER = 4;
 
-/** An answer that comes so slowly is waited for, this long in all. */
+/** A response that grows by this much per timeout period is awaited, up to the total time below. */
 const MIN_PROGRESS_BYTES = 64 * 1024;
 const LONGEST_ANSWER_ms = 60_000;
 
 export interface SyncClientOptions {
   readonly clock: Clock;
   readonly metrics: P2pMetrics;
-  /** The peer's answer broke the protocol. */
+  /** The peer's response violated the protocol. */
   offence(peerId: string, error: unknown): void;
 }
 
-/** Asks peers for blocks, headers and snapshots. */
+/** Requests blocks, headers and snapshots from peers. */
 export class SyncClient {
   readonly #options: SyncClientOptions;
   readonly #inWork = new Map<string, number>();

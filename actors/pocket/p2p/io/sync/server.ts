@@ -20,16 +20,16 @@ import type { Offence } from '../../core/score.ts';
 import { encodeAnswer, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
-/** A peer that catches up asks for 64 blocks at a time: more than this it cannot execute. */
+/** A syncing peer requests 64 blocks at a time and cannot execute them faster than this. */
 const RATE = { perSecond: 100, burst: 200 };
-/** Answers in work at once, for one peer and for all: each may hold 4 MB and a database connection. */
+/** Concurrent requests, per peer and in total. Each may hold 4 MB and a database connection. */
 const MAX_PER_PEER = 4;
 const MAX_IN_WORK = 8;
-/** Of these, for peers that are no validators: whoever wants more than one of those makes another key. */
+/** Of the total, the slots for all non-validators together. A per-peer limit is not enough, because keys are free. */
 const MAX_OF_OTHERS = 4;
-/** For a request to arrive: it is sent with the opening of its stream. */
+/** Time for the request to arrive. It is sent as the stream opens. */
 const REQUEST_ms = 5_000;
-/** For the answer to be read from the database, and then for each so many bytes of it to leave. */
+/** Time for the database read, and then for each MIN_PROGRESS_BYTES of the response. */
 const DEADLINE_ms = 15_000;
 const MIN_PROGRESS_BYTES = 64 * 1024;
 
@@ -55,7 +55,7 @@ export class SyncServer {
     this.#rates = new RateLimiter(RATE, options.maxPeers);
   }
 
-  /** Takes a stream that a peer opened for one request. */
+  /** Serves the single request of a stream. */
   serve(stream: Stream, peerId: string, isValidator: boolean): void {
     if (stream.status !== 'open') return;
     const refusal = this.#enter(peerId, isValidator);
@@ -105,7 +105,7 @@ export class SyncServer {
         if (answered) framed.finish(2 * DEADLINE_ms);
       },
       broken: (what, error) => offence(peerId, what, error),
-      // A peer ends its side behind the request; without one there is nothing to wait for.
+      // A peer half-closes after its request. Without a request there is nothing to wait for.
       closed: () => {
         if (!asked) framed.abort('no request');
       },
@@ -119,7 +119,7 @@ export class SyncServer {
     });
   }
 
-  /** Undefined for what is no request. */
+  /** Returns undefined for a malformed request. */
   async #answer(frame: Frame, peerId: string): Promise<Uint8Array | undefined> {
     const { clock, metrics, log } = this.#options;
     const request = this.#decode(frame, peerId);
@@ -185,13 +185,13 @@ export class SyncServer {
   async #metadata(): Promise<SyncMetadata> {
     const { persistence } = this.#options;
     const { heights, earliest } = await persistence.ask('snapshots', {});
-    // After the snapshots: what is said of the tip is not older than they are.
+    // Read the tip after the snapshots, so that it is not older than they are.
     const { height, blockHash } = await persistence.ask('tip', {});
     const snapshots = heights.slice(-MAX_SYNC_SNAPSHOTS);
     return { minHeight: earliest, maxHeight: height, tipHash: blockHash, snapshots };
   }
 
-  /** Takes a place; answers why there is none. */
+  /** Takes a slot, or returns why none is free. */
   #enter(peerId: string, isValidator: boolean): string | undefined {
     const ofPeer = this.#inWork.get(peerId) ?? 0;
     if (ofPeer >= MAX_PER_PEER) {
