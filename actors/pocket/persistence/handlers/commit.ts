@@ -1,0 +1,106 @@
+import type { Envelope } from '../../../../runtime/actor.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { traceOf } from '../../../../runtime/tracing/span.ts';
+import { joinHashes } from '../../chain/encoding/hash-list.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { transactionTrace } from '../../chain/transactions/trace.ts';
+import { type DecidedBlock, writeBlocks } from '../io/write-block.ts';
+import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
+
+/** Commits decided blocks, one request at a time. The database is written first; memory follows. */
+export class Committer {
+  /** Settles when the latest commit has finished. */
+  #latest: Promise<unknown> = Promise.resolve();
+
+  commit(store: Store, request: Request<'commit'>, envelope: Envelope): Promise<Reply<'commit'>> {
+    const turn = this.#latest.then(() => commitBranch(store, request, envelope));
+    this.#latest = turn.catch(() => undefined);
+    return turn;
+  }
+}
+
+async function commitBranch(
+  store: Store,
+  { blockHash, commitQc }: Request<'commit'>,
+  envelope: Envelope,
+): Promise<Reply<'commit'>> {
+  const { chain } = store;
+  const path = chain.state.pathTo(blockHash);
+  // The tip itself is accepted: the reply to an earlier request was lost.
+  if (path.length === 0 && !equalBytes(blockHash, chain.state.tip.hash)) {
+    throw new CodedError(
+      'BLOCK_NOT_STAGED',
+      `Block ${toHex(blockHash)} is not staged. Execute it before committing it.`,
+      {
+        block: toHex(blockHash),
+        tip: chain.state.tip.header.height,
+      },
+    );
+  }
+  // A child's header carries the QC that decided its parent.
+  const decided = path.map((block, index) => {
+    return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc };
+  });
+  if (decided.length > 0) await write(store, decided, envelope);
+  const { header, validators } = chain.state.tip;
+  return { height: header.height, validators: [...validators.active.list] };
+}
+
+async function write(store: Store, decided: readonly DecidedBlock[], { deadline_ms, trace }: Envelope): Promise<void> {
+  const { chain, context, database, journal, metrics, monitor } = store;
+  chain.requireNotRestoring();
+  const sinceNs = context.clock.monotonic_ns();
+  const done = metrics.commitSeconds.startTimer();
+  const written = await database
+    .transaction(deadline_ms, (tx) => writeBlocks(tx, decided))
+    .catch((error: unknown) => {
+      monitor.onError(error, chain.state);
+      throw error;
+    });
+  done();
+  for (const block of decided) applyCommitted(store, block, sinceNs, trace);
+  metrics.rows.inc(written.rows);
+  if (written.isNew) journal.left(written.unjournaled);
+  else await journal.count(deadline_ms);
+  updateGauges(store);
+}
+
+/** Applies a stored block to memory and announces it. */
+function applyCommitted(
+  { chain, context, snapshots }: Store,
+  { block, commitQc }: DecidedBlock,
+  sinceNs: bigint,
+  trace: string,
+): void {
+  const { header, hash, receipts, changes } = block;
+  const previousValidators = chain.state.tip.validators;
+  chain.state.commit(block, commitQc);
+  snapshots.committed(header.height);
+  chain.caches.accounts.apply(changes.accounts);
+  chain.caches.pools.apply(changes.pools);
+  const facts = {
+    height: header.height,
+    txs: receipts.length,
+    block: toHex(hash),
+    proposer: toHex(header.proposerAddress),
+    // The timestamp comes from the proposer's clock.
+    age_ms: context.clock.now() - Number(header.timestamp_ms),
+    trace: traceOf(trace),
+  };
+  context.log.info(facts, 'block committed');
+  const about = { height: Number(header.height), in: trace };
+  for (const receipt of receipts) {
+    context.tracer?.note({ trace: transactionTrace(toHex(receipt.hash)), name: 'committed', since_ns: sinceNs, about });
+  }
+  const event = {
+    height: header.height,
+    blockHash: hash,
+    stateHash: header.stateHash,
+    timestamp_ms: header.timestamp_ms,
+    hashes: joinHashes(receipts.map((receipt) => receipt.hash)),
+    replayKeys: joinHashes(receipts.map((receipt) => receipt.replayKey)),
+    accounts: changes.accounts,
+    validators: block.validators === previousValidators ? null : [...block.validators.active.list],
+  };
+  context.emit('committed', event, trace);
+}

@@ -1,0 +1,24 @@
+import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Request, Store } from '../store.ts';
+
+export async function addToJournal(
+  { journal, metrics }: Store,
+  { transactions }: Request<'journal'>,
+  { deadline_ms }: Envelope,
+): Promise<object> {
+  const done = metrics.journalSeconds.startTimer();
+  if (transactions.length > 0) await journal.add(transactions, deadline_ms);
+  metrics.journal.set(journal.size);
+  done();
+  return {};
+}
+
+export async function removeFromJournal(
+  { journal, metrics }: Store,
+  { hashes }: Request<'forget'>,
+  { deadline_ms }: Envelope,
+): Promise<object> {
+  if (hashes.length > 0) await journal.forget(hashes, deadline_ms);
+  metrics.journal.set(journal.size);
+  return {};
+}

@@ -1,0 +1,25 @@
+import type { Envelope } from '../../../../runtime/actor.ts';
+import { chainOf } from '../io/open-chain.ts';
+import { readExtent } from '../io/read-chain.ts';
+import type { Tip } from '../protocol.ts';
+import { type Reply, type Store, updateGauges } from '../store.ts';
+
+export async function listSnapshots(
+  { database, snapshots }: Store,
+  { deadline_ms }: Envelope,
+): Promise<Reply<'snapshots'>> {
+  const { blocksFrom } = await database.run(deadline_ms, readExtent);
+  // Genesis is not served as a block.
+  return { heights: snapshots.heights, earliest: blocksFrom > 1n ? blocksFrom : 1n };
+}
+
+/** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
+export async function finishRestore(store: Store, { deadline_ms, trace }: Envelope): Promise<Tip> {
+  const { chain, context, journal, snapshots } = store;
+  await chain.replace(async () => chainOf(await snapshots.restore(deadline_ms), store));
+  const { voters, commitQc, ...block } = chain.tip;
+  context.emit('committed', { ...block, hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] }, trace);
+  await journal.count(deadline_ms);
+  updateGauges(store);
+  return { ...block, voters, commitQc };
+}

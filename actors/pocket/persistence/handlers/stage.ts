@@ -1,0 +1,70 @@
+import type { Envelope } from '../../../../runtime/actor.ts';
+import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
+import type { StagedBlock } from '../core/staging.ts';
+import { deleteProposals, insertProposal } from '../io/proposals.ts';
+import { readHashAt } from '../io/read-chain.ts';
+import type { Reply, Request, Store } from '../store.ts';
+
+/** Computes the state of an executed block and keeps it until it is committed or dropped. */
+export async function stageBlock(
+  store: Store,
+  request: Request<'stage'>,
+  { deadline_ms }: Envelope,
+): Promise<Reply<'stage'>> {
+  const { chain, metrics } = store;
+  const done = metrics.stageSeconds.startTimer();
+  const header = decodeHeader(request.header);
+  const isComplete = header.stateHash.length > 0;
+  if (isComplete && (await isKnown(store, blockHash(header), header.height, deadline_ms))) {
+    return { header: request.header, blockHash: blockHash(header) };
+  }
+  chain.requireNotRestoring();
+  const { state } = chain;
+  const { transactions, changes, receipts } = request;
+  const hashed = metrics.hashSeconds.startTimer();
+  const block = state.execute({ header, transactions, changes, receipts });
+  hashed();
+  const isStaged = (): boolean => state.staged(block.hash) !== undefined;
+  // Only a vote needs the block on disk. A decided block can be fetched again.
+  if (!request.isDecided && !isStaged()) await saveProposal(store, block, deadline_ms);
+  if (isStaged()) block.tries.release();
+  else await deleteEvicted(store, state.stage(block), deadline_ms);
+  metrics.staged.set(chain.state.stagedBlocks);
+  done();
+  return { header: encodeHeader(block.header), blockHash: block.hash };
+}
+
+/** True if the block is already staged or committed. */
+async function isKnown(
+  { chain, database }: Store,
+  hash: Uint8Array,
+  height: bigint,
+  deadlineMs: number,
+): Promise<boolean> {
+  if (chain.state.staged(hash) !== undefined) return true;
+  if (height > chain.state.tip.header.height) return false;
+  const stored = await database.run(deadlineMs, (sql) => readHashAt(sql, height));
+  return stored !== null && equalBytes(stored, hash);
+}
+
+async function saveProposal({ database }: Store, block: StagedBlock, deadlineMs: number): Promise<void> {
+  try {
+    await database.run(deadlineMs, (sql) => insertProposal(sql, block));
+  } catch (error) {
+    block.tries.release();
+    throw error;
+  }
+}
+
+async function deleteEvicted(
+  { context, database, metrics }: Store,
+  evicted: readonly StagedBlock[],
+  deadlineMs: number,
+): Promise<void> {
+  if (evicted.length === 0) return;
+  metrics.evicted.inc(evicted.length);
+  context.log.warn({ blocks: evicted.length }, 'too many undecided blocks: evicted the least recently used');
+  const hashes = evicted.map(({ hash }) => hash);
+  await database.run(deadlineMs, (sql) => deleteProposals(sql, hashes));
+}

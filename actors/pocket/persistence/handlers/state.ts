@@ -1,0 +1,89 @@
+import type { Envelope } from '../../../../runtime/actor.ts';
+import { addressHex } from '../../chain/encoding/address.ts';
+import { amountsByAddress } from '../../chain/state/account.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../chain/state/actor.ts';
+import type { BalanceCache } from '../core/balance-cache.ts';
+import { actorTree } from '../core/entries.ts';
+import { tipOf } from '../io/database-monitor.ts';
+import { readBalances } from '../io/read-chain.ts';
+import type { AccountRow } from '../protocol.ts';
+import type { Reply, Request, Store } from '../store.ts';
+
+/** The actor types that `relays` counts. */
+const RELAY_ACTOR_TYPES = [ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN];
+
+export function getValidators({ chain }: Store, { at }: Request<'validators'>): Reply<'validators'> {
+  const { validators, voters } = chain.state.view(at);
+  return { actors: validators.actors, voters: voters.list.map(({ address }) => address) };
+}
+
+export function getRelayState({ chain }: Store, { at, ...request }: Request<'relays'>): Reply<'relays'> {
+  const { view, rules } = chain.state.relays(at);
+  const { tries, hash } = chain.state.view(at);
+  const staked = RELAY_ACTOR_TYPES.map((type) => ({ type, count: tries.size(actorTree(type)) }));
+  return { ...view.answer(request, rules), staked, blockHash: hash };
+}
+
+export function getSession({ chain }: Store, request: Request<'session'>): Reply<'session'> {
+  const { view, rules } = chain.state.relays(null);
+  return view.session(request, rules, tipOf(chain.state));
+}
+
+/** Balances come from the staged branch, else from the cache, else from the database. */
+export async function readState(store: Store, request: Request<'read'>, envelope: Envelope): Promise<Reply<'read'>> {
+  const { chain, database, monitor, metrics } = store;
+  const done = metrics.readSeconds.startTimer();
+  const { state, caches } = chain;
+  const view = state.view(request.at);
+  const accounts = new BalanceLookup(request.accounts, view.overlay.account, caches.accounts);
+  const pools = new BalanceLookup(request.pools, view.overlay.pool, caches.pools);
+  metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length - accounts.missing.length);
+  metrics.cacheLookups.inc({ result: 'miss' }, accounts.missing.length);
+  // Before the first await: a commit releases the tries of the view.
+  const replayed = view.tries.replayed(request.replayKeys);
+  if (accounts.missing.length + pools.missing.length > 0) {
+    const keys = { accounts: accounts.missing, pools: pools.missing };
+    const tip = tipOf(state);
+    const result = await database
+      .run(envelope.deadline_ms, (sql) =>
+        Promise.all([readBalances(sql, tip.height, keys), monitor.verify(sql, state, tip)]),
+      )
+      .catch((error: unknown) => {
+        monitor.onError(error, state);
+        if (state === chain.state) throw error;
+        return null;
+      });
+    // A snapshot has replaced the rows of this height.
+    if (result === null || state !== chain.state) return readState(store, request, envelope);
+    const [rows] = result;
+    // A block that was committed meanwhile may have changed the balances.
+    const isLatest = state.tip.header.height === tip.height;
+    accounts.fill(rows.accounts, (key, amount) => isLatest && caches.accounts.put(key, amount));
+    pools.fill(rows.pools, (key, amount) => isLatest && caches.pools.put(key, amount));
+  }
+  done();
+  const { height, timestamp_ms, stateHash } = view.header;
+  return { height, timestamp_ms, stateHash, accounts: accounts.rows, pools: pools.rows, replayed };
+}
+
+/** Collects the balances that are in memory, and lists the addresses to read from the database. */
+class BalanceLookup {
+  readonly rows: AccountRow[] = [];
+  readonly missing: Uint8Array[] = [];
+
+  constructor(addresses: readonly Uint8Array[], overlay: (key: string) => bigint | undefined, cache: BalanceCache) {
+    for (const address of addresses) {
+      const key = addressHex(address);
+      const amount = overlay(key) ?? cache.get(key);
+      if (amount === undefined) this.missing.push(address);
+      else if (amount !== null) this.rows.push({ address, amount });
+    }
+  }
+
+  /** Adds the rows from the database. An address without a row has no account. */
+  fill(found: readonly AccountRow[], remember: (key: string, amount: bigint | null) => void): void {
+    this.rows.push(...found);
+    const amounts = amountsByAddress(found);
+    for (const key of this.missing.map(addressHex)) remember(key, amounts.get(key) ?? null);
+  }
+}

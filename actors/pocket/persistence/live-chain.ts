@@ -1,0 +1,66 @@
+import { CodedError } from '../../../runtime/errors.ts';
+import { BalanceCache } from './core/balance-cache.ts';
+import type { ChainState } from './core/chain-state.ts';
+import type { Tip } from './protocol.ts';
+
+/** The chain in memory and the balances cached for its tip. Restoring a snapshot replaces both. */
+export class LiveChain {
+  #state: ChainState;
+  #caches = emptyCaches();
+  #isRestoring = false;
+
+  constructor(state: ChainState) {
+    this.#state = state;
+  }
+
+  get state(): ChainState {
+    return this.#state;
+  }
+
+  get caches(): Record<'accounts' | 'pools', BalanceCache> {
+    return this.#caches;
+  }
+
+  get isRestoring(): boolean {
+    return this.#isRestoring;
+  }
+
+  get tip(): Tip {
+    const { header, hash, commitQc, voters, validators } = this.#state.tip;
+    return {
+      height: header.height,
+      blockHash: hash,
+      stateHash: header.stateHash,
+      timestamp_ms: header.timestamp_ms,
+      commitQc,
+      voters: [...voters.list],
+      validators: [...validators.active.list],
+    };
+  }
+
+  /** Replaces the chain with the result of `restore`. Until then, reads use the old chain. @throws SNAPSHOT_RESTORING */
+  async replace(restore: () => Promise<ChainState>): Promise<void> {
+    this.requireNotRestoring();
+    this.#isRestoring = true;
+    try {
+      const restored = await restore();
+      this.#state.release();
+      this.#state = restored;
+      this.#caches = emptyCaches();
+    } finally {
+      this.#isRestoring = false;
+    }
+  }
+
+  /** @throws SNAPSHOT_RESTORING */
+  requireNotRestoring(): void {
+    if (!this.#isRestoring) return;
+    throw new CodedError('SNAPSHOT_RESTORING', 'A snapshot is being restored. Request the tip when it has finished.', {
+      tip: this.#state.tip.header.height,
+    });
+  }
+}
+
+function emptyCaches(): Record<'accounts' | 'pools', BalanceCache> {
+  return { accounts: new BalanceCache(), pools: new BalanceCache() };
+}

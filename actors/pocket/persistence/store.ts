@@ -1,0 +1,101 @@
+import type { Behaviour, Context } from '../../../runtime/actor.ts';
+import { serverOf } from '../../../sql/server.ts';
+import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
+import type { PersistenceStart } from './config.ts';
+import type { ProofLimits } from './core/recent-states.ts';
+import { TREE_NAMES } from './core/tries.ts';
+import { type ValidatorRules, validatorRules } from './core/validators.ts';
+import { Database } from './io/database.ts';
+import { DatabaseMonitor } from './io/database-monitor.ts';
+import { Journal } from './io/journal.ts';
+import { migrate } from './io/migrate.ts';
+import { openChain } from './io/open-chain.ts';
+import { Snapshots } from './io/snapshots/snapshots.ts';
+import { LiveChain } from './live-chain.ts';
+import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
+import type { PersistenceProtocol } from './protocol.ts';
+
+/** How long to wait for a server that starts together with the node, or is recovering from a crash. */
+const CONNECT_TIMEOUT_MS = 20_000;
+/** The smallest pool. Its reading connection is never opened. */
+const SNAPSHOT_CONNECTIONS = 2;
+
+type Handlers = Behaviour<PersistenceProtocol>['ask'];
+export type Request<Name extends keyof Handlers> = Parameters<Handlers[Name]>[0];
+export type Reply<Name extends keyof Handlers> = Awaited<ReturnType<Handlers[Name]>>;
+
+/** Everything that the request handlers work on. */
+export interface Store {
+  readonly context: Context<PersistenceProtocol, PersistenceStart>;
+  readonly chain: LiveChain;
+  readonly database: Database;
+  readonly monitor: DatabaseMonitor;
+  readonly journal: Journal;
+  readonly snapshots: Snapshots;
+  readonly rules: ValidatorRules;
+  readonly relays: RelayRules | null;
+  readonly proofs: ProofLimits;
+  readonly metrics: PersistenceMetrics;
+}
+
+/** Connects, migrates the schema and loads the chain. */
+export async function openStore(context: Store['context']): Promise<Store> {
+  const { config, clock, log } = context;
+  const { genesis, database: settings } = config;
+  const { url, schema } = settings;
+  const metrics = persistenceMetrics(context.metrics);
+  const connect = (poolSize: number): Database =>
+    new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
+  const { ineffective } = serverOf(url);
+  if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
+  const database = connect(settings.pool_size);
+  try {
+    const deadlineMs = clock.monotonic_ms() + CONNECT_TIMEOUT_MS;
+    await migrate(database, { schema, deadline_ms: deadlineMs, log });
+    const startedMs = clock.monotonic_ms();
+    const relays = relayRulesOf(genesis, config.relaysFrom);
+    const proofs = { heights: settings.proof_heights, memory_bytes: settings.proof_memory_mb * 2 ** 20 };
+    const chain = new LiveChain(await openChain(database, { genesis, relays, proofs, deadline_ms: deadlineMs, log }));
+    const journal = new Journal(database);
+    await journal.count(deadlineMs);
+    const { height } = chain.tip;
+    const facts = { height, staged: chain.state.stagedBlocks, journaled: journal.size };
+    log.info({ database: database.address, ...facts, took_ms: clock.monotonic_ms() - startedMs }, 'chain opened');
+    const snapshots = new Snapshots({
+      ...{ genesis, relays, database, clock, log, metrics },
+      directory: config.snapshots,
+      interval: settings.snapshot_interval_blocks,
+      openDatabase: () => connect(SNAPSHOT_CONNECTIONS),
+    });
+    await snapshots.open(height, deadlineMs);
+    const monitor = new DatabaseMonitor({
+      ...{ database, journal, clock, log },
+      chain: () => (chain.isRestoring ? null : chain.state),
+      reload: (reason) => context.fail(reason),
+    });
+    await monitor.start();
+    const rules = validatorRules(genesis);
+    const store = { context, chain, database, monitor, journal, snapshots, rules, relays, proofs, metrics };
+    updateGauges(store);
+    return store;
+  } catch (error) {
+    await database.close();
+    throw error;
+  }
+}
+
+export async function closeStore({ monitor, snapshots, database }: Store): Promise<void> {
+  monitor.stop();
+  await snapshots.stop();
+  await database.close();
+}
+
+export function updateGauges({ chain: { state }, journal, metrics }: Store): void {
+  const { header, tries } = state.tip;
+  metrics.height.set(Number(header.height));
+  metrics.staged.set(state.stagedBlocks);
+  metrics.journal.set(journal.size);
+  metrics.proofHeights.set(state.proofHeights);
+  metrics.proofBytes.set(tries.others_bytes);
+  for (const tree of TREE_NAMES) metrics.trieLeaves.set({ tree }, tries.size(tree));
+}
