@@ -3,9 +3,9 @@ import type { ChainReport } from '../actors/pocket/persistence/io/repair/check-c
 import { type PlaceFlags, withNode } from './places.ts';
 import { EXIT_FAILED, fromHere, note, print, printJson, thisProgram } from './terminal.ts';
 
-/** Between two lines that tell how far it is. */
+/** Interval between progress lines. */
 const PROGRESS_ms = 3_000;
-/** A chain of years is read for hours. */
+/** Reading years of blocks takes hours. */
 const LIMIT_ms = 24 * 3_600_000;
 
 interface Flags extends PlaceFlags {
@@ -14,26 +14,26 @@ interface Flags extends PlaceFlags {
 
 export function dbCommand(): Command {
   return new Command('db')
-    .description('Look whether the database of a node is sound')
+    .description("Check a node's database for corruption")
     .addHelpText('after', '\nExample:\n  $ potoroo db check --home ./node\n')
     .addCommand(checkCommand());
 }
 
 function checkCommand(): Command {
   return withNode(new Command('check'))
-    .description('Compare all blocks, the index and the state in the database with each other; the node may run')
-    .option('--json', 'answer in JSON', false)
+    .description('Verify all stored blocks, the transaction index and the state; safe while the node runs')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Every block must have the hash of its header and the transactions that this names, and stand on the one before; the index must find
-each transaction; the rows of the state must give the state hash of every height. Nothing is changed. It reads all of the chain.
+Checks that each block matches its header and follows its parent, that each transaction is indexed, and that the stored state matches
+the state hash at every height. The command reads the whole chain and changes nothing.
 
 Examples:
   $ potoroo db check --home ./node
   $ potoroo db check --home ./node --json || alert
 
-Exit codes: 0 all agree, 1 something does not, or it could not be checked.
+Exit codes: 0 if the database is intact, 1 if it is damaged or could not be checked.
 `,
     )
     .action(async ({ json, ...place }: Flags) => {
@@ -77,21 +77,21 @@ function lines({ height, stateFrom, transactions, faults }: ChainReport): string
   return [`damaged: ${range}`, ...found];
 }
 
-/** What to do, as lines to read; none for a sound chain. */
+/** Advice for the operator; empty for an intact chain. */
 function adviceFor({ height, stateFrom, soundTo, faults }: ChainReport, home: string): string[] {
   if (faults.length === 0) return [];
-  const disk = 'Check the disk first: what damaged these rows may go on.';
+  const disk = 'Check the disk first: the cause of the damage may still be present.';
   if (soundTo === null) {
     return [
       disk,
-      `Nothing from height ${stateFrom} on is sound: begin anew (docs/operate/troubleshooting.md, "The database is damaged").`,
+      `No height from ${stateFrom} on is intact. Delete the database and sync again (see docs/operate/troubleshooting.md).`,
     ];
   }
-  // What lies above the last block leaves with any rollback.
+  // Any rollback removes rows above the last block.
   const blocks = height > soundTo ? height - soundTo : 1n;
   return [
     disk,
-    `All is sound up to height ${soundTo}. Stop the node, then go back there; it fetches the rest again:`,
+    `The chain is intact up to height ${soundTo}. Stop the node and roll back; it will sync the later blocks again:`,
     `  ${thisProgram()} rollback --home ${home} --blocks ${blocks}`,
   ];
 }

@@ -16,19 +16,19 @@ interface Flags extends PlaceFlags {
 
 export function rollbackCommand(): Command {
   return withNode(new Command('rollback'))
-    .description('Take back the last blocks of a stopped node; it fetches them again from its peers')
-    .requiredOption('--blocks <n>', 'how many', blocksIn)
-    .option('--yes', 'even where no other validator can have the blocks', false)
-    .option('--json', 'answer in JSON', false)
+    .description('Roll back the latest blocks of a stopped node; it syncs them again from its peers')
+    .requiredOption('--blocks <n>', 'number of blocks to remove', blocksIn)
+    .option('--yes', 'proceed even if no other validator can have the blocks', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-All of it or nothing: state, index and blocks are those of the block before, and its state hash is checked. Transactions of
-the removed blocks wait in the node again until a block has them. What the validator key has signed stays recorded: it signs
-nothing more at heights where it has signed. So some other node must still have the blocks.
+The rollback is atomic, and the remaining state is checked against its state hash. Transactions from the removed blocks return
+to the mempool. The signer's record is not rolled back, so the validator does not sign at those heights again. Another node must
+therefore still have the blocks.
 
 Examples:
-  $ potoroo db check --home ./node             tells how many
+  $ potoroo db check --home ./node             prints the number of blocks
   $ potoroo rollback --home ./node --blocks 10
 `,
     )
@@ -40,7 +40,8 @@ Examples:
       await withChain(place, async ({ layout, database, genesis }) => {
         if (!yes && (await decidesAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
-        if (dropped > 0) note(`${dropped} transactions of the removed blocks are not kept: there is no room for more`);
+        if (dropped > 0)
+          note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);
         const block_hash = toHex(hash);
         const state_hash = toHex(header.stateHash);
         const { height } = header;
@@ -48,14 +49,14 @@ Examples:
         else {
           print(`height       ${height}, after ${removedBlocks} blocks were removed`);
           print(`block        ${block_hash}`);
-          print(`state        ${state_hash}, as its header has it`);
+          print(`state        ${state_hash}, matches the header`);
           print(`waiting      ${journaled} transactions of the removed blocks`);
         }
       });
     });
 }
 
-/** Address of the key that the home signs with; null where that is elsewhere. */
+/** Address of the key that the home signs with; null for a remote signer. */
 async function signingKey({ home }: HomeLayout): Promise<Uint8Array | null> {
   const { remote, key_file } = loadConfig(home).signer;
   return remote === '' && existsSync(key_file) ? fromHex((await readKeyInfo(key_file)).address) : null;
@@ -64,13 +65,13 @@ async function signingKey({ home }: HomeLayout): Promise<Uint8Array | null> {
 function soleValidator({ home }: HomeLayout): CodedError {
   return new CodedError(
     'ROLLBACK_SOLE_VALIDATOR',
-    `the key of ${home} decides alone, and signs nothing again at heights where it has signed: the network would stand still ` +
-      'unless a node that follows it has the blocks. Give --yes if one has',
+    `The validator in ${home} has a quorum on its own, and does not sign a height twice. The network would halt ` +
+      'unless another node has the blocks. If one does, pass --yes.',
     { home },
   );
 }
 
 function blocksIn(text: string): bigint {
-  if (!/^[1-9]\d{0,17}$/.test(text)) throw new InvalidArgumentError('Write a whole number from 1 on.');
+  if (!/^[1-9]\d{0,17}$/.test(text)) throw new InvalidArgumentError('Must be a positive integer.');
   return BigInt(text);
 }

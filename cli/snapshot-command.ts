@@ -21,18 +21,18 @@ type RestoreFlags = Flags & Pick<TrustFlags, 'trustedHeader' | 'trustedHash'>;
 
 const TRUSTED_HEADER = [
   '--trusted-header <file>',
-  'trust the header in this proof of the state, which you verified before',
+  'trust the header in this state proof, which you have already verified',
 ] as const;
-const TRUSTED_HASH = ['--trusted-hash <hash>', 'trust the block with this hash: that of the snapshot'] as const;
+const TRUSTED_HASH = ['--trusted-hash <hash>', "trust this hash of the snapshot's block"] as const;
 
 export function snapshotCommand(): Command {
   return new Command('snapshot')
-    .description('Carry the state of a chain to another machine: a node begins with it instead of all blocks')
+    .description('Create, verify and restore state snapshots')
     .addHelpText(
       'after',
       `
-Nodes make snapshots for each other and fetch them by themselves. By hand it helps where no node with one can be reached, and
-where a copy of the state is to be kept.
+A snapshot lets a node start at a recent height instead of replaying every block. Nodes create and exchange snapshots automatically.
+Use these commands when no peer with a snapshot is reachable, or to keep a copy of the state.
 
 Examples:
   $ potoroo snapshot create --home ./node --out ./state
@@ -47,13 +47,14 @@ Examples:
 
 function createCommand(): Command {
   return withNode(new Command('create'))
-    .description('Write the state of a height to a folder; the node may run')
-    .requiredOption('--out <folder>', 'folder to make; must not exist')
-    .option('--height <height>', 'state after this block (default: the last but one)')
-    .option('--json', 'answer in JSON', false)
+    .description('Write the state at a height to a directory; safe while the node runs')
+    .requiredOption('--out <folder>', 'directory to create; must not exist')
+    .option('--height <height>', 'state after this block (default: the block before the latest)')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo snapshot create --home ./node --out ./state\n')
     .action(async ({ out, height, json, ...place }: CreateFlags) => {
-      if (existsSync(out)) throw new CodedError('FILE_UNUSABLE', `${out} exists: name a new folder`, { path: out });
+      if (existsSync(out))
+        throw new CodedError('FILE_UNUSABLE', `${out} exists. Specify a new directory.`, { path: out });
       const wanted = BigInt(heightOf(height));
       const [{ withChain }, { createSnapshot }] = await Promise.all([
         import('./chain/home-chain.ts'),
@@ -68,23 +69,23 @@ function createCommand(): Command {
 
 function verifyCommand(): Command {
   return new Command('verify')
-    .description('Check a snapshot without a node or a database; exit code 0 only if it holds')
-    .argument('<folder>', 'what `potoroo snapshot create` has written, or a folder below snapshots/ of a home')
-    .option('--genesis <file>', 'trust the validators of this genesis file: enough while they are the same')
+    .description('Verify a snapshot without a node or a database; exits with 0 only if it is valid')
+    .argument('<folder>', 'output of `potoroo snapshot create`, or a directory under snapshots/ in a home')
+    .option('--genesis <file>', 'trust the validators in this genesis file; sufficient if the set has not changed')
     .option(...TRUSTED_HEADER)
     .option(...TRUSTED_HASH)
-    .option('--json', 'answer in JSON', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Exactly one thing has to be trusted, as for \`potoroo verify\`. From there on all is checked: that the trusted validators decided
-the block, and that the values in the folder give its state hash.
+Give exactly one trust option, as for \`potoroo verify\`. The command checks that the trusted validators signed the block, and that
+the snapshot matches its state hash.
 
 Examples:
   $ potoroo snapshot verify ./state --genesis ./genesis.json
   $ potoroo snapshot verify ./state --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201
 
-With --json a snapshot that does not hold is answered, too: {"verified":false,"code":...,"message":...}.
+With --json, an invalid snapshot prints {"verified":false,"code":...,"message":...}.
 `,
     )
     .action(async (folder: string, flags: VerifyFlags) => {
@@ -94,7 +95,7 @@ With --json a snapshot that does not hold is answered, too: {"verified":false,"c
           '../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'
         );
         const snapshot = await SnapshotFolder.open(folder);
-        requireBelieved(snapshot.manifest, trust, flags);
+        requireTrusted(snapshot.manifest, trust, flags);
         await verifyState(snapshot);
         show({ verified: true, ...factsOf(snapshot.manifest) }, flags.json);
       } catch (error) {
@@ -107,16 +108,16 @@ With --json a snapshot that does not hold is answered, too: {"verified":false,"c
 
 function restoreCommand(): Command {
   return withNode(new Command('restore'))
-    .description('Have a stopped node begin with a snapshot; what it had of the chain is replaced')
-    .argument('<folder>', 'what `potoroo snapshot create` has written, or a folder below snapshots/ of a home')
+    .description('Replace the chain of a stopped node with a snapshot')
+    .argument('<folder>', 'output of `potoroo snapshot create`, or a directory under snapshots/ in a home')
     .option(...TRUSTED_HEADER)
     .option(...TRUSTED_HASH)
-    .option('--json', 'answer in JSON', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Without one of these options, the validators of the home's genesis file are trusted: enough while they are the same. Blocks before the
-snapshot will not be here. All of it or nothing: a state that is not that of the block changes nothing.
+By default the validators in the home's genesis file are trusted, which is sufficient if the set has not changed. The node will not
+have the blocks before the snapshot. The restore is atomic: an invalid snapshot changes nothing.
 
 Examples:
   $ potoroo snapshot restore ./state --home ./new-node
@@ -132,16 +133,16 @@ Examples:
       await withChain({ ...place, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {
         const isGiven = (trustedHeader ?? trustedHash) !== undefined;
         const trust = isGiven ? await trustOf({ trustedHeader, trustedHash }) : trustGenesis(genesis);
-        requireBelieved(snapshot.manifest, trust, isGiven ? {} : { genesis: layout.genesis });
+        requireTrusted(snapshot.manifest, trust, isGiven ? {} : { genesis: layout.genesis });
         await restoreFrom(database, snapshot, { genesis, relays });
         show(factsOf(snapshot.manifest), json);
-        note(`Start the node of ${layout.home}: it fetches the blocks after this one.`);
+        note(`Start the node in ${layout.home} to sync the remaining blocks.`);
       });
     });
 }
 
-/** @throws LIGHT_*, QC_* for a block that those who are trusted have not decided */
-function requireBelieved({ header, commitQc, voters }: SnapshotManifest, trust: Trust, flags: TrustFlags): void {
+/** @throws LIGHT_*, QC_* if the trusted validators did not sign the block */
+function requireTrusted({ header, commitQc, voters }: SnapshotManifest, trust: Trust, flags: TrustFlags): void {
   const certified = { header: encodeHeader(header), commitQc, validators: voters.list };
   judged(header.height, trust, flags, () => believe(certified, trust));
 }

@@ -124,7 +124,7 @@ describe('the chain of a stopped node', () => {
     await embedded.stop();
     const { code, stdout } = await potoroo('db', 'check', '--home', own);
     assert.equal(code, 1);
-    assert.match(stdout, /state +height 3: the rows do not give the state hash of the header \(account\)/);
-    assert.match(stdout, /All is sound up to height 2\..*\n.* rollback --home .*own --blocks 2$/m);
+    assert.match(stdout, /state +height 3: the rows do not match the state hash in the header \(account\)/);
+    assert.match(stdout, /The chain is intact up to height 2\..*\n.* rollback --home .*own --blocks 2$/m);
   });
 });

@@ -20,26 +20,26 @@ import { homeOf, type PlaceFlags } from '../places.ts';
 
 /** One connection writes, one reads. */
 const CONNECTIONS = 2;
-/** A server that went away is waited for as long as the database does by itself. */
+/** `Database` applies its own limit when it waits for an unreachable server. */
 const NO_DEADLINE = Number.POSITIVE_INFINITY;
 
 /** The chain in the database of a home. */
 export interface HomeChain {
   readonly layout: HomeLayout;
   readonly genesis: Genesis;
-  /** Null: the network has none. */
+  /** Null if the network has no relays. */
   readonly relays: RelayRules | null;
   readonly database: Database;
 }
 interface Options extends PlaceFlags {
-  /** The node may run: nothing is changed. Without it the home is taken, so that none can start. */
+  /** The work is read-only, so the node may be running. Otherwise the home is locked and no node can start. */
   readonly mayRun?: boolean;
-  /** There may be no chain yet: then it begins with the genesis. */
+  /** Write the genesis state if there is no chain yet. */
   readonly mayBeNew?: boolean;
 }
 
 /**
- * Works on the chain of a home without its node: in the embedded server, which is started for it, or in one of the operator's own.
+ * Runs `work` on the chain of a home without starting its node. The embedded server is started if needed.
  * @throws HOME_IN_USE, CHAIN_MISSING, GENESIS_MISMATCH, and whatever keeps a node from starting
  */
 export async function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
@@ -104,5 +104,5 @@ function recordedUrl(record: string): string {
 }
 
 function chainMissing({ home }: HomeLayout): CodedError {
-  return new CodedError('CHAIN_MISSING', `${home} has no chain yet: its node makes one at its first start`, { home });
+  return new CodedError('CHAIN_MISSING', `${home} has no chain yet. Start its node once to create it.`, { home });
 }

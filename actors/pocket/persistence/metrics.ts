@@ -35,56 +35,56 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
   const counter = (name: string, help: string): Counter =>
     new Counter({ name: `potoroo_persistence_${name}_total`, help, registers });
   return {
-    commitSeconds: seconds('commit', 'Time to write a decided block in one database transaction, disk included'),
-    stageSeconds: seconds(
-      'stage',
-      'Time to hash the state of a proposed block and make it durable; every vote waits for it',
+    commitSeconds: seconds(
+      'commit',
+      'Duration of the database transaction that commits a block, including the disk flush',
     ),
-    hashSeconds: seconds(
-      'hash',
-      'Time to compute the state that a block leads to: the part of stage that hashes tries',
-    ),
-    readSeconds: seconds('read', 'Time to answer a read of balances, cached or not'),
-    journalSeconds: seconds('journal', 'Time to make accepted transactions durable before their sender is answered'),
+    stageSeconds: seconds('stage', 'Time to hash and store a proposed block. Every vote waits for this'),
+    hashSeconds: seconds('hash', 'Time to compute the state hash of a block; part of staging'),
+    readSeconds: seconds('read', 'Time to read balances, from the cache or the database'),
+    journalSeconds: seconds('journal', 'Time to store accepted transactions before the client gets its response'),
     height: gauge('height', 'Height of the last block in the database'),
     rows: counter('rows', 'Rows written by commits'),
-    staged: gauge('staged_blocks', 'Executed blocks that wait for a decision; one is usual, many mean many rounds'),
-    evicted: counter('evicted_blocks', 'Staged blocks that gave way to others; they must be executed again if decided'),
+    staged: gauge(
+      'staged_blocks',
+      'Executed blocks that are not yet decided. Usually one; more indicate failed rounds',
+    ),
+    evicted: counter(
+      'evicted_blocks',
+      'Staged blocks evicted to make room. They are executed again if they are decided',
+    ),
     journal: gauge(
       'journal_transactions',
       'Accepted transactions that are not yet in a block; grows if blocks do not keep up',
     ),
     cacheLookups: new Counter({
       name: 'potoroo_persistence_cache_lookups_total',
-      help: 'Balances asked for, by result: hit (answered from memory) or miss (from the database)',
+      help: 'Balance lookups by result: hit (memory) or miss (database)',
       labelNames: ['result'],
       registers,
     }),
     trieLeaves: new Gauge({
       name: 'potoroo_persistence_trie_leaves',
-      help: 'Leaves of each state trie at the tip: what the state of the chain takes in memory',
+      help: 'Leaves of each state trie at the tip. Memory use grows with them',
       labelNames: ['tree'],
       registers,
     }),
     proofHeights: gauge(
       'proof_heights',
-      'Heights whose state can be proven; grows to database.proof_heights after a start, falls where memory ends',
+      'Heights for which state proofs are available. Grows to database.proof_heights after a start, and falls at the memory limit',
     ),
-    proofBytes: gauge(
-      'proof_bytes',
-      'Memory of the tries beyond the state of the tip: of heights kept for proofs (at most database.proof_memory_mb)',
-    ),
+    proofBytes: gauge('proof_bytes', 'Memory used by older states kept for proofs (at most database.proof_memory_mb)'),
     retries: counter(
       'retries',
-      'Database work repeated because the connection was lost; rising means an unsteady server',
+      'Database operations retried after a lost connection. An increase indicates an unstable server',
     ),
-    snapshotHeight: gauge('snapshot_height', 'Height of the last snapshot that this life of the actor made; 0: none'),
-    snapshotBytes: gauge('snapshot_bytes', 'Size of the last snapshot that was made'),
-    snapshotSeconds: gauge('snapshot_seconds', 'Time that the last snapshot took to make, pauses for blocks included'),
+    snapshotHeight: gauge('snapshot_height', 'Height of the last snapshot created since the actor started; 0 if none'),
+    snapshotBytes: gauge('snapshot_bytes', 'Size of the last snapshot created'),
+    snapshotSeconds: gauge('snapshot_seconds', 'Time taken to create the last snapshot, including pauses'),
     snapshotFailures: counter(
       'snapshot_failures',
-      'Snapshots that could not be made; the log says why. Peers far behind miss them, this node does not',
+      'Failed attempts to create a snapshot; see the log. This affects only peers that are far behind',
     ),
-    restoreSeconds: gauge('restore_seconds', 'Time that it took to put a snapshot in the place of the chain; 0: never'),
+    restoreSeconds: gauge('restore_seconds', 'Time taken by the last snapshot restore; 0 if none'),
   };
 }

@@ -31,7 +31,7 @@ export async function prove(
   if (digest !== null && (value === null || !equalBytes(sha256(value), digest))) {
     throw new CodedError(
       'STATE_CORRUPT',
-      `the row of ${toHex(key)} in tree ${tree} is not what the state of block ${header.height} was hashed from`,
+      `The row for ${toHex(key)} in tree ${tree} does not match the state hash of block ${header.height}.`,
       { height: header.height, tree, key: toHex(key) },
     );
   }

@@ -102,7 +102,7 @@ test('a height whose state is gone is 410 and names the oldest that is kept; one
   const ask = (height: number) => node.post('/v1/proof/account', { address: someone, height });
   const gone = await ask(4);
   assert.deepEqual([gone.status, gone.body.code], [410, 'PROOF_PRUNED']);
-  assert.match(gone.body.message, /oldest that this node can prove is 5/);
+  assert.match(gone.body.message, /oldest height that this node can prove is 5/);
   const early = await ask(8);
   assert.deepEqual([early.status, early.body.code], [404, 'BLOCK_NOT_FOUND']);
 });

@@ -120,7 +120,7 @@ export class ChainState {
       const layers = this.#staging.branch(hash ?? this.#tip.hash).map(({ relays }) => relays);
       return { view: new RelayView(state, layers), rules };
     }
-    const message = 'this network has no relays: relays_from_height, in the configuration of all nodes, begins them';
+    const message = 'Relays are not enabled on this network. To enable them, set relays_from_height on all nodes.';
     throw new CodedError('RELAYS_NOT_BEGUN', message);
   }
 

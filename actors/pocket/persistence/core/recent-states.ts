@@ -70,9 +70,9 @@ export class RecentStates {
     const oldest = all[0]?.header.height ?? null;
     const advice =
       oldest === null
-        ? 'this node keeps no states for proofs (database.proof_heights is 0): ask another'
-        : `the oldest that this node can prove is ${oldest}: ask for a later one`;
-    throw new CodedError('PROOF_PRUNED', `the state of height ${height} is not kept any more: ${advice}`, {
+        ? 'this node keeps no states for proofs (database.proof_heights is 0). Use another node'
+        : `the oldest height that this node can prove is ${oldest}`;
+    throw new CodedError('PROOF_PRUNED', `the state of height ${height} has been pruned: ${advice}`, {
       height,
       oldest,
     });

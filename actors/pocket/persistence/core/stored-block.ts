@@ -53,22 +53,22 @@ export function* faultsOfBlock(
     return;
   }
   const { header } = stored;
-  if (!equalBytes(stored.hash, row.hash)) yield 'its hash is not that of its header';
+  if (!equalBytes(stored.hash, row.hash)) yield 'the block hash does not match the header';
   const isCopied =
     header.height === row.height &&
     header.timestamp_ms === row.timestamp_ms &&
     equalBytes(header.stateHash, row.state_hash) &&
     equalBytes(header.parentHash, row.parent_hash) &&
     equalBytes(header.proposerAddress, row.proposer);
-  if (!isCopied) yield 'its columns say something else than its header';
-  if (parent !== null && !follows(header, parent)) yield 'it does not follow from the block before it';
-  if (row.height > 0n && !isDecided(row)) yield 'its certificate is of another block, or cannot be read';
+  if (!isCopied) yield 'the columns do not match the header';
+  if (parent !== null && !follows(header, parent)) yield 'the block does not follow its parent';
+  if (row.height > 0n && !isDecided(row)) yield 'the commit certificate is unreadable or belongs to another block';
   if (row.transactions === null) return;
   const bytes = row.header.length + body.reduce((sum, one) => sum + one.bytes.length, 0);
   const isWhole =
     row.transactions === body.length && row.size_bytes === bytes && body.every(({ index }, at) => index === at);
   if (!isWhole || !equalBytes(bodyRoot(body.map((one) => one.bytes)), header.bodyRoot)) {
-    yield `its transactions are not those of its header (it names ${row.transactions}, ${body.length} are there)`;
+    yield `the transactions do not match the header (expected ${row.transactions}, found ${body.length})`;
   }
 }
 

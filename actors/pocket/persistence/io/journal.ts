@@ -50,7 +50,7 @@ export class Journal {
     if (this.#size + transactions.length > MAX_JOURNAL) {
       throw new CodedError(
         'JOURNAL_FULL',
-        `${this.#size} accepted transactions wait to be committed; try again later`,
+        `${this.#size} accepted transactions are waiting to be committed. Retry later.`,
         {
           size: this.#size,
           limit: MAX_JOURNAL,

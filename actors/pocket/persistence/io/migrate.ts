@@ -11,19 +11,19 @@ const SERVER_SETTINGS = [
   {
     setting: 'fsync',
     needed: 'on',
-    otherwise: 'a power cut loses blocks that were voted for',
+    otherwise: 'a power failure can lose blocks that the node voted for',
     fix: 'run `alter system set fsync = on`, then `select pg_reload_conf()`',
   },
   {
     setting: 'full_page_writes',
     needed: 'on',
-    otherwise: 'a power cut damages the tables',
+    otherwise: 'a power failure can corrupt tables',
     fix: 'run `alter system set full_page_writes = on`, then `select pg_reload_conf()`',
   },
   {
     setting: 'server_encoding',
     needed: 'UTF8',
-    otherwise: 'not every text of a transaction can be stored',
+    otherwise: 'some transaction text cannot be stored',
     fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
   },
 ] as const;
@@ -94,7 +94,7 @@ export async function requireServerSettings(sql: Sql): Promise<void> {
   for (const { setting, needed, otherwise, fix } of SERVER_SETTINGS) {
     const value = row?.[setting];
     if (value === needed) continue;
-    const message = `the database has ${setting} = ${value}, with which ${otherwise}: ${fix}.`;
+    const message = `The database has ${setting} = ${value}, so ${otherwise}. To fix this, ${fix}.`;
     throw new CodedError('DATABASE_SETTING', message, { setting, value });
   }
 }
@@ -109,7 +109,7 @@ function check(
     throw new CodedError(
       'DATABASE_SCHEMA_NEWER',
       `schema ${schema} has version ${newest}, this program knows ${migrations.length}: ` +
-        'run the newer program, or give this one another database.schema.',
+        'upgrade Potoroo, or use another database.schema.',
       { schema, version: newest, known: migrations.length },
     );
   }
@@ -118,8 +118,8 @@ function check(
     if (migration?.version === version && checksumOf(migration) === checksum) continue;
     throw new CodedError(
       'DATABASE_SCHEMA_CHANGED',
-      `schema ${schema} was built by another migration ${version} than this program's: ` +
-        'it comes from a development version. Give this one another database.schema and let it sync.',
+      `schema ${schema} was built with a different migration ${version}, ` +
+        'probably by a development version. Use another database.schema and let the node sync.',
       { schema, version },
     );
   }

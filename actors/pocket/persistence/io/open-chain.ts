@@ -58,9 +58,9 @@ export function chainOf(
   tip.tries.release();
   const fix =
     relaysBegan === null
-      ? `block ${expected} was decided without: write a later height, the same on all nodes`
+      ? `block ${expected} was committed without relays. Set a later height, the same on all nodes`
       : `write "relays_from_height": ${relaysBegan} into config.json`;
-  throw new CodedError('RELAYS_HEIGHT', `relays begin at another height than relays_from_height says: ${fix}`, {
+  throw new CodedError('RELAYS_HEIGHT', `relays_from_height does not match the stored chain: ${fix}`, {
     began: relaysBegan,
     configured: rules?.from ?? null,
   });
@@ -83,7 +83,7 @@ export async function requireGenesis(tx: Transaction, genesis: Genesis, log: Log
   } else if (!equalBytes(stored, ours)) {
     throw new CodedError(
       'GENESIS_MISMATCH',
-      'the database was made from another genesis file. Use that file, or give this chain its own home or schema.',
+      'The database was created from another genesis file. Use that file, or give this chain its own home or schema.',
       { database: toHex(stored), file: toHex(ours) },
     );
   }
@@ -102,7 +102,7 @@ function takeUp(chain: ChainState, row: ProposalRow, log: Logger): boolean {
     return true;
   } catch (error) {
     if (!hasCode(error, 'PARENT_UNKNOWN')) {
-      log.warn({ err: error, block: toHex(row.hash) }, 'a staged block cannot be taken up: it will be executed again');
+      log.warn({ err: error, block: toHex(row.hash) }, 'cannot restore a staged block: it will be executed again');
     }
     return false;
   }

@@ -198,7 +198,7 @@ async function requireStored(tx: Transaction, { header, hash }: BlockEntry): Pro
   if (stored !== null && equalBytes(stored, hash)) return;
   throw new CodedError(
     'COMMIT_CONFLICT',
-    `the database has another block at height ${header.height}: does another node write into this schema?`,
+    `The database has a different block at height ${header.height}. Check that no other node uses this schema.`,
     { height: header.height, ours: toHex(hash), theirs: stored === null ? '' : toHex(stored) },
   );
 }

@@ -87,7 +87,7 @@ export class RelayView {
     if (servicers.length === 0) {
       throw new CodedError(
         'SESSION_EMPTY',
-        `nobody served ${service} when the session began at height ${start.height}`,
+        `no servicer was staked for ${service} when the session began at height ${start.height}`,
         {
           session: start.height,
         },

@@ -71,11 +71,11 @@ export async function checkChain(
   let transactions = 0;
   try {
     for (let next = await blocks.next(), due = stateFrom; next !== null; due = next + 1n, next = await blocks.next()) {
-      if (next > due) faults.add('blocks', 'there are no blocks', due, next - 1n);
+      if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
       const [row] = (await blocks.upTo(next)) as [BlockRow];
       const body = await index.upTo(next);
       for (const fault of faultsOfBlock(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
-      if (!body.every(isIndexed)) faults.add('index', 'the index says something else than the transactions', next);
+      if (!body.every(isIndexed)) faults.add('index', 'the index does not match the transactions', next);
       parent = readable(row);
       const tries = await state.advance(next, body);
       if (parent !== null) checkState(parent, tries, faults);
@@ -96,7 +96,7 @@ function checkState({ header }: StoredHeader, tries: StateTries, faults: Faults)
   const trees = differingTrees(tries.treeHashes, header.stateTreeHashes).join(', ');
   faults.add(
     'state',
-    `the rows do not give the state hash of the header (${trees || 'all tries agree'})`,
+    `the rows do not match the state hash in the header (${trees || 'all tries agree'})`,
     header.height,
   );
 }

@@ -75,7 +75,7 @@ function requireState(height: bigint, { latest, stateFrom }: { latest: bigint; s
   }
   throw new CodedError(
     'ROLLBACK_BEFORE_STATE',
-    `the chain of this node began with a snapshot of height ${stateFrom}, and the last block is ${latest}: remove at most ` +
+    `This node started from a snapshot at height ${stateFrom}, and the last block is ${latest}: remove at most ` +
       `${latest - stateFrom}, or delete the database of this node and let it sync.`,
     { latest, state_from: stateFrom },
   );

@@ -31,7 +31,7 @@ export interface Binaries {
   readonly kept?: string;
 }
 
-const INSTALL_HINT = 'Set database.url to a PostgreSQL server of yours, or install the package';
+const INSTALL_HINT = 'Set database.url to an external PostgreSQL server, or install the package';
 
 /** Finds the package of this platform. @throws EMBEDDED_UNAVAILABLE, EMBEDDED_INCOMPLETE */
 function packagedFolder(): { folder: string; version: string } {
@@ -72,8 +72,8 @@ function makeLinks(name: string, root: string): void {
       if (isThere(link)) continue;
       throw new CodedError(
         'EMBEDDED_INCOMPLETE',
-        `${name} was installed with scripts ignored, and its library links cannot be made (${(cause as Error).message}). ` +
-          `As the user who installed it run: npm rebuild ${name} --ignore-scripts=false (or set database.url).`,
+        `${name} was installed with scripts ignored, and its library links cannot be created (${(cause as Error).message}). ` +
+          `As the user who installed it, run: npm rebuild ${name} --ignore-scripts=false (or set database.url).`,
         { package: name, link },
         { cause },
       );
@@ -109,7 +109,7 @@ export function ownBinaries(programs: string, identity: Identity | undefined): B
   const user = identity === undefined ? '' : ` as uid ${identity.uid}`;
   throw new CodedError(
     'EMBEDDED_PROGRAMS',
-    `database.programs: ${programs} has no initdb and postgres that run here${user}. Name the folder that has both, or remove the key.`,
+    `database.programs: ${programs} has no initdb and postgres that can be run${user}. Set it to the directory that contains both, or remove the key.`,
     { programs },
   );
 }
@@ -130,7 +130,10 @@ export function findBinaries(identity: Identity | undefined, stateFolder: string
   const target = join(stateFolder, `postgres-${version}-${source}`);
   const earlier = probe(target, join(target, 'bin'), identity);
   if (earlier !== undefined) return { ...earlier, kept };
-  log.info({ from: folder, to: target }, 'copying the PostgreSQL binaries to where their user can run them');
+  log.info(
+    { from: folder, to: target },
+    'copying the PostgreSQL binaries to a directory that the server user can access',
+  );
   copyFolder(folder, target);
   const copy = probe(target, join(target, 'bin'), identity);
   if (copy === undefined) throw unusable(target);
@@ -140,7 +143,7 @@ export function findBinaries(identity: Identity | undefined, stateFolder: string
 function unusable(folder: string): CodedError {
   return new CodedError(
     'EMBEDDED_UNAVAILABLE',
-    `the PostgreSQL binaries in ${folder} do not run here. ${INSTALL_HINT} again (npm install).`,
+    `The PostgreSQL binaries in ${folder} do not run on this system. ${INSTALL_HINT} again (npm install).`,
     { folder },
   );
 }

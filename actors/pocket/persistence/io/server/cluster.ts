@@ -24,7 +24,7 @@ const POLL_ms = 20;
 export async function makeCluster(context: ServerContext): Promise<void> {
   const { data } = context.place;
   if (existsSync(data)) return;
-  context.log.info({ data }, 'creating the database of this node (once, a second or two)');
+  context.log.info({ data }, 'creating the database (first start only)');
   const own = (): Promise<void> => makeWhole(data, (partial) => initialise(context, partial));
   const { kept } = context.binaries;
   if (kept === undefined) return own();
@@ -33,7 +33,7 @@ export async function makeCluster(context: ServerContext): Promise<void> {
     await makeWhole(data, (partial) => copy(context, from, partial));
   } catch (error) {
     // As where the packages belong to another user.
-    context.log.debug({ error: toErrorRecord(error) }, 'no cluster to copy: initdb makes one for this home alone');
+    context.log.debug({ error: toErrorRecord(error) }, 'no template cluster available: running initdb for this home');
     await own();
   }
 }

@@ -65,7 +65,7 @@ export async function startEmbedded(options: {
     await stopLeftover(place, log);
     await makeCluster(context);
     prepareDataDirectory(place.data, binaries, identity);
-    const server = new Keeper(context, await launch(context));
+    const server = new ServerSupervisor(context, await launch(context));
     log.info({ server_pid: server.pid, socket: place.socket }, 'embedded PostgreSQL is up');
     return {
       url: urlOf(place),
@@ -89,13 +89,13 @@ function urlOf(place: Place): string {
 
 async function removeOrphans(stateFolder: string, log: Logger): Promise<void> {
   for (const place of orphanedPlaces(stateFolder)) {
-    log.info({ home: place.home, data: place.data }, 'removing the database of a home that was deleted');
+    log.info({ home: place.home, data: place.data }, 'removing the database of a deleted home');
     try {
       await stopLeftover(place, log);
       removePlace(place);
     } catch (error) {
       if (!hasCode(error, 'EMBEDDED_BUSY')) throw error;
-      log.warn({ error: toErrorRecord(error) }, 'it stays: a server still uses it');
+      log.warn({ error: toErrorRecord(error) }, 'keeping the database of a deleted home: a server still uses it');
     }
   }
 }
@@ -115,8 +115,8 @@ function claim(home: string): () => void {
   });
 }
 
-/** Keeps one server running until it is told to stop. */
-class Keeper {
+/** Restarts the server, with exponential backoff, until `stop` is called. */
+class ServerSupervisor {
   readonly #context: ServerContext;
   #child: ChildProcess;
   #stopping = false;
@@ -160,7 +160,7 @@ class Keeper {
       this.#watch();
       this.#context.log.info({ server_pid: this.pid }, 'embedded PostgreSQL is up again');
     } catch (error) {
-      this.#context.log.error({ err: error }, 'the embedded PostgreSQL cannot be started again');
+      this.#context.log.error({ err: error }, 'failed to restart the embedded PostgreSQL');
       if (!this.#stopping) this.#restarting = this.#restart();
     }
   }

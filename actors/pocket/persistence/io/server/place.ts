@@ -46,7 +46,7 @@ export function preparePlace(home: string, identity: Identity | undefined, state
   const recorded = readPlace(recordOf(real));
   const place = recorded === undefined ? newPlace(real, identity, stateFolder, log) : recordedPlace(recorded, real);
   if (recorded !== undefined && !existsSync(place.data)) {
-    log.warn({ data: place.data }, 'the database of this home is gone: starting with an empty one');
+    log.warn({ data: place.data }, 'the data directory is missing: starting with an empty database');
   }
   for (const directory of [dirname(place.data), place.socket]) ownDirectory(directory, identity);
   if (!isInside(place)) anchor(real, dirname(place.data));
@@ -84,12 +84,12 @@ function lostPlace(home: string, stateFolder: string, log: Logger): Place {
   if (!existsSync(place.data)) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `${record} is damaged, so it is unknown where the database of this home is. ` +
-        'Restore the file, or delete it to begin with an empty database, which is filled from the other nodes.',
+      `${record} is damaged, so the location of the database is unknown. ` +
+        'Restore the file, or delete it to start with an empty database and sync from peers.',
       { record },
     );
   }
-  log.warn({ record, data: place.data }, 'the record of the database was damaged: it is written anew');
+  log.warn({ record, data: place.data }, 'place.json was damaged: rewriting it');
   return place;
 }
 
@@ -137,7 +137,7 @@ function recordedPlace(place: Place, home: string): Place {
   if (isElsewhere(place, home)) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `${home} is a copy of another home (${place.home} when that was last started) and its record names the same ` +
+      `${home} is a copy of another home (${place.home} at its last start) and points to the same ` +
         `database. Delete ${home}/database to give the copy a database of its own.`,
       { home, original: place.home },
     );
@@ -206,8 +206,8 @@ export function ownDirectory(directory: string, identity: Identity | undefined):
   } catch (cause) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `cannot make ${directory} for the embedded PostgreSQL (${(cause as Error).message}). ` +
-        'Put the home where its user can write, or set database.url.',
+      `Cannot create ${directory} for the embedded PostgreSQL (${(cause as Error).message}). ` +
+        'Move the home to a writable location, or set database.url.',
       { directory },
       { cause },
     );
@@ -216,7 +216,7 @@ export function ownDirectory(directory: string, identity: Identity | undefined):
   if (!found.isDirectory() || found.uid !== owner) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `${directory} is not a directory of user ${owner}. Remove it, or run the node as the user that made it.`,
+      `${directory} is not a directory owned by user ${owner}. Remove it, or run the node as its owner.`,
       { directory, owner, found: found.uid },
     );
   }

@@ -57,7 +57,7 @@ export async function runProgram(
   if (code === 0) return;
   throw new CodedError(
     'EMBEDDED_INIT',
-    `creating the database failed (${program} ended with ${code}): ${lastLine(context.logFile)}. See ${context.logFile}.`,
+    `Failed to create the database (${program} exited with ${code}): ${lastLine(context.logFile)}. See ${context.logFile}.`,
     { code },
   );
 }

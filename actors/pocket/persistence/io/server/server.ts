@@ -45,11 +45,11 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
       await sleep(100);
       continue;
     }
-    if (!announced) context.log.error({ log: context.logFile }, 'the embedded PostgreSQL did not come up');
+    if (!announced) context.log.error({ log: context.logFile }, 'the embedded PostgreSQL failed to start');
     announced = true;
     throw new CodedError(
       'EMBEDDED_START',
-      `the embedded PostgreSQL did not come up: ${lastLine(context.logFile)}. See ${context.logFile}.`,
+      `The embedded PostgreSQL failed to start: ${lastLine(context.logFile)}. See ${context.logFile}.`,
       { log: context.logFile },
     );
   }
@@ -96,7 +96,7 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
     }
     await sleep(POLL_MS);
     waited_ms += POLL_MS;
-    if (waited_ms === 1_000) context.log.info('waiting for PostgreSQL: it replays its log after a crash');
+    if (waited_ms === 1_000) context.log.info('waiting for PostgreSQL to start or finish crash recovery');
   }
   return 'ended';
 }
@@ -128,7 +128,7 @@ const STOP_STEPS = [
 export async function stopLeftover({ data, socket }: Place, log: Logger): Promise<void> {
   const state = readPidFile(data);
   if (state !== undefined && isServerOn(state.pid, data)) {
-    log.info({ server_pid: state.pid }, 'stopping the PostgreSQL server of a node that was killed');
+    log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
     for (const [signal, patience_ms] of STOP_STEPS) {
       signalProcess(state.pid, signal);
       if (await gone(state.pid, data, patience_ms)) return;
@@ -141,7 +141,7 @@ export async function stopLeftover({ data, socket }: Place, log: Logger): Promis
   // Read again: a server that has just stopped removed the file.
   if (state === undefined || readPidFile(data) === undefined) return removeEmptyPidFile(data);
   // The rest of the file stays: PostgreSQL uses it to find the backends of a killed server.
-  log.info({ pid: state.pid }, 'correcting the record of a PostgreSQL server that is gone');
+  log.info({ pid: state.pid }, 'clearing the process ID in a stale postmaster.pid');
   withHandle(join(data, PID_FILE), constants.O_RDWR | constants.O_NOFOLLOW, (handle) => {
     // The folder above is the server's for sure; the data in it may be a link to those of another.
     if (fstatSync(handle).uid !== lstatSync(dirname(data)).uid) return;
@@ -165,7 +165,7 @@ async function unserved(socket: string): Promise<void> {
     if (waited_ms >= FAST_STOP_MS) {
       throw new CodedError(
         'EMBEDDED_BUSY',
-        `a PostgreSQL server that cannot be seen from here, perhaps of another container, still serves ${socket}. Stop it first.`,
+        `Another PostgreSQL server, possibly in another container, is listening in ${socket}. Stop it first.`,
         { socket },
       );
     }

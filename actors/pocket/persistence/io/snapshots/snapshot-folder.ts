@@ -36,9 +36,13 @@ export class SnapshotFolder implements SnapshotSource {
   static async open(directory: string): Promise<SnapshotFolder> {
     const bytes = await readIfThere(manifestFile(directory));
     if (bytes !== null) return new SnapshotFolder(directory, decodeSnapshotManifest(bytes));
-    throw new CodedError('SNAPSHOT_MISSING', `${directory} has no snapshot: name a folder with a file "manifest"`, {
-      directory,
-    });
+    throw new CodedError(
+      'SNAPSHOT_MISSING',
+      `${directory} contains no snapshot. Specify a directory with a "manifest" file.`,
+      {
+        directory,
+      },
+    );
   }
 
   /** @throws SNAPSHOT_INCOMPLETE */
@@ -47,7 +51,7 @@ export class SnapshotFolder implements SnapshotSource {
       const file = chunkFile(this.#directory, index);
       const bytes = await readIfThere(file);
       if (bytes === null || !isSnapshotChunk(info, bytes)) {
-        const fault = bytes === null ? 'is missing' : 'is not the one that the manifest lists';
+        const fault = bytes === null ? 'is missing' : 'does not match the manifest';
         throw new CodedError('SNAPSHOT_INCOMPLETE', `${file} ${fault}: copy the snapshot again`, { file });
       }
       yield { info, bytes };
@@ -94,8 +98,8 @@ export async function createSnapshot(
 function noHeight(first: bigint, last: bigint): CodedError {
   const message =
     first > last
-      ? 'there is nothing to make a snapshot of yet: a block must follow the one whose state it holds'
-      : `snapshots can be made of heights ${first} to ${last}: a block must follow`;
+      ? 'No snapshot can be created yet: the next block must be committed first.'
+      : `Snapshots can be created for heights ${first} to ${last}: the next block must be committed first.`;
   return new CodedError('SNAPSHOT_HEIGHT', message, { first, last });
 }
 
@@ -125,7 +129,7 @@ export async function verifyState(snapshot: SnapshotSource): Promise<void> {
     if (equalBytes(tries.stateHash, header.stateHash)) return;
     throw new CodedError(
       'STATE_HASH_MISMATCH',
-      `the snapshot does not hold the state of block ${header.height}: fetch another one, from another node`,
+      `The snapshot does not match the state hash of block ${header.height}. Get it from another node.`,
       { height: header.height, computed: toHex(tries.stateHash), claimed: toHex(header.stateHash) },
     );
   } finally {

@@ -59,7 +59,7 @@ export class IncomingSnapshot {
     if (missing.size === 0) return;
     throw new CodedError(
       'SNAPSHOT_INCOMPLETE',
-      `${missing.size} of ${manifest.chunks.length} chunks are missing: fetch them, then end the restore.`,
+      `${missing.size} of ${manifest.chunks.length} chunks are missing. Fetch them before finishing the restore.`,
       { missing: missing.size, chunks: manifest.chunks.length, first: [...missing][0] },
     );
   }
@@ -99,7 +99,7 @@ export class IncomingSnapshot {
 
   get #required() {
     if (this.#begun !== null) return this.#begun;
-    throw new CodedError('SNAPSHOT_NOT_BEGUN', 'no snapshot is being restored: begin with its manifest.');
+    throw new CodedError('SNAPSHOT_NOT_BEGUN', 'No snapshot restore is in progress. Send the manifest first.');
   }
 
   async #start(bytes: Uint8Array): Promise<void> {
@@ -131,7 +131,7 @@ function isAbove(manifest: Uint8Array, height: bigint): boolean {
 function mismatch(index: number, bytes: number, chunks: number): CodedError {
   return new CodedError(
     'SNAPSHOT_CHUNK_MISMATCH',
-    `chunk ${index} is not the one that the manifest lists: fetch it from another peer.`,
+    `Chunk ${index} does not match the manifest. Fetch it from another peer.`,
     { index, bytes, chunks },
   );
 }

@@ -94,7 +94,7 @@ export class SnapshotMaker {
     } catch (error) {
       if (this.#stopped) return;
       metrics.snapshotFailures.inc();
-      log.warn({ err: error, height }, 'no snapshot of this height: making it failed');
+      log.warn({ err: error, height }, 'failed to create a snapshot');
     } finally {
       this.#database = null;
       await database.close();

@@ -39,7 +39,7 @@ export async function restoreSnapshot(
   } catch (error) {
     if (!hasCode(error, 'STATE_CORRUPT')) throw error;
     const { height } = manifest.header;
-    const message = `the rows of the snapshot do not give the state of block ${height}: fetch another one, from another peer.`;
+    const message = `The snapshot does not match the state hash of block ${height}. Fetch it from another peer.`;
     throw new CodedError('STATE_HASH_MISMATCH', message, { ...(error as CodedError).data }, { cause: error });
   }
 }
@@ -58,7 +58,7 @@ export function requireBelow(tip: bigint, height: bigint): void {
   if (tip + 1n < height) return;
   throw new CodedError(
     'SNAPSHOT_NOT_NEEDED',
-    `the snapshot is of height ${height}, and this node is at ${tip}: fetch blocks instead.`,
+    `The snapshot is at height ${height} and this node is at ${tip}. Fetch blocks instead.`,
     { height, tip },
   );
 }
@@ -78,7 +78,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
 
 /** The state hash binds the validators, so only rules of another network can make others of them. */
 function otherValidators(hash: Uint8Array, { header }: SnapshotManifest): CodedError {
-  return new CodedError('SNAPSHOT_INVALID', 'the validators of the snapshot are not those that its header names.', {
+  return new CodedError('SNAPSHOT_INVALID', 'The validator set in the snapshot does not match its header.', {
     expected: toHex(header.nextValSetHash),
     found: toHex(hash),
   });

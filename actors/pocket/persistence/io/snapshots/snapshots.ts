@@ -59,7 +59,7 @@ export class Snapshots {
     await this.#openDirectory(tip);
     for (const height of this.#store.heights) {
       if (height <= tip && (await this.#isOurs(height, deadline_ms))) continue;
-      log.warn({ height, tip }, 'removing a snapshot that is damaged, or not of the chain in the database');
+      log.warn({ height, tip }, 'removing a snapshot that is damaged or does not belong to the stored chain');
       await this.#store.remove(height);
     }
     const { stateFrom } = await database.run(deadline_ms, readExtent);
@@ -74,7 +74,10 @@ export class Snapshots {
       await this.#incoming.discardUnlessAbove(tip);
     } catch (error) {
       metrics.snapshotFailures.inc();
-      log.error({ err: error, directory }, 'no snapshots: make this directory readable and writable for the node');
+      log.error(
+        { err: error, directory },
+        'snapshots are unavailable: make this directory readable and writable for the node',
+      );
     }
   }
 
@@ -141,7 +144,7 @@ export class Snapshots {
     try {
       await this.#incoming.end((directory, height) => this.#store.adopt(directory, height));
     } catch (error) {
-      this.#options.log.warn({ err: error }, 'the restored snapshot cannot be kept for others');
+      this.#options.log.warn({ err: error }, 'cannot keep the restored snapshot for peers');
     }
   }
 
@@ -164,7 +167,7 @@ export class Snapshots {
     if (networkId === ours) return;
     throw new CodedError(
       'SNAPSHOT_WRONG_NETWORK',
-      `the snapshot is of network ${networkId}, this node is of ${ours}.`,
+      `The snapshot belongs to network ${networkId}, but this node is on ${ours}.`,
       {
         network: networkId,
         ours,
