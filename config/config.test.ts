@@ -53,7 +53,10 @@ describe('configuration', () => {
     const peers = ['/ip4/203.0.113.7/tcp/42069', '/ip4/203.0.113.8'];
     const { code, message } = refusal({ p2p: { peers } });
     assert.equal(code, 'CONFIG_INVALID');
-    assert.match(message, /p2p\.peers\.1 is "\/ip4\/203\.0\.113\.8": it has no port; write for example \/ip4/);
+    assert.match(
+      message,
+      /p2p\.peers\.1 is "\/ip4\/203\.0\.113\.8": it has no port; expected an address such as \/ip4/,
+    );
   });
 
   it('refuses a schema that Postgres would change', () => {

@@ -38,7 +38,7 @@ const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
     child === undefined ? 'exited with an error' : `${child} died (${code}: ${reason}): ${decision}`,
   'actor was ended': ({ child, code, reason, decision }) => `${child} was ended (${code}: ${reason}): ${decision}`,
   'actor serves again': ({ child, recovery_ms }) => `${child} serves again after ${recovery_ms} ms`,
-  'peers with a proven key': ({ validators, others }) =>
+  'authenticated peers changed': ({ validators, others }) =>
     `connected to ${validators} validators and ${others} other nodes`,
 };
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { Genesis } from '../chain/state/genesis.ts';
 import { faultOf } from './core/address.ts';
 
-const EXAMPLE = 'write for example /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
+const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
 
 const listenAddress = addressFor('listen');
 const address = addressFor('dial');

@@ -187,7 +187,7 @@ export class ConsensusStreams {
     const said = `${validators} ${addresses.join()}`;
     if (said === this.#connectedSaid && !again) return;
     this.#connectedSaid = said;
-    this.#options.log.info({ validators, others: addresses.length - validators }, 'peers with a proven key');
+    this.#options.log.info({ validators, others: addresses.length - validators }, 'authenticated peers changed');
     // Validators come first, in case the list is truncated.
     const { validators: watch } = this.#options;
     addresses.sort((a, b) => Number(watch.isCurrent(b)) - Number(watch.isCurrent(a)));
