@@ -11,12 +11,12 @@ const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'st
 
 export function earningsCommand(): Command {
   return withNode(new Command('earnings'))
-    .description('Show what the servicers of a home have served, claimed, proved, been paid and lost, and why')
-    .option('--json', 'answer in JSON, one line', false)
+    .description('Show servicer earnings by session, and the reason for any loss')
+    .option('--json', 'print one line of JSON', false)
     .addHelpText(
       'after',
       `
-A session is served, then claimed, proved if that is drawn, and paid or lost. Read from the home: it need not run.
+A session is served, claimed, proved if required, and then paid or lost. The servicer does not have to be running.
 
 Examples:
   $ potoroo servicer earnings

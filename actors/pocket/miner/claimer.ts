@@ -82,7 +82,7 @@ export class Claimer {
       } catch (error) {
         const { code, message } = toErrorRecord(error);
         work.earning = { ...work.earning, reason: `${code}: ${message}` };
-        this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'a claim is held up');
+        this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'failed to process a claim');
       }
     }
   }
@@ -100,7 +100,10 @@ export class Claimer {
     const worth = unitsValue(work.log.units, rules);
     const fee = BigInt(moment.params.get('message_claim_fee') ?? 0);
     if (worth <= fee && !this.#parts.belowFee) {
-      return this.#lose(work, `worth ${worth} uPOKT, and a claim costs ${fee} (servicer.claim_below_fee)`);
+      return this.#lose(
+        work,
+        `worth ${worth} uPOKT, which does not exceed the claim fee of ${fee} (see servicer.claim_below_fee)`,
+      );
     }
     if (moment.height < windows.claimClose) {
       // What a slow backend is still working on is to be in the claim, too, as long as that leaves time to make it.
@@ -111,7 +114,7 @@ export class Claimer {
     // It may have got through and been settled while this process was away.
     const { api } = this.#parts;
     const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
-    if (claimedAt === null) return this.#lose(work, 'the claim was not in a block in time');
+    if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
     const settleHeight = settlementOf(claimedAt, windows);
     // Still open: it was missed because the pages of claims shifted between two requests.
     if (moment.height < settleHeight) return;
@@ -138,7 +141,7 @@ export class Claimer {
     work.isClosed = true;
     work.claimed = amount;
     work.root = fromHex(root);
-    const late = work.late > 0 ? `${work.late} relays were answered after the claim was made` : '';
+    const late = work.late > 0 ? `${work.late} relays were served after the claim was submitted` : '';
     const known = { upokt: String(amount), settle_height: String(settle_height), reason: late };
     work.earning = { ...work.earning, ...known, state: proved ? 'proved' : 'claimed' };
     // The block before the proof window draws.
@@ -176,7 +179,8 @@ export class Claimer {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
     const seed = this.#parts.keys.get(work.earning.servicer);
-    if (seed === undefined) throw new Error(`the key of servicer ${work.earning.servicer} is not here any more`);
+    if (seed === undefined)
+      throw new Error(`the key of servicer ${work.earning.servicer} is no longer in the key directory`);
     const networkId = await this.#parts.api.networkId();
     const nonce = `${kind} ${work.earning.session_height}`;
     const sent = {
@@ -193,8 +197,8 @@ export class Claimer {
     if (refused === null) return;
     const { code, message } = refused;
     this.#parts.metrics.refused.inc({ code: String(code) });
-    work.earning = { ...work.earning, reason: `the ${kind} is refused with code ${code}: ${message}` };
-    this.#parts.log.warn({ kind, code, message, session: work.earning }, 'the node does not take a transaction');
+    work.earning = { ...work.earning, reason: `the ${kind} was rejected with code ${code}: ${message}` };
+    this.#parts.log.warn({ kind, code, message, session: work.earning }, 'node rejected a claim or proof');
   }
 
   /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
@@ -225,7 +229,7 @@ export class Claimer {
       // The proof may have been committed while this process was down.
       if ((await api.heightOf((await this.#proofOf(work, windows, draw)).hash)) !== null) return null;
       fines.set(block, fined + fine);
-      return 'the proof was not in a block in time';
+      return 'the proof was not committed before its window closed';
     }
     const after = draw === null ? null : await api.stakeAt(servicer, height);
     if (after === null) {
@@ -253,7 +257,7 @@ export class Claimer {
     await this.#parts.settled(earning, work.claimed);
     await this.#parts.logs.remove(work);
     const { state, session_height, relays, upokt, reason } = earning;
-    this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'a session is settled');
+    this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
   }
 }
 

@@ -1,4 +1,3 @@
 export const MINER_ERRORS = {
-  RELAY_LOG_FAILED:
-    'The log of relays cannot be written: is the disk full? Nothing is served that could not be claimed.',
+  RELAY_LOG_FAILED: 'The relay log cannot be written, so relays are refused. Check the free disk space.',
 } as const;

@@ -68,7 +68,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     try {
       await claimer.follow({ height, params: chain.params });
     } catch (error) {
-      log.warn({ error: toErrorRecord(error) }, 'claims are not looked after: tried again with the next block');
+      log.warn({ error: toErrorRecord(error) }, 'failed to process claims: retrying at the next block');
     } finally {
       isBusy = false;
     }
@@ -82,7 +82,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       await logs.sync();
       await write();
     } catch (error) {
-      log.error({ error: toErrorRecord(error) }, 'the logs of relays cannot be written to the disk');
+      log.error({ error: toErrorRecord(error) }, 'failed to sync the relay logs to disk');
     }
     if (!isStopped) cancel = clock.after(SYNC_ms, () => void keep());
   };
@@ -91,7 +91,8 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   void keep();
   return {
     append(relays) {
-      if (!logs.append(relays)) log.warn({ relays: relays.records.length }, 'relays were answered after their claim');
+      if (!logs.append(relays))
+        log.warn({ relays: relays.records.length }, 'relays served after their claim will not be paid');
       metrics.recorded.inc(relays.records.length);
     },
     units: (place) => logs.units(place),

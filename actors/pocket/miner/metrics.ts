@@ -5,19 +5,19 @@ export function minerMetrics(registry: Registry) {
   return {
     recorded: new Counter({
       name: 'potoroo_miner_relays_recorded_total',
-      help: 'Relays written to the logs, from which claims are made.',
+      help: 'Relays recorded for claiming.',
       registers,
     }),
-    open: new Gauge({ name: 'potoroo_miner_logs', help: 'Logs of sessions that are not settled.', registers }),
+    open: new Gauge({ name: 'potoroo_miner_logs', help: 'Relay logs of unsettled sessions.', registers }),
     settled: new Counter({
       name: 'potoroo_miner_upokt_total',
-      help: 'uPOKT by what became of them: claimed, paid (the share of the servicer), lost.',
+      help: 'uPOKT by state: claimed, paid (the share of the servicer) or lost.',
       labelNames: ['state'] as const,
       registers,
     }),
     refused: new Counter({
       name: 'potoroo_miner_transactions_refused_total',
-      help: 'Claims and proofs that the node did not take, by its code. They are sent again.',
+      help: 'Claims and proofs that the node rejected, by result code. The miner retries them.',
       labelNames: ['code'] as const,
       registers,
     }),

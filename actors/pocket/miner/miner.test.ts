@@ -108,11 +108,11 @@ test('a claim that was paid while nobody looked is in the earnings', async () =>
 test('a claim that came into no block is lost', async () => {
   const { state, reason } = await settledAway('lost', { inBlock: false, threshold: UNDRAWN });
   assert.equal(state, 'lost');
-  assert.match(reason, /^the claim was not in a block in time/);
+  assert.match(reason, /^the claim was not committed before its window closed/);
 });
 
 test('a claim whose proof was drawn while nobody looked is lost', async () => {
   const { state, reason } = await settledAway('unproved', { inBlock: true, threshold: '1' });
   assert.equal(state, 'lost');
-  assert.match(reason, /^the proof was not in a block in time/);
+  assert.match(reason, /^the proof was not committed before its window closed/);
 });

@@ -200,7 +200,7 @@ export class Blocks {
     await this.#verifier.ahead(prepared);
     await this.#verifier.each(prepared, (one) => {
       if (this.#verifier.isValid(one)) return;
-      throw blockInvalid(new CodedError('TX_SIGNATURE_INVALID', `the signature of ${one.hashHex} is wrong`));
+      throw blockInvalid(new CodedError('TX_SIGNATURE_INVALID', `transaction ${one.hashHex} has an invalid signature`));
     });
     return prepared;
   }

@@ -8,31 +8,33 @@ export const utilityConfigSchema = z.strictObject({
     .min(1)
     .max(1_000_000)
     .default(50_000)
-    .describe('Transactions in the mempool; when it is full, further ones are refused'),
+    .describe('Maximum number of transactions in the mempool. A full mempool refuses new ones'),
   max_bytes: z
     .int()
     .min(16_384)
     .max(1_073_741_824)
     .default(67_108_864)
-    .describe('Bytes of all transactions in the mempool; memory use is about four times as much'),
+    .describe('Maximum total size of the transactions in the mempool. Memory use is about four times this'),
   max_per_sender: z
     .int()
     .min(1)
     .max(1_000_000)
     .default(10_000)
-    .describe('Pending transactions of one account, so that one account cannot fill the mempool alone'),
+    .describe('Maximum number of pending transactions per account, so that one account cannot fill the mempool'),
   max_proposed_transactions: z
     .int()
     .min(1)
     .max(10_000)
     .default(2_000)
-    .describe('Transactions in a block that this node proposes; fewer make shorter rounds'),
+    .describe('Maximum number of transactions in a block that this node proposes. Smaller blocks make rounds shorter'),
   verify_threads: z
     .int()
     .min(0)
     .max(64)
     .optional()
-    .describe('Threads that verify large batches of signatures; 0 for none. Left out: the cores beyond 4, at most 8'),
+    .describe(
+      'Worker threads for verifying large batches of signatures; 0 disables them. Default: the number of cores minus 4, up to 8',
+    ),
 });
 
 type UtilityConfig = z.infer<typeof utilityConfigSchema>;

@@ -119,7 +119,7 @@ test('another node executes the block to the same hash; a changed one is refused
   const variants: [RegExp, object][] = [
     [/STATE_HASH_MISMATCH/, { stateHash: new Uint8Array(32).fill(9) }],
     [/previous state hash/, { prevStateHash: new Uint8Array(32).fill(9) }],
-    [/no active validator/, { proposerAddress: alice.address }],
+    [/not an active validator/, { proposerAddress: alice.address }],
     [/time/, { timestamp_ms: 0n }],
     [/network/, { networkId: 'other' }],
     [/parent has height/, { height: 2n, quorumCertificate: new Uint8Array([1]) }],
@@ -145,10 +145,10 @@ test('who is paused or leaving proposes nothing, and nothing of his is executed'
     const b = await world({}, genesis);
     const at = b.store.validators.findIndex(({ address }) => toHex(address) === bob.hex);
     b.store.validators[at] = { ...b.store.validators[at]!, ...change };
-    await assert.rejects(b.propose(bob.address), { code: 'PROPOSAL_INVALID', message: /no active validator/ });
+    await assert.rejects(b.propose(bob.address), { code: 'PROPOSAL_INVALID', message: /not an active validator/ });
     await assert.rejects(b.settle(b.utility.ask('execute', { block })), {
       code: 'BLOCK_INVALID',
-      message: /no active validator/,
+      message: /not an active validator/,
     });
     await b.propose(leader.address);
     await b.host.stop();
@@ -474,7 +474,7 @@ test('questions out of range are coded errors', async () => {
   await assert.rejects(w.settle(w.utility.ask('pending', { page: 0, perPage: 10 })), { code: 'PAGE_INVALID' });
   await assert.rejects(w.propose(leader.address, { height: 7n }), { code: 'PROPOSAL_INVALID' });
   await assert.rejects(w.propose(leader.address, { timestamp_ms: 0n }), { code: 'PROPOSAL_INVALID' });
-  await assert.rejects(w.propose(alice.address), { code: 'PROPOSAL_INVALID', message: /no active validator/ });
+  await assert.rejects(w.propose(alice.address), { code: 'PROPOSAL_INVALID', message: /not an active validator/ });
   await assert.rejects(w.propose(leader.address, { parent: new Uint8Array(32) }), { code: 'PARENT_UNKNOWN' });
   await assert.rejects(w.propose(leader.address, { quorumCertificate: new Uint8Array([1]) }), {
     code: 'PROPOSAL_INVALID',

@@ -39,7 +39,10 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         pending: ({ page, perPage }) => {
           const { mempool } = keeper;
           if (!isPage(page, perPage)) {
-            throw new CodedError('PAGE_INVALID', `Pages count from 1 and hold 1 to ${MAX_PER_PAGE} transactions.`);
+            throw new CodedError(
+              'PAGE_INVALID',
+              `Page numbers start at 1, and a page holds 1 to ${MAX_PER_PAGE} transactions.`,
+            );
           }
           const transactions = mempool
             .page((page - 1) * perPage, perPage)

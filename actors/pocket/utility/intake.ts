@@ -82,7 +82,7 @@ export class Intake {
       throw new CodedError('SUBMIT_TOO_MANY', `Submit at most ${MAX_SUBMITTED} transactions at once.`);
     }
     if (this.#waiting + transactions.length > MAX_WAITING) {
-      throw new CodedError('INTAKE_FULL', 'The node is busy with other transactions; submit again in some seconds.');
+      throw new CodedError('INTAKE_FULL', 'The admission queue is full. Retry in a few seconds.');
     }
     this.#waiting += transactions.length;
     return new Promise((resolve, reject) => {
@@ -167,7 +167,10 @@ export class Intake {
       this.#answerFor(batch, results);
     } catch (error) {
       this.#metrics.gossipDropped.inc({ reason: 'in_failed' }, batch.length);
-      this.#context.log.warn({ error: toErrorRecord(error), transactions: batch.length }, 'gossip not judged');
+      this.#context.log.warn(
+        { error: toErrorRecord(error), transactions: batch.length },
+        'failed to validate gossiped transactions',
+      );
     }
   }
 
@@ -190,7 +193,7 @@ export class Intake {
       }
     } catch (error) {
       this.#mustReconcile = true;
-      this.#context.log.warn({ error: toErrorRecord(error) }, 'mempool waits for persistence');
+      this.#context.log.warn({ error: toErrorRecord(error) }, 'mempool is waiting for persistence');
       await new Promise<void>((resolve) => this.#context.clock.after(RETRY_MS, resolve));
     }
   }
@@ -292,7 +295,7 @@ export class Intake {
     await this.#verifier.ahead(prepared.filter((one) => one !== null));
     await this.#verifier.each(prepared, (one, i) => {
       if (one === null || this.#verifier.isValid(one)) return;
-      const message = 'The signature does not fit the transaction and its public key.';
+      const message = 'The signature does not match the transaction and its public key.';
       prepared[i] = null;
       Object.assign(results[i]!, resultOf(new CodedError('TX_SIGNATURE_INVALID', message)));
     });
@@ -339,7 +342,7 @@ export class Intake {
     const evidence = evidenceIn(one);
     if (evidence !== null) {
       const about = { validator: toHex(evidence.address), height: evidence.first.height, hash: one.hashHex };
-      this.#context.log.warn(about, 'a validator has signed two things that exclude each other; evidence is admitted');
+      this.#context.log.warn(about, 'double-sign evidence admitted to the mempool');
     }
     return one;
   }

@@ -136,7 +136,10 @@ export class MempoolKeeper {
       .peer(persistenceProtocol)
       .ask('forget', { hashes })
       .catch((error: unknown) => {
-        this.#context.log.warn({ error: toErrorRecord(error), count: hashes.length }, 'journal did not forget');
+        this.#context.log.warn(
+          { error: toErrorRecord(error), count: hashes.length },
+          'failed to remove transactions from the journal',
+        );
       });
   }
 
@@ -155,7 +158,7 @@ export class MempoolKeeper {
   #left(reason: string, dropped: readonly Dropped[]): void {
     if (dropped.length === 0) return;
     this.#metrics.dropped.inc({ reason }, dropped.length);
-    this.#context.log.info({ reason, transactions: dropped.length }, 'transactions left the mempool uncommitted');
+    this.#context.log.info({ reason, transactions: dropped.length }, 'dropped transactions from the mempool');
     this.#forgetAll(dropped);
   }
 

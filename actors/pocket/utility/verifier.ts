@@ -126,7 +126,7 @@ export class Verifier {
       const evidence = one === null ? null : evidenceIn(one);
       const offender = evidence === null ? undefined : validators.get(toHex(evidence.address));
       if (offender === undefined || this.#isProven(one!, evidence!, offender.publicKey)) return;
-      const message = `The validator did not sign what the evidence ${one!.hashHex} says.`;
+      const message = `A signature in evidence ${one!.hashHex} was not made by the accused validator.`;
       refused(new CodedError('EVIDENCE_SIGNATURE_INVALID', message), index);
     });
   }

@@ -107,7 +107,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
   checkComplete(header);
   checkTransactions(wire.transactions);
   if (!equalBytes(bodyRoot(wire.transactions), header.bodyRoot)) {
-    throw new CodedError('BLOCK_BODY_ROOT_MISMATCH', 'the header commits to other transactions than the block has', {
+    throw new CodedError('BLOCK_BODY_ROOT_MISMATCH', 'the transactions do not match the body root in the header', {
       height: header.height,
       transactions: wire.transactions.length,
     });
@@ -183,7 +183,7 @@ function hashOf(hex: string, prefix: CodePrefix, field: string): Uint8Array {
 /** The form of a header, draft or complete. */
 function checkHeader(header: Header, prefix: CodePrefix): void {
   if (header.version !== BLOCK_VERSION) {
-    throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node knows block version ${BLOCK_VERSION} only`, {
+    throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node supports only block version ${BLOCK_VERSION}`, {
       version: header.version,
     });
   }
@@ -211,7 +211,7 @@ function checkTrees(trees: Header['stateTreeHashes'], prefix: CodePrefix): void 
   ensure(trees.length <= MAX_STATE_TREES, prefix, 'state_tree_hashes', `has at most ${MAX_STATE_TREES} entries`);
   let last = '';
   for (const { name, root } of trees) {
-    ensure(TREE_NAME.test(name), prefix, 'state_tree_hashes', 'has a name that is no tree name');
+    ensure(TREE_NAME.test(name), prefix, 'state_tree_hashes', 'contains an invalid tree name');
     ensure(last < name, prefix, 'state_tree_hashes', 'must be sorted by name, each name once');
     ensure(root.length === HASH_BYTES, prefix, 'state_tree_hashes', 'must have roots of 32 bytes');
     last = name;
@@ -228,7 +228,12 @@ function checkComplete(header: Header): void {
     ensure(header[field].length > 0, 'BLOCK', field, 'is missing');
   }
   const hasQc = header.quorumCertificate.length > 0;
-  ensure(hasQc === header.height > 1n, 'BLOCK', 'quorum_certificate', 'is empty at height 1 and only there');
+  ensure(
+    hasQc === header.height > 1n,
+    'BLOCK',
+    'quorum_certificate',
+    'must be empty at height 1 and present at later heights',
+  );
 }
 
 function checkTransactions(transactions: readonly Uint8Array[]): void {

@@ -64,7 +64,7 @@ export function verifyDecided(
 ): BelievedHeader {
   const next = trustHeader(header);
   if (header.networkId !== trusted.networkId) {
-    throw refuse('LIGHT_HEADER_INVALID', header, `it is of network ${header.networkId}, not of ${trusted.networkId}`);
+    throw refuse('LIGHT_HEADER_INVALID', header, `it belongs to network ${header.networkId}, not ${trusted.networkId}`);
   }
   requireDecided(next, commitQc, validators, trusted.validatorsHash, verifyQc);
   return next;
@@ -80,10 +80,10 @@ function requireDecided(
 ): void {
   const set = validatorSetHash(validators);
   if (!equalBytes(set, trustedHash)) {
-    throw refuse('LIGHT_VALIDATORS_UNKNOWN', header, 'these are not the validators that are trusted');
+    throw refuse('LIGHT_VALIDATORS_UNKNOWN', header, 'the supplied validator set is not the trusted one');
   }
   if (!equalBytes(header.valSetHash, trustedHash)) {
-    throw refuse('LIGHT_SET_CHANGED', header, 'its validators are others: show the header first that changed them');
+    throw refuse('LIGHT_SET_CHANGED', header, 'the validator set has changed. Verify the header that changed it first');
   }
   const qc = decodeQc(commitQc);
   if (qc.step !== STEP_COMMIT || qc.height !== header.height || !equalBytes(qc.blockHash, hash)) {
@@ -97,16 +97,16 @@ function requireSuccession(trusted: TrustedHeader, header: Header): void {
   const check = (ok: boolean, reason: string) => {
     if (!ok) throw refuse('LIGHT_HEADER_INVALID', header, reason);
   };
-  check(header.networkId === before.networkId, `it is of network ${header.networkId}`);
-  check(header.height > before.height, `height ${before.height} is trusted already`);
+  check(header.networkId === before.networkId, `it belongs to network ${header.networkId}`);
+  check(header.height > before.height, `height ${before.height} is already trusted`);
   check(header.timestamp_ms > before.timestamp_ms, 'its time is not after that of the trusted header');
   if (header.height > before.height + 1n) return;
-  check(equalBytes(header.parentHash, trusted.hash), 'its parent is another block than the trusted one');
-  check(equalBytes(header.prevStateHash, before.stateHash), 'it builds on another state than the trusted one');
+  check(equalBytes(header.parentHash, trusted.hash), 'its parent is not the trusted block');
+  check(equalBytes(header.prevStateHash, before.stateHash), 'its previous state hash is not the trusted one');
 }
 
 function refuse(code: string, header: Header, reason: string): CodedError {
-  return new CodedError(code, `Header ${header.height} is not believed: ${reason}.`, {
+  return new CodedError(code, `Header ${header.height} failed verification: ${reason}.`, {
     height: header.height,
     header: toHex(blockHash(header)),
     reason,

@@ -246,5 +246,5 @@ function missing(field: string): CodedError {
 
 function checkVersion(version: number): void {
   if (version === SYNC_VERSION) return;
-  throw new CodedError('SYNC_VERSION_UNSUPPORTED', `this node knows sync version ${SYNC_VERSION} only`, { version });
+  throw new CodedError('SYNC_VERSION_UNSUPPORTED', `this node supports only sync version ${SYNC_VERSION}`, { version });
 }

@@ -222,7 +222,7 @@ export function verifyConsensusMessage(message: ConsensusMessage, validators: Va
     throw new CodedError('CONSENSUS_SIGNER_UNKNOWN', 'the sender is not a validator at this height', { address });
   }
   if (!verify(validator.publicKey, consensusSignBytes(message), message.signature)) {
-    throw new CodedError('CONSENSUS_SIGNATURE_INVALID', 'the signature does not fit the message', { address });
+    throw new CodedError('CONSENSUS_SIGNATURE_INVALID', 'the signature does not match the message', { address });
   }
   return validator;
 }
@@ -234,19 +234,16 @@ export function verifyConsensusMessage(message: ConsensusMessage, validators: Va
 export function verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networkId: string): void {
   const signers = knownSigners(qc, validators);
   if (!isQuorumOf(validators, qc.signatures)) {
-    throw new CodedError(
-      'QC_TOO_FEW_SIGNERS',
-      'a QC needs more than two thirds of the validators, or of their stakes',
-      {
-        signers: signers.size,
-        validators: validators.list.length,
-      },
-    );
+    throw new CodedError('QC_TOO_FEW_SIGNERS', 'a QC needs more than two thirds of the voting power', {
+      signers: signers.size,
+      validators: validators.list.length,
+    });
   }
   const { height, round, step, blockHash } = qc;
   const signed = voteSignBytes({ networkId, height, round, step, blockHash });
   const items = [...signers].map(([{ publicKey }, signature]) => ({ publicKey, message: signed, signature }));
-  if (!verifyAll(items)) throw new CodedError('QC_SIGNATURE_INVALID', 'a signature in the QC is wrong', { height });
+  if (!verifyAll(items))
+    throw new CodedError('QC_SIGNATURE_INVALID', 'the QC contains an invalid signature', { height });
 }
 
 function knownSigners(qc: QuorumCertificate, validators: ValidatorSet): Map<Validator, Uint8Array> {
@@ -263,7 +260,7 @@ function knownSigners(qc: QuorumCertificate, validators: ValidatorSet): Map<Vali
 }
 
 function duplicateSigner(address: string): CodedError {
-  return new CodedError('QC_DUPLICATE_SIGNER', 'a validator stands twice in the QC', { address });
+  return new CodedError('QC_DUPLICATE_SIGNER', 'a validator appears twice in the QC', { address });
 }
 
 function checkQc(qc: QuorumCertificate): void {
@@ -322,9 +319,13 @@ function checkView({ height, round }: { height: bigint; round: number }, prefix:
 
 function checkVersion(version: number, prefix: 'QC' | 'CONSENSUS'): void {
   if (version === CONSENSUS_VERSION) return;
-  throw new CodedError(`${prefix}_VERSION_UNSUPPORTED`, `this node knows consensus version ${CONSENSUS_VERSION} only`, {
-    version,
-  });
+  throw new CodedError(
+    `${prefix}_VERSION_UNSUPPORTED`,
+    `this node supports only consensus version ${CONSENSUS_VERSION}`,
+    {
+      version,
+    },
+  );
 }
 
 function isVoteStep(step: number): boolean {

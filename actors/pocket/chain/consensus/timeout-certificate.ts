@@ -47,7 +47,7 @@ export function encodeTimeoutCertificate({ height, round, entries }: TimeoutCert
 export function decodeTimeoutCertificate(bytes: Uint8Array): TimeoutCertificate {
   const { version, height, round, entries } = decodeCanonical(CERTIFICATE, bytes);
   if (version !== TIMEOUT_VERSION) {
-    throw new CodedError('TIMEOUT_VERSION_UNSUPPORTED', `this node knows timeout version ${TIMEOUT_VERSION} only`, {
+    throw new CodedError('TIMEOUT_VERSION_UNSUPPORTED', `this node supports only timeout version ${TIMEOUT_VERSION}`, {
       version,
     });
   }

@@ -107,7 +107,7 @@ function requireTerms(meta: RelayMeta, { sessionId, servicer, signers, minUnits 
 }
 
 function requireThat(ok: boolean, problem: string): void {
-  if (!ok) throw new CodedError('RELAY_RECORD_INVALID', `the record shows nothing: ${problem}`, { problem });
+  if (!ok) throw new CodedError('RELAY_RECORD_INVALID', `invalid relay record: ${problem}`, { problem });
 }
 
 function readSignature(field: string, wire: WireSignature | undefined): BatchSignature {

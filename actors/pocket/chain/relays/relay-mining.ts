@@ -102,13 +102,9 @@ function toMantissa(value: bigint): bigint {
 
 function requireCount(count: bigint): void {
   if (count > 0n) return;
-  throw new CodedError(
-    'RELAY_ESTIMATE_INVALID',
-    'a number of relays to aim at, or an estimate of them, must be above 0',
-    {
-      count,
-    },
-  );
+  throw new CodedError('RELAY_ESTIMATE_INVALID', 'the target and estimated numbers of relays must be positive', {
+    count,
+  });
 }
 
 function greatestCommonDivisor(a: bigint, b: bigint): bigint {

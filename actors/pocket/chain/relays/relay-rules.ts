@@ -44,7 +44,7 @@ export function relayRulesOf(
     throw invalid(
       'relays_from_height',
       String(configured),
-      'remove it from the configuration: the genesis file has it',
+      'remove it from the configuration: the genesis file already sets it',
     );
   }
   if (hasRelays) return relayRules(params, 0n);
@@ -110,13 +110,13 @@ function checkTogether(rules: RelayRules): void {
     claimClose <= room,
     'claim_window_close_offset',
     claimClose,
-    `write at most ${room}: it ends with the next session`,
+    `write at most ${room}: the claim window must end within the next session`,
   );
   refuse(
     proofClose >= claimClose,
     'proof_window_close_offset',
     proofClose,
-    `write at least ${claimClose}, as long as claims are taken`,
+    `write at least ${claimClose}, the length of the claim window`,
   );
   const { claimsPerBlock, proofsPerBlock } = rules;
   refuse(
@@ -127,7 +127,7 @@ function checkTogether(rules: RelayRules): void {
   );
   const { proofProbability_ppm: ppm, proofThreshold, missingProofPenalty } = rules;
   const isDear = missingProofPenalty * ppm >= proofThreshold * (MILLION - ppm);
-  refuse(isDear, 'proof_missing_penalty', missingProofPenalty, 'write more: a false claim must lose more than it wins');
+  refuse(isDear, 'proof_missing_penalty', missingProofPenalty, 'raise it so that a false claim is not profitable');
 }
 
 function invalid(name: string, value: string, fix: string): CodedError {

@@ -127,7 +127,7 @@ function addressText(input: unknown): string {
   return toHex(addressOf((input as { public_key: Uint8Array }).public_key));
 }
 
-const NOT_STARTED = 'write -1: a network begins with validators that are neither paused nor unstaking';
+const NOT_STARTED = 'write -1: genesis validators cannot be paused or unstaking';
 const validator = actor(ACTOR_VALIDATOR)
   .refine((entry) => entry.pausedHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['paused_height'] })
   .refine((entry) => entry.unstakingHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['unstaking_height'] });
@@ -160,7 +160,7 @@ const params = z
 function paramFix(name: string, value: string): string | null {
   if (!RELAY_PARAMS.has(name)) return 'remove it: there is no parameter of this name';
   if (isOwnerParam(name)) return ADDRESS.test(value) ? null : 'write an address: 40 hex digits';
-  return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'write a whole number from 0 on';
+  return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'write a non-negative whole number';
 }
 
 const CHAIN_ID_FIX = 'write the id of the network: 1 to 64 printable ASCII characters without spaces';

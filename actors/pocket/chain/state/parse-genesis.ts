@@ -72,14 +72,22 @@ function checkWhole(genesis: Genesis): void {
   const { maxBlockBytes, validators } = genesis;
   const needed = MAX_TRANSACTION_BYTES + HEADER_BYTES + HEADER_BYTES_PER_VALIDATOR * validators.length;
   if (maxBlockBytes < needed) {
-    throw invalid('max_block_bytes', maxBlockBytes, `write at least ${needed}: a header and one largest transaction`);
+    throw invalid(
+      'max_block_bytes',
+      maxBlockBytes,
+      `write at least ${needed}: a block must fit a header and the largest transaction`,
+    );
   }
   if (genesis.emptyBlockInterval_ms < genesis.blockInterval_ms) {
     const fix = `write at least block_interval_ms (${genesis.blockInterval_ms})`;
     throw invalid('empty_block_interval_ms', genesis.emptyBlockInterval_ms, fix);
   }
   if (genesis.voteWeight === 'stake' && validators.every(({ stakedAmount }) => stakedAmount === 0n)) {
-    throw invalid('validators', '0 uPOKT staked', 'stake something: where stakes are votes, nobody could decide');
+    throw invalid(
+      'validators',
+      '0 uPOKT staked',
+      'stake something: with vote_weight "stake", no validator would have voting power',
+    );
   }
   if (genesis.hasRelays) relayRules(genesis.params, 0n);
   checkSupply(genesis);
@@ -114,7 +122,7 @@ function sortedAccounts(accounts: Account[]): Account[] {
   return [...accounts].sort((a, b) => compareBytes(a.address, b.address));
 }
 
-const NO_RELAYS = 'write "relays_from_height": 0 into the file, or remove it: without relays there is none';
+const NO_RELAYS = 'write "relays_from_height": 0 into the file, or remove it: it exists only on networks with relays';
 
 function allParams({ params }: GenesisFile, defaults: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
@@ -139,7 +147,7 @@ function allPools(file: GenesisFile): Account[] {
     const at = file.pools.findIndex((entry) => equalBytes(entry.address, address));
     const pool = file.pools[at] ?? { address, amount: staked };
     if (pool.amount >= staked) return pool;
-    const fix = `write at least ${staked}, what is staked, or leave ${name} out`;
+    const fix = `write at least ${staked}, the total staked, or leave ${name} out`;
     throw invalid(`pools[${at}].amount`, String(pool.amount), fix);
   });
 }

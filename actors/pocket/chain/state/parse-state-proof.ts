@@ -38,7 +38,11 @@ function checkForm(json: unknown): StateProofJson {
   const issue = parsed.error.issues[0];
   const path = issue?.path.join('.') ?? '';
   const where = path === '' ? 'the document' : path;
-  throw new CodedError('PROOF_MALFORMED', `${where}: ${issue?.message}: this is no proof of this version`, { path });
+  throw new CodedError(
+    'PROOF_MALFORMED',
+    `${where}: ${issue?.message}: the document is not a proof in a supported format`,
+    { path },
+  );
 }
 
 function keyBytes(tree: ProvableTree, key: string): Uint8Array {
@@ -54,7 +58,7 @@ function keyBytes(tree: ProvableTree, key: string): Uint8Array {
 function requireSame(said: StateProofJson, meant: StateProofJson): void {
   for (const field of Object.keys(meant) as (keyof StateProofJson)[]) {
     if (JSON.stringify(said[field]) === JSON.stringify(meant[field])) continue;
-    throw new CodedError('PROOF_MISMATCH', `${field}: is not what the bytes of the proof say: fetch it again`, {
+    throw new CodedError('PROOF_MISMATCH', `${field}: does not match the bytes of the proof. Fetch it again`, {
       field,
     });
   }

@@ -192,7 +192,7 @@ function treeOf(name: string): SnapshotTree {
 
 function checkVersion(version: number): void {
   if (version === SNAPSHOT_VERSION) return;
-  throw new CodedError('SNAPSHOT_VERSION_UNSUPPORTED', `this node knows snapshot version ${SNAPSHOT_VERSION} only`, {
+  throw new CodedError('SNAPSHOT_VERSION_UNSUPPORTED', `this node supports only snapshot version ${SNAPSHOT_VERSION}`, {
     version,
   });
 }

@@ -14,63 +14,68 @@ const amount = z
   .describe('uPOKT, base 10.');
 const height = (what: string) => z.int().min(-1).describe(what);
 
-const accountJson = z.strictObject({ address: hexOf(20, 'Account.'), amount }).describe('Of the tree account.');
+const accountJson = z
+  .strictObject({ address: hexOf(20, 'Account address.'), amount })
+  .describe('A value of the account tree.');
 const actorJson = z
   .strictObject({
-    address: hexOf(20, 'Actor.'),
+    address: hexOf(20, 'Actor address.'),
     actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)),
-    public_key: hexOf(32, 'Key.'),
+    public_key: hexOf(32, 'Public key.'),
     chains: z.array(z.string()).describe('Relay chains that it serves or uses.'),
     service_url: z.string(),
     staked_amount: amount,
-    paused_height: height('Since when it is paused; -1: it is not.'),
-    unstaking_height: height('When its stake is paid out; -1: it is not leaving.'),
-    output_addr: hexOf(20, 'Who gets the stake back.'),
-    missed_blocks: height('Of a validator: blocks in a row that it did not sign.'),
-    punished_height: height('Greatest height of an offence that it was punished for; 0 for none.'),
-    gateways: z.array(hexOf(20, 'Gateway.')).optional().describe('Who may sign relays for an application.'),
+    paused_height: height('Height at which it was paused, or -1.'),
+    unstaking_height: height('Height at which its stake is paid out, or -1 if it is not unstaking.'),
+    output_addr: hexOf(20, 'Address that receives the stake after unstaking.'),
+    missed_blocks: height('Consecutive blocks that a validator has missed.'),
+    punished_height: height('Height of the latest offence that it was slashed for, or 0.'),
+    gateways: z
+      .array(hexOf(20, 'Gateway address.'))
+      .optional()
+      .describe('Gateways that the application has delegated to.'),
     terms: z
       .array(
         z.strictObject({
-          until: height('First block of the last session that it counts for.'),
+          until: height('Start height of the last session that this term applies to.'),
           chains: z.array(z.string()),
           staked_amount: amount,
-          gateways: z.array(hexOf(20, 'Gateway.')),
+          gateways: z.array(hexOf(20, 'Gateway address.')),
         }),
       )
       .optional()
-      .describe('What it was in the last sessions, where that was something else.'),
+      .describe('Its earlier services, stake and gateways, for sessions that are still open.'),
   })
-  .describe('Of the trees app, servicer, fish and val.');
+  .describe('A value of the app, servicer, fish or val tree.');
 const paramJson = z
   .strictObject({
     parameter_name: z.string(),
     parameter_value: z.string(),
-    height: height('Of its last change.'),
+    height: height('Height of the last change.'),
   })
-  .describe('Of the tree params.');
+  .describe('A value of the params tree.');
 
 const sessionJson = z
   .strictObject({
-    session_height: height('First block.'),
+    session_height: height('Start height.'),
     session_number: height('Number of the session.'),
-    num_session_blocks: height('How many blocks it has.'),
+    num_session_blocks: height('Length in blocks.'),
     seed: hexOf(32, 'Hash of the block before it.'),
     proof_seed: hex('Hash of the block before its proof window; empty until then.'),
   })
-  .describe('Of the tree session.');
+  .describe('A value of the session tree.');
 const claimJson = z
   .strictObject({
-    servicer: hexOf(20, 'Who has served.'),
-    application: hexOf(20, 'Who was served.'),
+    servicer: hexOf(20, 'Servicer address.'),
+    application: hexOf(20, 'Application address.'),
     service: z.string().describe('Relay chain.'),
     session_height: height('First block of the session.'),
-    root: hexOf(48, 'Of the sum trie of the relays.'),
+    root: hexOf(48, 'Root of the sum trie of the relays.'),
     amount,
     proved: z.boolean(),
-    settle_height: height('At the end of this block it is paid, or not.'),
+    settle_height: height('The claim is settled at the end of this block.'),
   })
-  .describe('Of the tree claim.');
+  .describe('A value of the claim tree.');
 
 /**
  * A state proof as it is served and kept in files. It takes nothing else to check it but what is trusted. Its type is
@@ -78,35 +83,35 @@ const claimJson = z
  */
 export const stateProofJsonSchema = z
   .strictObject({
-    format: z.literal('potoroo-state-proof/1').describe('Form of this document.'),
-    network_id: z.string().describe('Of the header.'),
-    height: height('Of the header.'),
+    format: z.literal('potoroo-state-proof/1').describe('Document format.'),
+    network_id: z.string().describe('Network ID in the header.'),
+    height: height('Height of the header.'),
     block_hash: hexOf(32, 'SHA-256 of the header.'),
-    state_hash: hexOf(32, 'Of the header.'),
+    state_hash: hexOf(32, 'State hash in the header.'),
     tree: z.enum(PROVABLE_TREES).describe('The state trie.'),
     key: z
       .string()
       .min(1)
       .max(256)
-      .describe('Address, 40 hex digits; of a parameter its name; else as in the trie, hex.'),
-    value: hex('What the trie holds, canonical bytes.').nullable().describe('Null: the trie has nothing at the key.'),
+      .describe('An address (40 hex digits), a parameter name, or another trie key in hex.'),
+    value: hex('Canonical bytes of the value.').nullable().describe('Null if the key is absent.'),
     decoded: z
       .union([accountJson, actorJson, paramJson, sessionJson, claimJson])
       .nullable()
-      .describe('What the value says.'),
-    proof: hex('Way from the value to the root of the trie, canonical bytes of core.TrieProof.'),
+      .describe('The decoded value.'),
+    proof: hex('Path from the value to the trie root, as canonical bytes of core.TrieProof.'),
     header: hex('Canonical bytes of the header.'),
-    commit_qc: hex('Canonical bytes of the certificate that decided the block; empty for genesis.'),
+    commit_qc: hex('Canonical bytes of the commit certificate; empty for genesis.'),
     validators: z
       .array(
         z.strictObject({
-          address: hexOf(20, 'Validator.'),
-          public_key: hexOf(32, 'Its key.'),
-          power: amount.describe('Weight of its vote, base 10.'),
+          address: hexOf(20, 'Validator address.'),
+          public_key: hexOf(32, 'Public key.'),
+          power: amount.describe('Voting power, base 10.'),
         }),
       )
       .min(1)
       .max(MAX_VALIDATORS)
-      .describe('Who decided the block, by ascending address.'),
+      .describe('The validator set of the block, ordered by address.'),
   })
   .describe('A value of the state, or its absence, with its proof.');

@@ -131,7 +131,7 @@ export function believe(proof: Certified, trust: Trust): BelievedHeader {
       return verifyHeader(trust.trusted, header, proof.commitQc, validators);
     case 'block':
       if (!equalBytes(trustHeader(header).hash, trust.hash)) {
-        throw new CodedError('LIGHT_HASH_FOREIGN', 'this is another block than the one that is trusted', {
+        throw new CodedError('LIGHT_HASH_FOREIGN', 'the header does not match the trusted hash', {
           height: header.height,
           trusted: toHex(trust.hash),
           found: toHex(trustHeader(header).hash),
@@ -152,7 +152,11 @@ function requireOwn({ commitQc }: Certified, header: Header, validators: Validat
 
 function requireCertificate({ height }: Header, commitQc: Uint8Array): void {
   if (commitQc.length > 0) return;
-  throw new CodedError('LIGHT_UNDECIDED', 'nobody signed this header: only a trusted hash of it proves it', { height });
+  throw new CodedError(
+    'LIGHT_UNDECIDED',
+    'the header has no commit certificate, so it can only be verified against a trusted hash',
+    { height },
+  );
 }
 
 function shows(header: Header, { tree, key, value, proof }: StateProof): boolean {

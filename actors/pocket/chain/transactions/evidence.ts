@@ -75,11 +75,11 @@ export function evidenceProblem({ first, second, address }: Evidence): string | 
     if (problem !== null) return problem;
   }
   for (const field of ['type', 'height', 'round', 'step'] as const) {
-    if (first[field] !== second[field]) return `both statements must have one ${field}`;
+    if (first[field] !== second[field]) return `both statements must have the same ${field}`;
   }
   return compareBytes(first.blockHash, second.blockHash) < 0
     ? null
-    : 'the statements must be for two blocks, by ascending hash';
+    : 'the statements must be for different blocks, in ascending order of hash';
 }
 
 function statementProblem(statement: Statement): string | null {
@@ -88,7 +88,7 @@ function statementProblem(statement: Statement): string | null {
   if (!isUint64(height) || height === 0n || !isUint32(round)) return 'height or round is out of range';
   if (blockHash.length !== HASH_BYTES) return 'a block hash must be 32 bytes';
   if (justifyHash.length !== 0 && (type === MESSAGE_VOTE || justifyHash.length !== HASH_BYTES)) {
-    return 'the hash of a QC must be 32 bytes, and stands in proposals only';
+    return 'the hash of a QC must be 32 bytes, and is allowed only in proposals';
   }
   return signature.length === SIGNATURE_BYTES ? null : 'a signature must be 64 bytes';
 }

@@ -277,8 +277,8 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
   'utility.MessageProof': codec<MessageProof, typeof MessageProofSchema>('utility.MessageProof', MessageProofSchema, {
     wire: ({ type: _, ...fields }) => fields,
     read: ({ servicer, application, service, sessionHeight, vrfProof, record, path, signer }) => {
-      check(vrfProof.length === 0, 'TX_CLAIM_INVALID', 'vrf_proof stays empty: every relay counts');
-      check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be that of a relay that is there');
+      check(vrfProof.length === 0, 'TX_CLAIM_INVALID', 'vrf_proof must be empty');
+      check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
       const { sideNodes, bitMask, numSideNodes } = path;
       return {
         ...{ servicer, application, service, sessionHeight, record, signer },
@@ -295,7 +295,7 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
       read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),
       check(message) {
         const problem = evidenceProblem(message);
-        check(problem === null, 'TX_EVIDENCE_INVALID', `the evidence shows nothing: ${problem}`);
+        check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
       },
     },
   ),
@@ -309,7 +309,7 @@ export function encodeMessage(message: Message): Uint8Array {
 /** Reads a message, with views into the bytes; its form is for checkMessage. @throws TX_* */
 export function decodeMessage(type: string, bytes: Uint8Array): Message {
   if (Object.hasOwn(CODECS, type)) return CODECS[type as Message['type']].decode(bytes);
-  throw new CodedError('TX_UNKNOWN_MESSAGE', 'this node knows no such message type', { type: type.slice(0, 128) });
+  throw new CodedError('TX_UNKNOWN_MESSAGE', 'unknown message type', { type: type.slice(0, 128) });
 }
 
 /** Checks what the message says of itself. @throws TX_* */
@@ -370,7 +370,7 @@ function checkOnClaim({ servicer, application, service, signer }: ClaimPlace & {
 }
 
 function checkChain(id: string): void {
-  check(/^[0-9A-Za-z]{4}$/.test(id), 'TX_CHAINS_INVALID', 'the id of a relay chain is four letters or digits');
+  check(/^[0-9A-Za-z]{4}$/.test(id), 'TX_CHAINS_INVALID', 'a relay chain ID must be four letters or digits');
 }
 
 function checkStake(message: { actorType: number; chains: string[]; amount: bigint; serviceUrl: string }): void {
@@ -378,10 +378,10 @@ function checkStake(message: { actorType: number; chains: string[]; amount: bigi
   checkActorType(actorType);
   checkAmount(amount);
   for (const id of chains) checkChain(id);
-  check(new Set(chains).size === chains.length, 'TX_CHAINS_INVALID', 'a relay chain is named twice');
+  check(new Set(chains).size === chains.length, 'TX_CHAINS_INVALID', 'a relay chain is listed twice');
   // Nobody calls an application.
   const isReached = actorType === ACTOR_APP ? serviceUrl.length <= MAX_URL_CHARACTERS : isServiceUrl(serviceUrl);
-  check(isReached, 'TX_SERVICE_URL_INVALID', `the service URL is wrong: ${SERVICE_URL_FIX}`, {
+  check(isReached, 'TX_SERVICE_URL_INVALID', `invalid service URL: ${SERVICE_URL_FIX}`, {
     service_url: serviceUrl.slice(0, 80),
   });
 }

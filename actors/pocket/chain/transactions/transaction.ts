@@ -56,7 +56,7 @@ export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transacti
   check(
     !isSigned || signerOf(message) !== null,
     'TX_EVIDENCE_INVALID',
-    'evidence proves itself: leave the signature out',
+    'evidence is not signed: leave the signature out',
   );
   const transaction: Transaction = {
     message,
@@ -142,13 +142,17 @@ function checkUnsigned(transaction: UnsignedTransaction): void {
   const { message, nonce, networkId } = transaction;
   checkMessage(message);
   check(nonce !== '', 'TX_NONCE_EMPTY', 'a transaction needs a nonce: 1 to 64 printable ASCII characters');
-  check(NONCE.test(nonce), 'TX_NONCE_INVALID', 'a nonce is 1 to 64 printable ASCII characters', {
+  check(NONCE.test(nonce), 'TX_NONCE_INVALID', 'a nonce must be 1 to 64 printable ASCII characters', {
     length: nonce.length,
   });
   checkBinding(transaction);
   if (signerOf(message) !== null) return;
-  check(networkId !== '', 'TX_BINDING_INVALID', 'evidence names its network and its last valid height');
-  check(nonce === evidenceNonce(message), 'TX_EVIDENCE_INVALID', 'the nonce of evidence is the SHA-256 of its message');
+  check(networkId !== '', 'TX_BINDING_INVALID', 'evidence must have a network ID and a last valid height');
+  check(
+    nonce === evidenceNonce(message),
+    'TX_EVIDENCE_INVALID',
+    'the nonce of evidence must be the SHA-256 of its message',
+  );
 }
 
 /** Bound to a network and a last height, or to neither: half a binding protects nobody. */
@@ -158,7 +162,7 @@ function checkBinding({ networkId, validUntilHeight }: UnsignedTransaction): voi
   check(
     bound || unbound,
     'TX_BINDING_INVALID',
-    'a transaction names both its network id (1 to 64 printable ASCII characters) and its last valid height (above 0)',
+    'a transaction must have both a network ID (1 to 64 printable ASCII characters) and a last valid height (above 0)',
     { network_id: networkId.slice(0, 80), valid_until_height: validUntilHeight },
   );
 }

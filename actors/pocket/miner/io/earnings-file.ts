@@ -20,7 +20,10 @@ export class EarningsFile {
       return earningsSchema.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
     } catch (error) {
       if (!hasCode(error, 'ENOENT')) {
-        log.error({ error: toErrorRecord(error), file: this.#path }, 'the earnings cannot be read, and begin anew');
+        log.error(
+          { error: toErrorRecord(error), file: this.#path },
+          'cannot read the earnings file: totals restart from zero',
+        );
       }
       return NO_EARNINGS;
     }

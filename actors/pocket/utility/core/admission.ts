@@ -71,7 +71,7 @@ function requireFunds(mempool: Mempool, { sender }: Prepared, cost: bigint, bala
   if (balance >= needed) return;
   throw new CodedError(
     'INSUFFICIENT_FUNDS',
-    `The account has ${balance} uPOKT; this transaction and what it has pending cost ${needed}.`,
+    `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}.`,
     { address: sender, balance, needed },
   );
 }

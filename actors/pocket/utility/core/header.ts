@@ -57,11 +57,11 @@ export function checkProposal(terms: ProposalTerms, parent: Parent, rules: Ledge
   const refuse = (reason: string): never => {
     throw proposalInvalid(terms, reason);
   };
-  if (terms.parent.length !== HASH_BYTES) refuse('the parent is no block hash');
-  if (terms.proposer.length !== ADDRESS_BYTES) refuse('the proposer is no address');
+  if (terms.parent.length !== HASH_BYTES) refuse('the parent hash is not 32 bytes');
+  if (terms.proposer.length !== ADDRESS_BYTES) refuse('the proposer address is not 20 bytes');
   if (terms.height !== parent.height + 1n) refuse(`the parent has height ${parent.height}`);
   if (terms.timestamp_ms <= parent.timestamp_ms) refuse(`the time is not after the parent's ${parent.timestamp_ms}`);
-  if (!isActive(terms.proposer, parent, rules)) refuse('the proposer is no active validator');
+  if (!isActive(terms.proposer, parent, rules)) refuse('the proposer is not an active validator');
 }
 
 /** As signersOf, of the certificate that a proposal is asked for with. @throws CodedError PROPOSAL_INVALID */
@@ -69,22 +69,22 @@ export function signersFor(terms: ProposalTerms): ReadonlySet<string> | null {
   try {
     return signersOf(terms.quorumCertificate);
   } catch (cause) {
-    throw proposalInvalid(terms, "the parent's certificate cannot be read", { cause });
+    throw proposalInvalid(terms, "the parent's certificate cannot be decoded", { cause });
   }
 }
 
 function proposalInvalid({ height }: ProposalTerms, reason: string, options?: ErrorOptions): CodedError {
-  return new CodedError('PROPOSAL_INVALID', `No block can be built: ${reason}.`, { height }, options);
+  return new CodedError('PROPOSAL_INVALID', `Cannot build a block: ${reason}.`, { height }, options);
 }
 
 /** What can be checked before the parent is read. The body root was checked by the decoder. @throws BLOCK_INVALID */
 export function checkBlock(block: Block, encodedBytes: number, rules: LedgerRules): void {
   const { header, transactions } = block;
   const check = (ok: boolean, reason: string): void => requireBlock(header, ok, reason);
-  check(encodedBytes <= rules.maxBlockBytes, `it has ${encodedBytes} bytes, ${rules.maxBlockBytes} are allowed`);
+  check(encodedBytes <= rules.maxBlockBytes, `it has ${encodedBytes} bytes, and the limit is ${rules.maxBlockBytes}`);
   check(transactions.length <= MAX_BLOCK_TRANSACTIONS, `it has more than ${MAX_BLOCK_TRANSACTIONS} transactions`);
-  check(header.height > 0n, 'genesis is not executed');
-  check(header.networkId === rules.networkId, `it is of network ${header.networkId}`);
+  check(header.height > 0n, 'the genesis block cannot be executed');
+  check(header.networkId === rules.networkId, `it belongs to network ${header.networkId}`);
 }
 
 /** What the parent decides. @throws BLOCK_INVALID */
@@ -93,7 +93,7 @@ export function checkSuccession(header: Header, parent: Parent, rules: LedgerRul
   check(header.height === parent.height + 1n, `its parent has height ${parent.height}`);
   check(equalBytes(header.prevStateHash, parent.stateHash), "its previous state hash is not the parent's");
   check(header.timestamp_ms > parent.timestamp_ms, "its time is not after the parent's");
-  check(isActive(header.proposerAddress, parent, rules), 'its proposer is no active validator');
+  check(isActive(header.proposerAddress, parent, rules), 'its proposer is not an active validator');
 }
 
 /** True for one of those that decide the height after the parent. */

@@ -79,7 +79,7 @@ class BlockLedger {
     const { rules, height, accounts, validators, relays } = this.#state;
     checkTerms(prepared, rules, height);
     if (this.#replayed.has(prepared.replayHex)) {
-      throw new CodedError('TX_COMMITTED', 'The transaction was committed before.', { hash: prepared.hashHex });
+      throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
     }
     const evidence = evidenceIn(prepared);
     if (evidence !== null) {
@@ -187,7 +187,11 @@ const HANDLERS: {
 function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void {
   const payer = addressHex(from);
   if (accounts.get(payer) < amount) {
-    throw new CodedError('INSUFFICIENT_FUNDS', 'the fee was paid, the amount could not be', { address: payer });
+    throw new CodedError(
+      'INSUFFICIENT_FUNDS',
+      'the fee was paid, but the remaining balance does not cover the amount',
+      { address: payer },
+    );
   }
   accounts.add(payer, -amount);
   accounts.add(addressHex(to), amount);

@@ -116,7 +116,7 @@ export class Mempool {
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     const { transactions, bytes } = this.#shared;
     if (transactions >= max_transactions || bytes + prepared.bytes.length > max_bytes) {
-      throw new CodedError('MEMPOOL_FULL', 'The mempool is full; submit the same transaction again in some seconds.', {
+      throw new CodedError('MEMPOOL_FULL', 'The mempool is full. Retry in a few seconds.', {
         ...{ transactions, bytes },
       });
     }
@@ -134,7 +134,7 @@ export class Mempool {
   #checkClaim(prepared: Prepared): void {
     const hash = this.#claims.get(claimSlotOf(prepared));
     if (hash === undefined) return;
-    const message = `Another transaction, ${hash}, claims or proves the same already; submit this one if that expires.`;
+    const message = `Transaction ${hash} is already pending for this claim. Retry only if it expires.`;
     throw new CodedError('SENDER_LIMIT', message, { hash });
   }
 
@@ -143,7 +143,7 @@ export class Mempool {
     if (account === undefined || account.entries.size - account.claims < limit) return;
     throw new CodedError(
       'SENDER_LIMIT',
-      `Of ${sender} ${limit} pending transactions are kept at most; submit this one again when some are committed.`,
+      `Too many pending transactions for ${sender} (limit ${limit}). Retry after some are committed.`,
       { sender, limit },
     );
   }

@@ -93,7 +93,7 @@ export function checkTerms(prepared: Prepared, rules: LedgerRules, height: bigin
   const { transaction } = prepared;
   checkBinding(transaction, rules, height);
   if (!prepared.isPayersKey) {
-    throw new CodedError('TX_SIGNER_INVALID', 'The public key is not the one of the paying address.', {
+    throw new CodedError('TX_SIGNER_INVALID', 'The public key does not belong to the paying address.', {
       payer: prepared.sender,
     });
   }
@@ -110,7 +110,9 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
     case 'utility.MessageClaim':
     case 'utility.MessageProof':
       if (relaysAt(rules, height) !== null) return;
-      throw new CodedError('TX_UNKNOWN_MESSAGE', 'This network has no relays, or not yet.', { type: message.type });
+      throw new CodedError('TX_UNKNOWN_MESSAGE', 'Relays are not enabled on this network at this height.', {
+        type: message.type,
+      });
     case 'utility.MessageDoubleSign':
       checkEvidenceTerms(message, validUntilHeight, rules, height);
       return;
@@ -119,7 +121,7 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
       checkStakeTerms(message, rules, height);
       if (equalBytes(message.signer, addressOf(message.publicKey)) || equalBytes(message.signer, message.output))
         return;
-      throw new CodedError('TX_SIGNER_INVALID', 'Operator or output pays a stake, nobody else.', {
+      throw new CodedError('TX_SIGNER_INVALID', 'A stake must be signed by the operator or the output address.', {
         signer: toHex(message.signer),
       });
     case 'utility.MessageEditStake':
@@ -137,7 +139,7 @@ function checkStakeTerms(
 ): void {
   const { maxChains } = stakeableAt(rules, height, actorType);
   if (chains.length <= maxChains) return;
-  throw new CodedError('TX_CHAINS_TOO_MANY', `An actor of this type serves at most ${maxChains} relay chains.`, {
+  throw new CodedError('TX_CHAINS_TOO_MANY', `An actor of this type can list at most ${maxChains} relay chains.`, {
     chains: chains.length,
     max_chains: maxChains,
   });
@@ -149,35 +151,53 @@ function checkEvidenceTerms({ first }: Evidence, validUntil: bigint, rules: Ledg
   if (validUntil === last && first.height <= height) return;
   throw new CodedError(
     'EVIDENCE_TERMS',
-    `Evidence of height ${first.height} stands in a block from that height on, and is valid until ${last}.`,
+    `Evidence of height ${first.height} can be included from that height, and its valid_until_height must be ${last}.`,
     { offence: first.height, height, validUntilHeight: validUntil },
   );
 }
 
 function requireNoPool(address: Uint8Array, rules: LedgerRules, height: bigint): void {
   if (!isPool(rules, height, address)) return;
-  throw new CodedError('TX_RECIPIENT_POOL', 'The recipient is a pool; nobody could get the amount back.', {
-    to: toHex(address),
-  });
+  throw new CodedError(
+    'TX_RECIPIENT_POOL',
+    'The recipient is a pool address. Funds sent there could not be recovered.',
+    {
+      to: toHex(address),
+    },
+  );
 }
 
 function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigint): void {
   const { networkId, validUntilHeight } = transaction;
   if (networkId === '') {
     if (rules.allowV1Transactions) return;
-    throw new CodedError('TX_UNBOUND', `Name the network (${rules.networkId}) and a last height in the transaction.`);
+    throw new CodedError(
+      'TX_UNBOUND',
+      `Set network_id (${rules.networkId}) and valid_until_height in the transaction.`,
+    );
   }
   if (networkId !== rules.networkId) {
-    throw new CodedError('TX_WRONG_NETWORK', `This is network ${rules.networkId}.`, { networkId });
+    throw new CodedError(
+      'TX_WRONG_NETWORK',
+      `The transaction is for another network. This network is ${rules.networkId}.`,
+      { networkId },
+    );
   }
   const last = height + rules.txWindowBlocks;
   if (validUntilHeight < height) {
-    throw new CodedError('TX_EXPIRED', `The next height is ${height}, the transaction ends at ${validUntilHeight}.`, {
+    throw new CodedError(
+      'TX_EXPIRED',
+      `The transaction expired at height ${validUntilHeight}. The next height is ${height}.`,
+      {
+        height,
+        validUntilHeight,
+      },
+    );
+  }
+  if (validUntilHeight > last) {
+    throw new CodedError('TX_TOO_FAR', `valid_until_height is too far ahead. The current maximum is ${last}.`, {
       height,
       validUntilHeight,
     });
-  }
-  if (validUntilHeight > last) {
-    throw new CodedError('TX_TOO_FAR', `valid_until_height may be at most ${last} now.`, { height, validUntilHeight });
   }
 }

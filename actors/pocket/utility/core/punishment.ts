@@ -39,12 +39,12 @@ function miss(state: BlockState, actor: Actor): void {
 export function requirePunishable(offender: Actor | undefined, { first, address }: Evidence): void {
   const data = { validator: toHex(address), height: first.height };
   if (offender === undefined) {
-    throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'Who signed twice is no validator, or no longer one.', data);
+    throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The double-signer is not a staked validator.', data);
   }
   if (offender.punishedHeight < first.height) return;
   throw new CodedError(
     'EVIDENCE_PUNISHED',
-    `The validator was punished for an offence at height ${offender.punishedHeight}: at this height or below nothing counts any more.`,
+    `The validator was already slashed for height ${offender.punishedHeight}. Offences up to that height no longer count.`,
     data,
   );
 }

@@ -26,13 +26,17 @@ export function stake(state: BlockState, message: MessageStake): void {
   const address = addressOf(message.publicKey);
   const actor = { type: message.actorType, address };
   if (book.get(toHex(address)) !== undefined) {
-    throw refuse('ACTOR_EXISTS', actor, 'is staked already: edit the stake, or wait until it is paid out');
+    throw refuse('ACTOR_EXISTS', actor, 'is already staked. Edit the stake, or wait until it is paid out');
   }
   if (message.amount < rules.minimumStake) {
     throw refuse('STAKE_BELOW_MINIMUM', actor, `must stake at least ${rules.minimumStake} uPOKT`);
   }
   if (book.size >= rules.maxActors) {
-    throw refuse('ACTORS_FULL', actor, `finds ${rules.maxActors} staked, which is the limit: wait until one leaves`);
+    throw refuse(
+      'ACTORS_FULL',
+      actor,
+      `cannot stake: the limit of ${rules.maxActors} actors is reached. Retry after one has unstaked`,
+    );
   }
   pay(state, rules, message.signer, message.amount);
   const { publicKey, chains, serviceUrl, amount, output } = message;
@@ -44,7 +48,7 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
   const actor = mine(state, message);
   requireStaying(actor);
   if (message.amount < actor.stakedAmount) {
-    throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT: a stake is never lowered`);
+    throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
   pay(state, stakingRules(state.rules, actor.type), message.signer, message.amount - actor.stakedAmount);
   const { chains, serviceUrl, amount } = message;
@@ -64,7 +68,7 @@ export function pause(state: BlockState, message: MessagePause): void {
   const actor = mine(state, message);
   requireStaying(actor);
   if (actor.pausedHeight !== NO_HEIGHT) {
-    throw refuse('ACTOR_PAUSED', actor, `is paused since height ${actor.pausedHeight}`);
+    throw refuse('ACTOR_PAUSED', actor, `has been paused since height ${actor.pausedHeight}`);
   }
   requireOthers(state, actor);
   bookOf(state, actor.type).put({ ...actor, pausedHeight: state.height });
@@ -77,7 +81,7 @@ export function unpause(state: BlockState, message: MessageUnpause): void {
   if (actor.pausedHeight === NO_HEIGHT) throw refuse('ACTOR_NOT_PAUSED', actor, 'is not paused');
   const first = actor.pausedHeight + stakingRules(state.rules, actor.type).minimumPauseBlocks;
   if (state.height < first) {
-    throw refuse('UNPAUSE_TOO_EARLY', actor, `may be unpaused from height ${first} on`);
+    throw refuse('UNPAUSE_TOO_EARLY', actor, `cannot be unpaused before height ${first}`);
   }
   bookOf(state, actor.type).put({ ...actor, pausedHeight: NO_HEIGHT, missedBlocks: 0n });
 }
@@ -128,19 +132,19 @@ export function actorOf(book: ActorBook, key: ActorKey, signer: Uint8Array): Act
   const actor = book.get(toHex(key.address));
   if (actor === undefined) throw refuse('ACTOR_UNKNOWN', key, 'is not staked');
   if (equalBytes(signer, actor.address) || equalBytes(signer, actor.output)) return actor;
-  throw refuse('TX_SIGNER_INVALID', key, 'obeys its operator and its output only');
+  throw refuse('TX_SIGNER_INVALID', key, 'accepts messages only from its operator or output address');
 }
 
 /** @throws ACTOR_STATUS */
 export function requireStaying(actor: Actor): void {
   if (actor.unstakingHeight === NO_HEIGHT) return;
-  throw refuse('ACTOR_STATUS', actor, `is leaving: its stake is paid out at height ${actor.unstakingHeight}`);
+  throw refuse('ACTOR_STATUS', actor, `is unstaking. Its stake will be paid out at height ${actor.unstakingHeight}`);
 }
 
 /** A block that leaves nobody to decide the next one would be the last. @throws LAST_VALIDATOR */
 function requireOthers(state: BlockState, actor: Actor): void {
   if (actor.type !== ACTOR_VALIDATOR || !state.validators.isLastActive(actor)) return;
-  throw refuse('LAST_VALIDATOR', actor, 'is the last one active: without it no block could follow');
+  throw refuse('LAST_VALIDATOR', actor, 'is the last active validator. The chain would halt without it');
 }
 
 /** @throws INSUFFICIENT_FUNDS */
@@ -148,11 +152,15 @@ function pay(state: BlockState, { pool }: StakingRules, signer: Uint8Array, amou
   const payer = toHex(signer);
   const balance = state.accounts.get(payer);
   if (balance < amount) {
-    throw new CodedError('INSUFFICIENT_FUNDS', `the fee was paid, and ${balance} uPOKT are left for ${amount}`, {
-      address: payer,
-      balance,
-      needed: amount,
-    });
+    throw new CodedError(
+      'INSUFFICIENT_FUNDS',
+      `the fee was paid, but the remaining ${balance} uPOKT do not cover ${amount}`,
+      {
+        address: payer,
+        balance,
+        needed: amount,
+      },
+    );
   }
   state.accounts.add(payer, -amount);
   state.pools.add(pool, amount);

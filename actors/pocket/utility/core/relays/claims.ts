@@ -63,13 +63,13 @@ function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height:
   actorOf(book.actors.get(ACTOR_SERVICER)!, { type: ACTOR_SERVICER, address: message.servicer }, message.signer);
   const seats = book.seats(key);
   if (seats === 0) {
-    const text = `servicer ${toHex(message.servicer)} did not serve this application in the session of height ${session.height}`;
+    const text = `servicer ${toHex(message.servicer)} was not assigned to this application in the session at height ${session.height}`;
     throw new CodedError('NOT_IN_SESSION', text, { session: session.height });
   }
   const units = unitsIn(message.root);
-  if (units === 0n) throw new CodedError('CLAIM_ROOT', 'the root of the claim has a sum of 0 compute units');
+  if (units === 0n) throw new CodedError('CLAIM_ROOT', 'the claim root has zero compute units');
   if (book.claim(key) !== undefined) {
-    throw new CodedError('CLAIM_EXISTS', 'the servicer has made its claim for this session: there is one at most', {
+    throw new CodedError('CLAIM_EXISTS', 'the servicer has already submitted its claim for this session', {
       key,
     });
   }
@@ -91,8 +91,9 @@ function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height:
  */
 function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: MessageProof, height: bigint): Claim {
   const claim = book.claim(key);
-  if (claim === undefined) throw new CodedError('CLAIM_UNKNOWN', 'there is no such claim, or it is settled', { key });
-  if (claim.proved) throw new CodedError('PROOF_NOT_NEEDED', 'the claim is proved already', { key });
+  if (claim === undefined)
+    throw new CodedError('CLAIM_UNKNOWN', 'the claim does not exist or is already settled', { key });
+  if (claim.proved) throw new CodedError('PROOF_NOT_NEEDED', 'the claim is already proved', { key });
   const session = sessionOf(book, claim.sessionHeight);
   const windows = book.windowsOf(session);
   const window = { from: windows.proofOpen, to: windows.proofClose };
@@ -104,7 +105,7 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
   );
   const draw = drawOf(claim, session.proofSeed);
   if (!needsProof(claim.amount, draw, book.rules)) {
-    throw new CodedError('PROOF_NOT_NEEDED', 'the claim was not drawn: it is paid without a proof', { key });
+    throw new CodedError('PROOF_NOT_NEEDED', 'the claim was not selected for a proof', { key });
   }
   try {
     const shown = recordOf(prepared, message, session, servicer, applicationBefore(book, message.application));
@@ -117,9 +118,9 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
   } catch (error) {
     const { code, message: text } = toErrorRecord(error);
     if (!(error instanceof CodedError)) throw error;
-    throw new CodedError('PROOF_INVALID', `the record proves nothing: ${code}: ${text}`, { key }, { cause: error });
+    throw new CodedError('PROOF_INVALID', `the proof is invalid: ${code}: ${text}`, { key }, { cause: error });
   }
-  throw new CodedError('PROOF_INVALID', 'the record is not the relay of the claim that was drawn', { key });
+  throw new CodedError('PROOF_INVALID', 'the record is not the selected relay of the claim', { key });
 }
 
 /** Verifies the record of a proof ahead of `judge`, which says what is wrong with it. False where there is none to look at. */
@@ -165,14 +166,14 @@ function applicationBefore(book: RelayBook, address: Uint8Array): Actor {
 function sessionOf(book: RelayBook, height: bigint): SessionStart {
   const session = book.session(height);
   if (session !== undefined) return session;
-  throw new CodedError('SESSION_UNKNOWN', `no session that is not settled began at height ${height}`, {
+  throw new CodedError('SESSION_UNKNOWN', `no open session started at height ${height}`, {
     session: height,
   });
 }
 
 function requireRoom(taken: number, most: number): void {
   if (taken < most) return;
-  throw new CodedError('CLAIMS_TOO_MANY', `a block has room for ${most} claims or proofs`, { most });
+  throw new CodedError('CLAIMS_TOO_MANY', `a block holds at most ${most} claims or proofs`, { most });
 }
 
 /** The transaction must end within the window, too, or it would fail in a later block. */
@@ -183,6 +184,6 @@ function requireWindow(
   until: bigint,
 ): void {
   if (from <= height && height <= to && until <= to) return;
-  const text = `${what} for this session stand in blocks ${from} to ${to}, and are valid until ${to} at most`;
+  const text = `${what} for this session must be in blocks ${from} to ${to}, with a valid_until_height of at most ${to}`;
   throw new CodedError('WINDOW_CLOSED', text, { height, from, to, valid_until_height: until });
 }

@@ -11,7 +11,7 @@ export function delegate(state: BlockState, message: MessageDelegate): void {
   const others = without(application, message.gateway);
   const { maxGateways } = state.relays!.rules;
   if (others.length >= maxGateways) {
-    const text = `an application names at most ${maxGateways} gateways: undelegate one of them first`;
+    const text = `an application can delegate to at most ${maxGateways} gateways. Undelegate one first`;
     throw new CodedError('GATEWAYS_TOO_MANY', text, { max_gateways: maxGateways });
   }
   const gateways = [...others, message.gateway].sort(compareBytes);
@@ -24,7 +24,7 @@ export function undelegate(state: BlockState, message: MessageUndelegate): void 
   const gateways = without(application, message.gateway);
   if (gateways.length === application.gateways.length) {
     const gateway = toHex(message.gateway);
-    throw new CodedError('NOT_DELEGATED', `the application has not named the gateway ${gateway}`, { gateway });
+    throw new CodedError('NOT_DELEGATED', `the application has not delegated to gateway ${gateway}`, { gateway });
   }
   bookOf(state, ACTOR_APP).put({ ...application, gateways });
 }
