@@ -1,6 +1,6 @@
 /**
- * The light client as a library, `potoroo/light-client`: what follows a chain by its headers and checks proofs of its
- * state, without a node. See docs/develop/light-client.md.
+ * The exports of `potoroo/light-client`: header verification and state proofs, without a node. See
+ * docs/develop/light-client.md.
  */
 
 export { CodedError, hasCode } from '../../../runtime/errors.ts';

@@ -22,22 +22,22 @@ export interface ClaimerParts {
   readonly keys: ReadonlyMap<string, Uint8Array>;
   readonly metrics: MinerMetrics;
   readonly log: Logger;
-  /** Claim also what is worth less than the fee. */
+  /** Also claim sessions that are worth no more than the fee. */
   readonly belowFee: boolean;
-  /** True while relays of a session may still be answered. */
+  /** True while the servicer is still processing relays of a session. */
   readonly isServing: (place: LogPlace) => Promise<boolean>;
-  /** A session is over, paid or not: resolves once that is written down. @param claimed uPOKT */
+  /** Called when a session is paid or lost. Resolves once that is saved. @param claimed uPOKT */
   readonly settled: (earning: Earning, claimed: bigint) => Promise<void>;
 }
 
-/** A transaction that is made of the log alone: made again, it is the same. */
+/** A transaction derived only from the log, so rebuilding it gives the same bytes. */
 interface Sent {
   readonly kind: 'claim' | 'proof';
   readonly bytes: Uint8Array;
   readonly hash: Uint8Array;
 }
 
-/** Where the chain is, and what it goes by. */
+/** The chain's current height and parameters. */
 interface Moment {
   readonly height: bigint;
   readonly params: ReadonlyMap<string, string>;
@@ -50,12 +50,13 @@ interface Moment {
 type Fines = Map<string, bigint>;
 
 /**
- * Claims what the logs have, proves what is drawn, and sends both again until the state of the chain shows them: an answer of the
- * node is no promise. All that it knows besides the logs it can ask of the chain again.
+ * Submits claims for the logs and proofs for the selected claims. It resubmits both until the chain's state shows them,
+ * because acceptance by the node does not guarantee inclusion. Everything except the logs can be read from the chain
+ * again.
  */
 export class Claimer {
   readonly #parts: ClaimerParts;
-  /** Transactions on their way, by the work that they are for. */
+  /** Submitted transactions that are not yet visible in the state. */
   readonly #sent = new Map<Work, Sent>();
   #rules: RelayRules | undefined;
 
@@ -63,14 +64,14 @@ export class Claimer {
     this.#parts = parts;
   }
 
-  /** Does what is due at a height. What fails is tried again at the next. */
+  /** Does the work that is due at a height. Failures are retried at the next height. */
   async follow(moment: Moment): Promise<void> {
     this.#rules ??= relayRules(moment.params, 0n);
     const rules = this.#rules;
     const due = this.#parts.logs.works.flatMap((work) => {
       const session = { height: work.place.sessionHeight, blocks: rules.blocksPerSession };
       const windows = sessionWindows(session, rules.offsets);
-      // A block later than possible: the servicer may hear of blocks later than the miner.
+      // One block later than the window allows, because the servicer may see blocks later than the miner.
       return moment.height >= windows.claimOpen ? [{ work, windows, key: claimKey(work.place) }] : [];
     });
     const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
@@ -106,12 +107,12 @@ export class Claimer {
       );
     }
     if (moment.height < windows.claimClose) {
-      // What a slow backend is still working on is to be in the claim, too, as long as that leaves time to make it.
+      // Wait for relays that a slow backend is still processing, for up to half of the window.
       const isEarly = 2n * moment.height < windows.claimOpen + windows.claimClose;
       if (!work.isClosed && isEarly && (await this.#parts.isServing(work.place))) return;
       return this.#send(await this.#claimOf(work, windows), work);
     }
-    // It may have got through and been settled while this process was away.
+    // The claim may have been committed and settled while this process was down.
     const { api } = this.#parts;
     const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
     if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
@@ -144,7 +145,7 @@ export class Claimer {
     const late = work.late > 0 ? `${work.late} relays were served after the claim was submitted` : '';
     const known = { upokt: String(amount), settle_height: String(settle_height), reason: late };
     work.earning = { ...work.earning, ...known, state: proved ? 'proved' : 'claimed' };
-    // The block before the proof window draws.
+    // The hash of the block before the proof window decides the draw.
     if (proved || moment.height < windows.proofOpen - 1n || moment.height >= windows.proofClose) return;
     const draw = await this.#drawOf(work, windows);
     if (draw === null || !needsProof(amount, draw, rules)) return;
@@ -152,7 +153,7 @@ export class Claimer {
     await this.#send(await this.#proofOf(work, windows, draw), work);
   }
 
-  /** Null where the node began with a snapshot later than the draw. */
+  /** Null if the node started from a snapshot after the draw. */
   async #drawOf(work: Work, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
     const hash = await this.#parts.api.blockHash(proofOpen - 1n);
     return hash && drawOf({ ...work.place, root: await rootOf(work) }, hash);
@@ -191,7 +192,7 @@ export class Claimer {
     return sent;
   }
 
-  /** Sends the same bytes again until they are not needed any more. */
+  /** Called at every height until the state shows the transaction. */
   async #send({ kind, bytes }: Sent, work: Work): Promise<void> {
     const refused = await this.#parts.api.submit(bytes);
     if (refused === null) return;

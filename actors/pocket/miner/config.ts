@@ -1,11 +1,11 @@
-/** What the miner is started with: the parts of section `servicer` that are about claims. */
+/** The miner's configuration: the keys of the `servicer` section that concern claims. */
 export interface MinerStart {
-  /** True in a node, which goes on without it. */
+  /** True if the miner runs inside a node, which keeps running if the miner cannot start. */
   readonly isBesideNode: boolean;
   readonly node_url: string;
   readonly password_file: string;
   readonly claim_below_fee: boolean;
-  /** File with the URL of the node, where `node_url` is empty. */
+  /** The file that contains the node's URL. Used if `node_url` is empty. */
   readonly nodeAddressFile: string;
   /** Directory of the keys. */
   readonly keys: string;

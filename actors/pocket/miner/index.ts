@@ -15,9 +15,9 @@ import { Logs } from './logs.ts';
 import { minerMetrics } from './metrics.ts';
 import { type LogPlace, type MinerProtocol, minerProtocol, type ServedRelays } from './protocol.ts';
 
-/** A loss of power costs the relays of so long. */
+/** The interval between syncs. A power failure loses at most this much of the logs. */
 const SYNC_ms = 1_000;
-/** Appends of many batches in hand at once: each is one write. */
+/** Concurrent appends. Each is one write. */
 const PARALLEL = 256;
 
 /** A miner at work. */
@@ -28,7 +28,7 @@ interface Miner {
   stop(): Promise<void>;
 }
 
-/** Opens what a former life has left. @throws KEYS_MISSING, KEY_*, and what the file system says */
+/** Opens the files of the previous run. @throws KEYS_MISSING, KEY_*, file system errors */
 async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner> {
   const { clock, config, log } = context;
   const metrics = minerMetrics(context.metrics);
@@ -46,7 +46,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       earnings = withSettled({ ...earnings, sessions: [...earnings.sessions.filter(isSettled), one] }, one, claimed);
       return write();
     },
-    // Who does not answer may be busy with some.
+    // A servicer that does not reply may be busy with relays.
     isServing: async (place) => {
       const answer = await servicer.ask('underWay', place).catch(() => ({ batches: 1 }));
       return answer.batches > 0;

@@ -6,22 +6,22 @@ import { logName, parseLogName } from './core/log-name.ts';
 import { RelayLog } from './io/relay-log.ts';
 import type { LogPlace, ServedRelays } from './protocol.ts';
 
-/** The relays of one claim, and how far it is with it. */
+/** The relays of one claim, and its progress. */
 export interface Work {
   readonly place: LogPlace;
   readonly log: RelayLog;
-  /** True once the claim is made: what comes later is not in it. */
+  /** True once the claim is built. Later relays are not part of it. */
   isClosed: boolean;
-  /** Relays that were answered after that. */
+  /** The number of relays served after that. */
   late: number;
   earning: Earning;
-  /** uPOKT in the state, once the claim is there. */
+  /** The claimed uPOKT, once the claim is in the state. */
   claimed: bigint;
-  /** Of the claim, once it is made or seen. */
+  /** The claim's root, once it is built or seen on the chain. */
   root?: Uint8Array;
 }
 
-/** The logs of a directory, by what they are about. */
+/** The relay logs in one directory. */
 export class Logs {
   readonly #directory: string;
   readonly #works = new Map<string, Work>();
@@ -30,7 +30,7 @@ export class Logs {
     this.#directory = directory;
   }
 
-  /** @param known what was written down of their claims */
+  /** @param known the saved earnings */
   static async open(directory: string, known: readonly Earning[]): Promise<Logs> {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const logs = new Logs(directory);
@@ -40,7 +40,7 @@ export class Logs {
       const log = await RelayLog.reopen(join(directory, name));
       const work = newWork(place, log);
       const before = known.find((one) => isOf(one, work.earning));
-      // A former life ended before it could delete it.
+      // The previous run ended before it could delete this log.
       if (before !== undefined && isSettled(before)) {
         await log.remove();
         continue;
@@ -61,7 +61,7 @@ export class Logs {
     return this.#works.get(logName(place))?.log.units ?? 0n;
   }
 
-  /** False where the claim is made already. @throws RELAY_LOG_FAILED */
+  /** Returns false if the claim is already built. @throws RELAY_LOG_FAILED */
   append({ records, units, ...place }: ServedRelays): boolean {
     const name = logName(place);
     let work = this.#works.get(name);

@@ -1,6 +1,6 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
 
-/** What a log of relays is about, and a claim: one servicer, application, service and session. */
+/** Identifies a relay log and its claim: one servicer, application, service and session. */
 export interface LogPlace {
   /** Address, 20 bytes. */
   servicer: Uint8Array;
@@ -11,7 +11,7 @@ export interface LogPlace {
   sessionHeight: bigint;
 }
 
-/** Relays that were served, as the log has them. */
+/** Served relays, in the form in which they are logged. */
 export interface ServedRelays extends LogPlace {
   /** Canonical CountedRelays. */
   records: Uint8Array[];
@@ -19,17 +19,20 @@ export interface ServedRelays extends LogPlace {
   units: bigint;
 }
 
-/** Keeps what was served, and claims it. An append that failed is not repeated: its relays are not answered. */
+/** Records served relays and claims them. A failed append is not retried, and its relays get no response. */
 export const minerProtocol = defineProtocol('miner', {
   ask: {
-    /** Answers once the relays are with the operating system: they survive this process. @throws RELAY_LOG_FAILED */
+    /**
+     * Replies once the operating system has the relays, so that they survive a crash of this process.
+     * @throws RELAY_LOG_FAILED
+     */
     append: question<ServedRelays, object>(
       'consensus',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight', 'records', 'units'],
       [],
     ),
-    /** Compute units that are in the log. */
+    /** The compute units in the log. */
     served: question<LogPlace, { units: bigint }>(
       'consensus',
       5_000,

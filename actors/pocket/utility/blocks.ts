@@ -41,7 +41,7 @@ import type { Verifier } from './verifier.ts';
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
 const MAX_LOOKAHEAD_BLOCKS = 65_536;
 
-/** Builds and executes blocks: one read of all touched keys, the pure ledger, one durable stage. */
+/** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result durably. */
 export class Blocks {
   readonly #context: UtilityContext;
   readonly #rules: LedgerRules;
@@ -49,7 +49,7 @@ export class Blocks {
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
   readonly #room = new BlockRoom();
-  /** Settles with the latest block that is being built or executed. */
+  /** Resolves when the latest block in progress is done. */
   #inHand: Promise<void> | null = null;
 
   constructor(
@@ -66,7 +66,7 @@ export class Blocks {
     this.#metrics = metrics;
   }
 
-  /** Settles when no block is in hand: the network waits for blocks, and everything else for the network. */
+  /** Resolves when no block is in progress. Blocks have priority, because the whole network waits for them. */
   async idle(): Promise<void> {
     while (this.#inHand !== null) await this.#inHand;
   }
@@ -140,7 +140,7 @@ export class Blocks {
     return { blockHash };
   }
 
-  /** Notes a part of the way of each transaction, where traces are recorded. */
+  /** Records a span for each transaction if tracing is enabled. */
   #note(
     name: string,
     transactions: readonly Prepared[],
@@ -224,7 +224,7 @@ export class Blocks {
       persistence.ask('validators', { at }, { trace }),
       withRelays ? this.#readRelays(at, transactions, height, trace) : null,
     ]);
-    // Who is paid at the end of the block is known now; hardly any block pays somebody.
+    // The recipients of end-of-block payouts are known only now. Most blocks have none.
     const outputs = [...dueActors(validators.actors, height), ...(relays?.paid ?? [])].map(({ output }) => output);
     const paidOut = { at, accounts: outputs, pools: [], replayKeys: new Uint8Array() };
     const due = outputs.length > 0 ? await persistence.ask('read', paidOut, { trace }) : { accounts: [] };
@@ -236,7 +236,7 @@ export class Blocks {
     return { parent: { ...read, validators: view.validators }, view };
   }
 
-  /** @returns also those whose outputs may be paid: who leaves, and servicers whose claims are settled */
+  /** @returns the view, and the actors that may be paid: those that finish unstaking, and servicers with due claims */
   async #readRelays(at: Uint8Array, transactions: readonly Prepared[], height: bigint, trace: string) {
     const request = relayRequest(transactions, this.#rules, height);
     const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
@@ -262,7 +262,7 @@ export class Blocks {
   }
 }
 
-/** What the formats and the ledger refuse makes the block invalid; a bug stays what it is. */
+/** Turns a coded error from a decoder or the ledger into BLOCK_INVALID. Internal errors pass through. */
 function judged<T>(action: () => T): T {
   try {
     return action();

@@ -12,9 +12,9 @@ import { type PendingTransaction, utilityProtocol } from './protocol.ts';
 import { Regossip } from './regossip.ts';
 import { Verifier } from './verifier.ts';
 
-/** Questions of the bulk lane in hand at once: submissions of many clients share a batch. */
+/** Concurrent requests on the bulk lane, so that submissions from many clients share a batch. */
 const PARALLEL_BULK = 64;
-/** Transactions on a page of the mempool. */
+/** The largest page of the mempool. */
 const MAX_PER_PAGE = 1_000;
 
 export default defineActor<typeof utilityProtocol, UtilityStart>({
@@ -64,7 +64,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       },
       parallel: { bulk: PARALLEL_BULK },
       ready: () => {
-        // Consensus may still count what our former life held.
+        // Consensus may still have the mempool size from before the restart.
         if (context.incarnation > 1) keeper.announce(true);
         intake.reconcile();
       },

@@ -14,22 +14,22 @@ import type { SubmitResult } from './protocol.ts';
 import { readTip } from './read-tip.ts';
 import type { Verifier } from './verifier.ts';
 
-/** Transactions of one question. */
+/** The most transactions in one request. */
 const MAX_SUBMITTED = 1_000;
-/** Submitted transactions waiting: about three seconds of work, less than the deadline of the question. */
+/** The limit of the submission queue: about three seconds of work, which is less than the request's deadline. */
 const MAX_WAITING = 20_000;
-/** Gossiped transactions waiting. */
+/** The limit of the gossip queue. */
 const MAX_GOSSIP_WAITING = 20_000;
-/** Transactions judged with one question to persistence and one journal write: about 30 ms of work. */
+/** Transactions per read from persistence and per journal write: about 30 ms of work. */
 const BATCH = 256;
-/** Wait before persistence is asked again, ms. */
+/** The delay before a failed request to persistence is retried. */
 const RETRY_MS = 500;
 
 type Source = 'submit' | 'gossip' | 'journal';
 
 interface Gossiped {
   readonly bytes: Uint8Array;
-  /** Who brought it, where it is passed on only if it is admitted. */
+  /** The source peer, if the transaction is forwarded only after it is admitted. */
   readonly peerId: string | null;
 }
 
@@ -40,8 +40,8 @@ interface Submission {
 }
 
 /**
- * The way into the mempool. One batch is in hand at a time: what the journal held first, then submissions, then
- * gossip, so that nothing accepted before a restart finds the mempool full of what came later.
+ * Admits transactions to the mempool, one batch at a time. The journal goes first, then submissions, then gossip, so
+ * that transactions accepted before a restart are not crowded out by later ones.
  */
 export class Intake {
   readonly #context: UtilityContext;
@@ -53,7 +53,7 @@ export class Intake {
   readonly #submissions: Submission[] = [];
   readonly #gossip: Gossiped[] = [];
   #waiting = 0;
-  /** Number of the last journaled transaction taken back; null once all are. */
+  /** The ID of the last restored journal entry. Null once all are restored. */
   #journalAt: bigint | null = 0n;
   #mustReconcile = true;
   #running = false;
@@ -92,14 +92,14 @@ export class Intake {
   }
 
   /**
-   * Takes gossip; what is too much pushes out the oldest that waits.
-   * @param peerId of a peer for which this node answers: what it brings is passed on only if it is admitted
+   * Queues gossip. If the queue is full, the oldest entries are dropped.
+   * @param peerId set if the transactions may be forwarded only after they are admitted
    */
   gossip(transactions: readonly Uint8Array[], peerId: string | null): void {
     this.#metrics.gossipIn.inc(transactions.length);
     for (const bytes of transactions) {
-      // Larger ones are refused anyway; kept, they would make the bound on the count no bound on the memory. The message that they came
-      // in lives as long as the last of them waits.
+      // Larger ones would be refused anyway, and queueing them would defeat the memory bound. A received message stays
+      // in memory while any of its transactions is queued.
       if (bytes.length <= MAX_TRANSACTION_BYTES) this.#gossip.push({ bytes, peerId });
     }
     const excess = this.#gossip.length - MAX_GOSSIP_WAITING;
@@ -110,13 +110,13 @@ export class Intake {
     this.#wake();
   }
 
-  /** Judges the mempool anew before anything else is admitted: events of persistence may have been lost. */
+  /** Checks the whole mempool against the tip before admitting anything else. Call when events may have been lost. */
   reconcile(): void {
     this.#mustReconcile = true;
     this.#wake();
   }
 
-  /** Hands transactions to the network. */
+  /** Sends transactions to p2p for gossip. */
   spread(transactions: Uint8Array[]): void {
     if (transactions.length === 0) return;
     const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions });
@@ -135,7 +135,7 @@ export class Intake {
   }
 
   async #run(): Promise<void> {
-    // Asked and cleared without an await between: work that comes after the last question wakes a new run.
+    // There is no await between the last check and clearing the flag, so new work always starts a new run.
     while (this.#hasWork() && !this.#stopped) {
       await this.#blocks.idle();
       await this.#step();
@@ -151,7 +151,7 @@ export class Intake {
     return this.#mustReconcile || this.#journalAt !== null;
   }
 
-  /** One batch, of the most urgent source. */
+  /** Processes one batch from the source with the highest priority. */
   #step(): Promise<void> {
     if (this.#isBehind()) return this.#catchUp();
     return this.#submissions.length > 0 ? this.#takeSubmissions() : this.#takeGossip();
@@ -182,7 +182,7 @@ export class Intake {
       this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
 
-  /** Nothing is admitted until it is known where the chain and the journal stand, so this is tried until it works. */
+  /** Retries until it succeeds, because nothing can be admitted before the tip and the journal are known. */
   async #catchUp(): Promise<void> {
     try {
       if (this.#mustReconcile) {
@@ -233,7 +233,7 @@ export class Intake {
         at += transactions.length;
       }
     } catch (error) {
-      // Nobody was answered, so everybody submits again; what is in the mempool already is journaled then.
+      // All clients get the error and resubmit. Transactions that are already in the mempool are journaled then.
       for (const { reject } of taken) reject(error);
     } finally {
       this.#waiting -= count;
@@ -258,7 +258,7 @@ export class Intake {
     }
     // A block that was committed during the checks may have filled a slot.
     if (this.#keeper.nextHeight !== nextHeight) this.#keeper.recheck(accepted);
-    // The next batch is judged by this height or a later one.
+    // The next batch is read at this height or later.
     this.#keeper.recent.forgetUpTo(tip.height);
     this.#keeper.announce();
     if (source === 'submit') this.spread(await this.#journal(results));
@@ -274,7 +274,10 @@ export class Intake {
     for (const [code, count] of counts) this.#metrics.admissions.inc({ source, code: String(code) }, count);
   }
 
-  /** Notes this part of the way of each transaction, where traces are recorded. It begins here where no client of ours brought it. */
+  /**
+   * Records a span for each transaction if tracing is enabled. It is the root span unless a client submitted the
+   * transaction here.
+   */
   #note(results: readonly SubmitResult[], source: Source, since_ns: bigint): void {
     const work = { name: 'judged', since_ns, isRoot: source !== 'submit' };
     for (const { hash, code } of results) {
@@ -282,7 +285,7 @@ export class Intake {
     }
   }
 
-  /** All checks that need no state but the height; null where one failed and its result says which. */
+  /** Runs the stateless and signature checks. A rejected transaction becomes null, and its result gives the reason. */
   async #examine(
     transactions: readonly Uint8Array[],
     results: SubmitResult[],
@@ -302,7 +305,7 @@ export class Intake {
     return prepared;
   }
 
-  /** Decodes a transaction and checks all but its signature; null where it is refused, and the result says why. */
+  /** Decodes a transaction and runs the stateless checks. Returns null if it is rejected, and sets the result. */
   #prepare(bytes: Uint8Array, result: SubmitResult, source: Source): Prepared | null {
     const { mempool, nextHeight } = this.#keeper;
     try {
@@ -320,7 +323,7 @@ export class Intake {
     }
   }
 
-  /** False where it is refused; the result says why. */
+  /** Returns false if it is rejected, and sets the result. */
   #admit(one: Prepared, tip: TipView, result: SubmitResult, source: Source): boolean {
     try {
       admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#rules, source === 'journal');
@@ -331,13 +334,13 @@ export class Intake {
     }
   }
 
-  /** A copy of its own: the message the bytes came in is larger, and would be kept alive by them. */
+  /** Copies the bytes, because a view would keep the whole received message in memory. */
   #decode(bytes: Uint8Array, hash: Uint8Array): Prepared {
     this.#verifier.decoding();
     return prepare(Uint8Array.from(bytes), hash);
   }
 
-  /** An operator whose validator signs twice, through a copied key or a record that was lost, hears of it here. */
+  /** Warns operators about double signing, which a copied key or a lost signer record can cause. */
   #noted(one: Prepared): Prepared {
     const evidence = evidenceIn(one);
     if (evidence !== null) {
@@ -348,8 +351,8 @@ export class Intake {
   }
 
   /**
-   * Makes durable what its sender will be told is accepted: the new ones, and those that gossip had brought
-   * before their sender came. Returns what was written.
+   * Journals every transaction that a client is about to be told is accepted, including those that first arrived by
+   * gossip. Returns the newly written ones.
    */
   async #journal(results: readonly SubmitResult[]): Promise<Uint8Array[]> {
     const { mempool } = this.#keeper;
@@ -360,13 +363,13 @@ export class Intake {
     const transactions = missing.map(({ bytes }) => bytes);
     await this.#context.peer(persistenceProtocol).ask('journal', { transactions });
     for (const { hashHex } of missing) mempool.markJournaled(hashHex);
-    // What left meanwhile left without its row in the journal.
+    // Transactions that were dropped during the write still have journal rows.
     this.#keeper.forget(missing.filter(({ hashHex }) => mempool.get(hashHex) === undefined).map(({ hash }) => hash));
     return transactions;
   }
 }
 
-/** What a refusal is answered with: of a transaction that was signed twice, with the hash of the one that is kept. */
+/** The result for a rejection. For a duplicate, it has the hash of the version that is kept. */
 function refusalOf(error: unknown): Partial<SubmitResult> {
   const result = resultOf(error);
   return result.code === RESULT_DUPLICATE ? { ...result, hash: String((error as CodedError).data.hash) } : result;

@@ -20,7 +20,7 @@ import { readTip } from './read-tip.ts';
 export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
 type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 
-/** Transactions judged anew by one question to persistence. */
+/** Transactions checked per read from persistence. */
 const RECONCILE_PAGE = 1_000;
 /** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
@@ -52,7 +52,7 @@ export class MempoolKeeper {
     this.mempool = new Mempool(context.config.utility);
   }
 
-  /** Height of the block that an admitted transaction may be in first. */
+  /** The first height that can include a newly admitted transaction. */
   get nextHeight(): bigint {
     return this.#height + 1n;
   }
@@ -68,7 +68,7 @@ export class MempoolKeeper {
     const missed = event.height > this.#height + 1n;
     const replayKeys = hexHashes(event.replayKeys);
     this.recent.add(event.height, replayKeys, event.accounts);
-    // The journal forgets what stands in the block by itself, but not what was signed twice and stands there otherwise.
+    // A commit deletes journal rows by hash, which misses a transaction that the block has with another signature.
     const others: Uint8Array[] = [];
     for (const [place, key] of replayKeys.entries()) {
       const removed = this.mempool.removeCommitted(key);
@@ -84,7 +84,7 @@ export class MempoolKeeper {
     return missed || (filled === undefined && this.mempool.hasSlotted);
   }
 
-  /** Asks for the tip, and judges all that is in the mempool by it: for when events may have been lost. */
+  /** Checks the whole mempool against the tip. Used when events may have been lost. */
   async reconcile(): Promise<void> {
     const { height } = await this.#context.peer(persistenceProtocol).ask('tip', {});
     if (height > this.#height) this.#moveTo(height);
@@ -116,8 +116,8 @@ export class MempoolKeeper {
   }
 
   /**
-   * Tells consensus when there begins or ceases to be something for a block; with `always`, in any case. What waits for funds hurries
-   * no block.
+   * Tells consensus when the mempool becomes empty or non-empty, or unconditionally with `always`. Unfunded transactions
+   * do not count.
    */
   announce(always = false): void {
     const { size, bytes } = this.mempool;
@@ -129,7 +129,9 @@ export class MempoolKeeper {
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size, bytes });
   }
 
-  /** Lets the journal forget what can never be committed. If it is lost, the next start judges them again. */
+  /**
+   * Deletes journal entries that can never be committed. If the request is lost, the next start rejects them again.
+   */
   forget(hashes: Uint8Array[]): void {
     if (hashes.length === 0) return;
     this.#context

@@ -1,9 +1,9 @@
 import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
 
 export interface SubmitResult {
-  /** 0 accepted, 35 already in the mempool, 95 already committed; else the reason of the refusal (spec 5.1). */
+  /** 0: accepted. 35: already in the mempool. 95: already committed. Other codes are rejections. */
   code: number;
-  /** Hex SHA3-256 of the transaction's bytes; at 35 of those in the mempool, which may carry another signature. */
+  /** The transaction's hex SHA3-256. With code 35, that of the pending version, which may have another signature. */
   hash: string;
   /** Empty at 0. */
   message: string;
@@ -15,12 +15,12 @@ export interface PendingTransaction {
 }
 
 /**
- * The ledger and the mempool. A submitted transaction answered with code 0 is durable: it survives the death
- * of this actor and of the node. A caller whose ask failed submits the same bytes again.
+ * The ledger and the mempool. A transaction that gets code 0 is durable: it survives a crash of this actor or of the
+ * node. If a request fails, the caller submits the same bytes again.
  */
 export const utilityProtocol = defineProtocol('utility', {
   ask: {
-    /** Admits transactions (canonical bytes), in order; answers once the accepted ones are durable. */
+    /** Admits canonically encoded transactions in order. Replies once the accepted ones are durable. */
     submit: question<{ transactions: Uint8Array[] }, { results: SubmitResult[] }>(
       'bulk',
       10_000,
@@ -28,10 +28,10 @@ export const utilityProtocol = defineProtocol('utility', {
       ['results'],
     ),
     /**
-     * Builds, executes and stages a block on `parent` (hash of a committed or staged block; 32 bytes).
-     * `quorumCertificate` is the parent's canonical commit QC, empty at height 1.
-     * Replies with the complete block (canonical bytes); its transactions stay in the mempool.
-     * @throws PROPOSAL_INVALID (the question is not one), PARENT_UNKNOWN
+     * Builds, executes and stages a block on `parent`, the hash of a committed or staged block. `quorumCertificate` is
+     * the parent's canonical commit QC, empty at height 1. Replies with the encoded block. Its transactions stay in the
+     * mempool.
+     * @throws PROPOSAL_INVALID, PARENT_UNKNOWN
      */
     propose: question<
       {
@@ -49,7 +49,8 @@ export const utilityProtocol = defineProtocol('utility', {
       ['block', 'blockHash'],
     ),
     /**
-     * Executes and stages a block that someone else built; one that is decided already is not made durable before its commit.
+     * Executes and stages another node's block. A block that is already decided is not made durable until it is
+     * committed.
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
     execute: question<{ block: Uint8Array; isDecided?: boolean }, { blockHash: Uint8Array }>(
@@ -58,18 +59,18 @@ export const utilityProtocol = defineProtocol('utility', {
       ['block', 'isDecided'],
       ['blockHash'],
     ),
-    /** A page of the mempool, oldest first; page counts from 1. */
+    /** A page of the mempool, oldest first. Pages start at 1. */
     pending: question<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
       'bulk',
       5_000,
       ['page', 'perPage'],
       ['transactions', 'total'],
     ),
-    /** How full the mempool is. */
+    /** The size of the mempool. */
     load: question<object, { transactions: number; bytes: number }>('control', 1_000, [], ['transactions', 'bytes']),
   },
   emit: {
-    /** The mempool went from empty to not empty or back, or consensus came up and needs to know. */
+    /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */
     mempool: message<{ transactions: number; bytes: number }>('consensus', ['transactions', 'bytes']),
   },
   records: [

@@ -2,14 +2,14 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Mempool } from './core/mempool.ts';
 import type { Intake } from './intake.ts';
 
-/** Time for the gossip mesh to form after a connection, and for more connections to come, ms. */
+/** Time for the gossip mesh to form, and for more peers to connect. */
 const SETTLE_MS = 2_000;
-/** The oldest transactions sent again: some blocks' worth, half a megabyte. The rest follows by being committed. */
+/** A few blocks' worth, about half a megabyte. The rest reach other nodes in this node's proposals. */
 const MAX_SENT = 2_000;
 
 /**
- * What is gossiped while nobody is connected reaches nobody. So when a validator connects, the oldest accepted
- * transactions travel again; whoever has them ignores them.
+ * Gossip that is sent while no peer is connected is lost. When a validator connects, the oldest journaled transactions
+ * are sent again. Peers ignore those that they already have.
  */
 export class Regossip {
   readonly #clock: Clock;
@@ -24,7 +24,7 @@ export class Regossip {
     this.#intake = intake;
   }
 
-  /** Takes note of how many validators are connected now. */
+  /** Call when the number of connected validators changes. */
   connected(validators: number): void {
     const more = validators > this.#validators;
     this.#validators = validators;

@@ -13,33 +13,35 @@ import { lookAtRecord } from './core/relays/claims.ts';
 import type { RelayBook } from './core/relays/relay-book.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
-/** Verdicts remembered, by transaction hash: two blocks' worth, for what is in the mempool knows its own. About 1 MB. */
+/**
+ * Cached results by transaction hash, about 1 MB. Two blocks' worth is enough, because mempool entries cache their own.
+ */
 const REMEMBERED = 4_096;
-/** Work done before the thread looks at its ports again, in single verifications (80 µs each): about 3 ms. */
+/** Work per slice before the thread yields, in signature verifications of 80 µs: about 3 ms. */
 const SLICE = 40;
-/** Signatures verified at once where they arrive: 4 ms. Each costs a quarter less than in batches of 64. */
+/** The batch size on this thread: 4 ms. Each signature costs a quarter less than in batches of 64. */
 const IN_PLACE = 256;
-/** Signatures given to the pool at once: an eighth of what it takes. */
+/** The batch size for the pool: an eighth of its capacity. */
 const AHEAD = 1024;
 /** Hashing and decoding take about 13 µs. */
 const DECODING_COST = 1 / 6;
 
-/** Cores that the actors of a busy node keep to themselves: p2p, utility, persistence, and the database. */
+/** Cores reserved for p2p, utility, persistence and the database. */
 const ACTOR_CORES = 4;
-/** More threads than this wait for the one that decodes. */
+/** More threads would only wait for the decoding thread. */
 const THREADS_MAX = 8;
 
 function spareCores(): number {
   return Math.min(THREADS_MAX, Math.max(0, availableParallelism() - ACTOR_CORES));
 }
 
-/** Verifies each signature once, and gives the thread away between slices of work. */
+/** Verifies each signature once, and yields the thread between slices of work. */
 export class Verifier {
   readonly #clock: Clock;
   readonly #metrics: UtilityMetrics;
-  /** Threads for large batches; undefined where the cores are needed by the actors. */
+  /** Worker threads for large batches. Undefined if there are no spare cores. */
   readonly #pool: VerifyPool | undefined;
-  /** The hash covers the signature, so a verdict holds for ever. */
+  /** The hash covers the signature, so a cached result never goes stale. */
   readonly #verdicts = new LruMap<string, boolean>(REMEMBERED);
 
   constructor(clock: Clock, metrics: UtilityMetrics, threads = spareCores()) {
@@ -53,8 +55,8 @@ export class Verifier {
   }
 
   /**
-   * Verifies what is not known yet, many at once, which takes a quarter of the time of one by one; `isValid` finds the
-   * verdicts afterwards.
+   * Batch-verifies the signatures that are not cached, which is four times as fast as one by one. `isValid` then returns
+   * the results.
    */
   async ahead(prepared: readonly Prepared[]): Promise<void> {
     const signed = prepared.filter(({ payer }) => payer !== null);
@@ -70,7 +72,7 @@ export class Verifier {
     }
   }
 
-  /** Has the pool verify what it takes. @returns what it did not: without a pool, all */
+  /** Verifies as many as the pool accepts. @returns the rest, or all if there is no pool */
   async #inPool(unknown: readonly Prepared[]): Promise<readonly Prepared[]> {
     let from = 0;
     for (; from < unknown.length && this.#pool?.ready; from += AHEAD) {
@@ -85,7 +87,7 @@ export class Verifier {
     return unknown.slice(from);
   }
 
-  /** Handles the items in order, one slice after the other. */
+  /** Processes the items in order, and yields between slices. */
   async each<T>(items: readonly T[], work: (item: T, index: number) => void): Promise<void> {
     let spent = 0;
     for (const [index, item] of items.entries()) {
@@ -99,12 +101,14 @@ export class Verifier {
     }
   }
 
-  /** Accounts for the decoding of one transaction. Called inside `each`. */
+  /** Adds the cost of decoding one transaction to the current slice. */
   decoding(): void {
     this.#cost += DECODING_COST;
   }
 
-  /** True if the signature is valid; of evidence, which has none, `prove` tells. Called inside `each`. */
+  /**
+   * True if the signature is valid, and for evidence, which is verified separately. Adds its cost to the current slice.
+   */
   isValid(prepared: Prepared): boolean {
     if (prepared.payer === null) return true;
     return this.#verdict(prepared, 1, () => {
@@ -114,8 +118,8 @@ export class Verifier {
   }
 
   /**
-   * Verifies the evidence among these, by the keys in the state. Of a stranger the ledger says that it is one.
-   * @param refused hears of each piece that proves nothing, with its place
+   * Verifies evidence against the keys in the state. Unknown offenders are left for the ledger to reject.
+   * @param refused called for each invalid piece, with its index
    */
   prove(
     prepared: readonly (Prepared | null)[],
@@ -131,14 +135,14 @@ export class Verifier {
     });
   }
 
-  /** Verifies the signatures in the records of relays among these; the ledger, which needs them, finds what was seen. */
+  /** Verifies the relay records in proofs, and caches the results for the ledger. */
   records(prepared: readonly (Prepared | null)[], book: RelayBook): Promise<void> {
     return this.each(prepared, (one) => {
       if (one !== null && lookAtRecord(book, one)) this.#cost += 2;
     });
   }
 
-  /** An address has but one key, so that the verdict holds for ever. */
+  /** An address has only one key, so the result can be cached. */
   #isProven(prepared: Prepared, evidence: Evidence, publicKey: Uint8Array): boolean {
     return this.#verdict(prepared, 2, () => verifyEvidence(evidence, publicKey, prepared.transaction.networkId));
   }
@@ -152,7 +156,7 @@ export class Verifier {
     return valid;
   }
 
-  /** Null where nobody has looked at the signature, nor at one of the same bytes that were decoded before. */
+  /** Null if this transaction has not been verified yet. */
   #known(prepared: Prepared): boolean | null {
     prepared.isValid ??= this.#verdicts.get(prepared.hashHex) ?? null;
     return prepared.isValid;
@@ -175,7 +179,7 @@ export class Verifier {
     return result;
   }
 
-  /** What the item in hand has cost. `work` is synchronous, so two loops that take turns do not mix it up. */
+  /** The cost of the current item. `work` is synchronous, so interleaved loops can share this field. */
   #cost = 0;
 
   #pause(): Promise<void> {

@@ -31,8 +31,8 @@ const MAX_TIMESTAMP_MS = 253_402_300_799_999n;
 const TREE_NAME = /^[a-z][a-z0-9_]{0,31}$/;
 
 /**
- * Complete when it is proposed; never changed afterwards. A draft (what a proposer hands to persistence) leaves
- * the hashes of the state empty.
+ * A header is complete when it is proposed and never changes. A draft, which the proposer passes to persistence, has
+ * empty state hashes.
  */
 export interface Header {
   height: bigint;
@@ -115,7 +115,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
   return { header, transactions: wire.transactions };
 }
 
-/** SHA-256 of the encoded header: the one identity of a block. */
+/** A block's ID: the SHA-256 of its encoded header. */
 export function blockHash(header: Header): Uint8Array {
   return sha256(encodeHeader(header));
 }
@@ -180,7 +180,7 @@ function hashOf(hex: string, prefix: CodePrefix, field: string): Uint8Array {
   }
 }
 
-/** The form of a header, draft or complete. */
+/** Checks the fields of a draft or complete header. */
 function checkHeader(header: Header, prefix: CodePrefix): void {
   if (header.version !== BLOCK_VERSION) {
     throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node supports only block version ${BLOCK_VERSION}`, {

@@ -4,35 +4,32 @@ import { type ValidatorSet, validatorSetHash } from '../consensus/validators.ts'
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { blockHash, type Header } from './block.ts';
 
-/** A header that is believed, and what the next one is judged by. */
+/** A trusted header, against which later ones are verified. */
 export interface TrustedHeader {
   readonly header: Pick<Header, 'networkId' | 'height' | 'timestamp_ms' | 'stateHash' | 'nextValSetHash'>;
-  /** blockHash of it, 32 bytes. */
+  /** Its blockHash, 32 bytes. */
   readonly hash: Uint8Array;
 }
 
-/** One that was looked at as a whole. */
+/** A trusted header with all its fields. */
 export interface BelievedHeader extends TrustedHeader {
   readonly header: Header;
 }
 
-/** The header that a client begins with: genesis, or one whose hash it has from someone it trusts. */
+/** The client's starting point: genesis, or a header whose hash comes from a trusted source. */
 export function trustHeader(header: Header): BelievedHeader {
   return { header, hash: blockHash(header) };
 }
 
 /**
- * Follows the chain by one certificate: a header is believed when more than two thirds of the validators that an
- * earlier believed header names have signed it.
- *
- * A header may be skipped over as long as the set stays the same: then the validators named for the height after `trusted`
- * are those of the height of `header` too, which its own `valSetHash` must say. Across a change of the set the header that makes
- * the change (its `nextValSetHash` differs from its `valSetHash`) has to be shown first.
+ * Verifies a later header. More than two thirds of the validator set that the trusted header names must have signed it.
+ * Headers can be skipped while the set stays the same. If it changes, first verify the header that changes it, whose
+ * `nextValSetHash` differs from its `valSetHash`.
  * @param commitQc canonical bytes of the commit QC of `header`
- * @param validators those named by `trusted.header.nextValSetHash`
- * @param verify checks the signatures; another one than ours is for those that simulate them
- * @returns the header as the next to trust
- * @throws LIGHT_* for a header that does not follow, QC_* for a certificate that does not prove it
+ * @param validators the set with the hash `trusted.header.nextValSetHash`
+ * @param verify verifies the signatures; only simulations replace it
+ * @returns the new trusted header
+ * @throws LIGHT_* if the header is not a valid successor, QC_* if the certificate is invalid
  */
 export function verifyHeader(
   trusted: TrustedHeader,
@@ -48,13 +45,13 @@ export function verifyHeader(
 }
 
 /**
- * Believes a header because validators that are trusted for themselves have decided it: those of a genesis file, as long
- * as they stay the same. Whoever of them left may have sold his key since: where it matters, trust a recent header.
- * @param trusted network, and validatorSetHash of those that may decide
+ * Verifies a header against a trusted validator set, such as the unchanged set of a genesis file. Former validators may
+ * have sold their keys, so prefer a recent trusted header where that matters.
+ * @param trusted the network ID and the validatorSetHash
  * @param commitQc canonical bytes of the commit QC of `header`
- * @param validators those whose hash is trusted
- * @returns the header as the next to trust
- * @throws LIGHT_* where others decided the header, QC_* for a certificate that does not prove it
+ * @param validators the set with the trusted hash
+ * @returns the new trusted header
+ * @throws LIGHT_* if another set decided the header, QC_* if the certificate is invalid
  */
 export function verifyDecided(
   trusted: { readonly networkId: string; readonly validatorsHash: Uint8Array },
@@ -70,7 +67,7 @@ export function verifyDecided(
   return next;
 }
 
-/** These are the validators that are trusted, and of the height of the header, and they decided it. */
+/** Checks that this is the trusted set, that it is the header's set, and that it committed the header. */
 function requireDecided(
   { header, hash }: BelievedHeader,
   commitQc: Uint8Array,

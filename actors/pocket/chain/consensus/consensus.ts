@@ -124,7 +124,7 @@ export function encodeQc(qc: QuorumCertificate): Uint8Array {
   });
 }
 
-/** Reads a QC and checks its form; verifyQc checks what it claims. @throws QC_* */
+/** Decodes a QC and checks its form. verifyQc checks its signatures. @throws QC_* */
 export function decodeQc(bytes: Uint8Array): QuorumCertificate {
   const wire = decodeCanonical(QC, bytes);
   checkVersion(wire.version, 'QC');
@@ -211,8 +211,8 @@ export function voteSignBytes(vote: Omit<SignedView, 'type' | 'justify'>): Uint8
 }
 
 /**
- * Checks who signed a message and answers its sender. Compare the message's network id with your own first: the
- * signature covers it, whatever it is.
+ * Verifies a message's signature and returns the sender. Check the network ID first: a valid signature does not show
+ * that it is this network's.
  * @throws CONSENSUS_SIGNER_UNKNOWN, CONSENSUS_SIGNATURE_INVALID
  */
 export function verifyConsensusMessage(message: ConsensusMessage, validators: ValidatorSet): Validator {
@@ -228,7 +228,7 @@ export function verifyConsensusMessage(message: ConsensusMessage, validators: Va
 }
 
 /**
- * Checks that more than two thirds of the validators (of their powers), each counted once, voted for what the QC says.
+ * Verifies that distinct validators with more than two thirds of the voting power signed the QC.
  * @throws QC_DUPLICATE_SIGNER, QC_UNKNOWN_SIGNER, QC_TOO_FEW_SIGNERS, QC_SIGNATURE_INVALID
  */
 export function verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networkId: string): void {

@@ -9,7 +9,7 @@ import { ACTOR_VALIDATOR, type Actor, isActive } from '../state/actor.ts';
 /** Bounds a QC: about 110 bytes for each signer. */
 export const MAX_VALIDATORS = 1_000;
 
-/** One as it is encoded: hex of address and key, the power, the framing. */
+/** The encoded size of one validator: hex address and key, power, and framing. */
 const MAX_ENCODED_BYTES = 160;
 const VALIDATOR_SET: Format<typeof ValidatorSetSchema> = {
   schema: ValidatorSetSchema,
@@ -29,15 +29,15 @@ export interface Validator {
   publicKey: Uint8Array;
   /** `host:port`, or with http:// or https:// before it. */
   serviceUrl: string;
-  /** What its vote weighs: 1, or its stake where the genesis says so. */
+  /** Its voting power: 1, or its stake if the genesis file says so. */
   power: bigint;
 }
 
-/** How votes are counted: each validator one, or by what it has staked. Fixed by the genesis. */
+/** Whether each validator has one vote or votes with its stake. Set in the genesis file. */
 export type VoteWeight = 'validator' | 'stake';
 
 export interface ValidatorSet {
-  /** By ascending address: the index counts in the election of leaders. */
+  /** Ordered by address. Leader election uses the index. */
   readonly list: readonly Validator[];
   /** Sum of the powers. */
   readonly totalPower: bigint;
@@ -63,7 +63,10 @@ export function validatorSet(validators: readonly Validator[]): ValidatorSet {
   return { list, totalPower, byAddress: (hex) => byHex.get(hex) };
 }
 
-/** The same set where these are its very members, so that whatever was made of it is of use again; else one of these. */
+/**
+ * Returns the existing set if the members are unchanged, so that caches keyed by it stay valid. Otherwise builds a new
+ * one.
+ */
 export function nextValidatorSet(set: ValidatorSet, validators: readonly Validator[]): ValidatorSet {
   const isSame = validators.length === set.list.length && set.list.every((one, i) => isEqual(one, validators[i]!));
   return isSame ? set : validatorSet(validators);
@@ -75,10 +78,10 @@ function isEqual(a: Validator, b: Validator): boolean {
 }
 
 /**
- * Who decides the height after a state: of its validators those that are staked, not paused and not leaving; of too many,
- * those with the greatest stakes. Where stakes are votes and none of them has any, each has one vote: without power there is no
- * quorum, and the network would stand still for ever.
- * @param limit most validators of the network
+ * The validator set for the height after a state: the validators that are neither paused nor unstaking, and of those the
+ * largest stakes if there are too many. If votes are weighted by stake and all stakes are zero, each gets one vote, or
+ * the chain would halt.
+ * @param limit the maximum size of the set
  */
 export function activeValidators(actors: Iterable<Actor>, weight: VoteWeight, limit: number): Validator[] {
   const active = [...actors].filter((actor) => actor.type === ACTOR_VALIDATOR && isActive(actor));
@@ -96,17 +99,17 @@ export function activeValidators(actors: Iterable<Actor>, weight: VoteWeight, li
   }));
 }
 
-/** Are these more than two thirds of the power? Each member counts once, strangers do not count. */
+/** True if the voters hold more than two thirds of the power. Duplicates and non-members are ignored. */
 export function isQuorumOf(set: ValidatorSet, ballots: Iterable<{ readonly address: Uint8Array }>): boolean {
   return 3n * powerOf(set, ballots) > 2n * set.totalPower;
 }
 
-/** Is this more power than can be faulty while the network is safe, so that an honest validator has part of it? */
+/** True if this power exceeds what can be faulty, so that it includes an honest validator. */
 export function exceedsFaults(set: ValidatorSet, power: bigint): boolean {
   return power > (set.totalPower - 1n) / 3n;
 }
 
-/** The power of these together; each member counts once, strangers do not count. */
+/** The total power of the voters. Duplicates and non-members are ignored. */
 export function powerOf(set: ValidatorSet, ballots: Iterable<{ readonly address: Uint8Array }>): bigint {
   const counted = new Set<Validator>();
   for (const { address } of ballots) {
@@ -123,14 +126,14 @@ export function leaderOf(set: ValidatorSet, height: bigint, round: number): Vali
 }
 
 /**
- * SHA3-256 of the canonical list of addresses and keys, by ascending address. A power other than 1 is part of it: the
- * hash binds whoever checks a certificate to the weights.
+ * The SHA3-256 of the canonical list of addresses and keys, ordered by address. Powers other than 1 are included, so the
+ * hash commits to the weights.
  */
 export function validatorSetHash(set: ValidatorSet): Uint8Array {
   return sha3_256(encodeValidatorSet(set));
 }
 
-/** The very bytes that validatorSetHash is of: what shows a set to whoever trusts its hash. Without service URLs. */
+/** The bytes that validatorSetHash hashes. They do not include service URLs. */
 export function encodeValidatorSet(set: ValidatorSet): Uint8Array {
   const validators = set.list.map(({ address, publicKey, power }) => ({
     address: toHex(address),
@@ -140,10 +143,7 @@ export function encodeValidatorSet(set: ValidatorSet): Uint8Array {
   return encodeCanonical(ValidatorSetSchema, { validators });
 }
 
-/**
- * Reads a set that somebody shows; its hash says whether it is the right one. The service URLs are empty.
- * @throws VALIDATORS_*
- */
+/** Decodes an untrusted set. Compare its hash before use. Service URLs are empty. @throws VALIDATORS_* */
 export function decodeValidatorSet(bytes: Uint8Array): ValidatorSet {
   const { validators } = decodeCanonical(VALIDATOR_SET, bytes);
   const list = validators.map(({ address, pubKey, votingPower }): Validator => {

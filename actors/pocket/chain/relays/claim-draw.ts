@@ -6,7 +6,7 @@ type Claimed = Parameters<typeof claimedBytes>[0];
 
 const MILLION = 1_000_000n;
 
-/** What chance says of a claim, once the block before the proof window is there. @param proofSeed hash of that block */
+/** The random value for a claim. @param proofSeed the hash of the block before the proof window */
 export function drawOf(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(64);
   bytes.set(proofSeed);
@@ -14,7 +14,7 @@ export function drawOf(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
   return sha256(bytes);
 }
 
-/** Does this claim have to be proved? Large ones always, others by chance. */
+/** True if the claim needs a proof. Large claims always do, and others are selected at random. */
 export function needsProof(
   amount: bigint,
   draw: Uint8Array,
@@ -25,10 +25,7 @@ export function needsProof(
   return drawn < (proofProbability_ppm << 64n) / MILLION;
 }
 
-/**
- * The compute unit whose relay has to be shown, where all of them lie side by side by the paths of their relays: so a false relay is
- * found in proportion to what it claims.
- */
+/** The compute unit whose relay must be proved. The chance of selecting a relay is proportional to its units. */
 export function drawnPosition(draw: Uint8Array, units: bigint): bigint {
   const view = new DataView(draw.buffer, draw.byteOffset);
   return ((view.getBigUint64(16) << 64n) | view.getBigUint64(24)) % units;

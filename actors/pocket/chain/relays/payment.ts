@@ -8,7 +8,7 @@ const PROPOSER_SHARE = 1_400n;
 const OWNER_SHARE = 250n;
 const WHOLE = 10_000n;
 
-/** Who gets what of a claim; together its amount. */
+/** The split of a paid claim. The shares add up to its amount. */
 export interface Shares {
   readonly dao: bigint;
   readonly proposer: bigint;
@@ -18,14 +18,17 @@ export interface Shares {
 }
 
 /**
- * Most uPOKT that one servicer can claim of one session: a quarter of the stake for all services and servicers together. When a
- * session starts, only the claims on the one before it are still to come, so that every claim is covered.
+ * The most uPOKT that one servicer can claim for one session. All services and servicers share a quarter of the stake.
+ * That covers every claim, because when a session starts only the previous session's claims are still to come.
  */
 export function claimCap(stake: bigint, services: number, servicers: number): bigint {
   return stake / (4n * BigInt(services) * BigInt(servicers));
 }
 
-/** uPOKT that compute units are worth. @param target of the service; all relays count with the base */
+/**
+ * The value of compute units in uPOKT.
+ * @param target the service's difficulty target; with the base target every relay counts
+ */
 export function unitsValue(
   units: bigint,
   { multiplier, granularity }: Pick<RelayRules, 'multiplier' | 'granularity'>,
@@ -41,7 +44,7 @@ export function sharesOf(amount: bigint): Shares {
   return { dao, proposer, owner, servicer: amount - dao - proposer - owner };
 }
 
-/** uPOKT that a claim costs its servicer whose proof is missing. */
+/** The fine in uPOKT for a missing proof. */
 export function fineOf(
   amount: bigint,
   { proofThreshold, missingProofPenalty }: Pick<RelayRules, 'proofThreshold' | 'missingProofPenalty'>,

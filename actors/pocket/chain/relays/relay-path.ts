@@ -17,10 +17,10 @@ export interface ClaimedRelay {
 }
 
 /**
- * Does this way lead from the relay to the root, and is it the relay at the position? Where a sum on the way does not fit, it does
- * not: who makes such a trie would have units counted that nobody has served.
+ * True if the path leads from the relay to the root and the relay covers the position. A sum that overflows on the path
+ * fails, because it would count units that were not served.
  * @param recordHash SHA-256 of the record
- * @param sideNodes from the relay up to the root, those of empty subtrees among them
+ * @param sideNodes from the leaf to the root, including those of empty subtrees
  */
 export function showsRelay(
   root: Uint8Array,
@@ -47,7 +47,7 @@ export function showsRelay(
   return equalBytes(node, root) && before <= position && position < before + computeUnits;
 }
 
-/** The relay at a position, where all lie side by side by their paths in the trie, each as wide as its compute units. */
+/** The relay at a position, when relays are laid out in trie order, each as wide as its compute units. */
 export function relayAt<T extends ClaimedRelay>(relays: readonly T[], position: bigint): T | undefined {
   const placed = relays.map((relay) => ({ relay, path: sha256(relay.digest) }));
   placed.sort((a, b) => compareBytes(a.path, b.path));

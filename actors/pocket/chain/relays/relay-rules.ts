@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { addedByRelays } from '../state/params.ts';
 import { sessionWindows, type WindowOffsets } from './windows.ts';
 
-/** What of a network relays go by. The same on all its nodes. */
+/** The relay parameters of a network. They are the same on all its nodes. */
 export interface RelayRules {
   /** First height with relays; a session starts there. */
   readonly from: bigint;
@@ -13,27 +13,29 @@ export interface RelayRules {
   /** uPOKT of `granularity` compute units. */
   readonly multiplier: bigint;
   readonly granularity: bigint;
-  /** How many of a million claims have to be proved whatever they are worth. */
+  /** The probability, in parts per million, that a claim below the threshold needs a proof. */
   readonly proofProbability_ppm: bigint;
-  /** uPOKT from which on every claim has to be proved. */
+  /** Claims of at least this many uPOKT always need a proof. */
   readonly proofThreshold: bigint;
-  /** uPOKT that a claim of the threshold or more costs whose proof is missing; a smaller one costs in proportion. */
+  /**
+   * The fine in uPOKT for a missing proof of a claim at or above the threshold. Smaller claims pay proportionally less.
+   */
   readonly missingProofPenalty: bigint;
   readonly claimsPerBlock: number;
   readonly proofsPerBlock: number;
-  /** Gateways that one application may name. */
+  /** The most gateways that one application can delegate to. */
   readonly maxGateways: number;
 }
 
-/** Far beyond any that is sensible, and sums and products still fit the formats. */
+/** Far above any sensible value, yet sums and products still fit the formats. */
 const LARGEST = 2n ** 62n;
-/** Blocks of a session and of each window: a day of the quickest blocks. */
+/** The longest session or window: about a day of the fastest blocks. */
 const LONGEST = 1_000_000n;
 const MILLION = 1_000_000n;
 
 /**
- * The rules of a network; null where it has no relays.
- * @param configured the height at which relays begin, where the genesis file is older than them
+ * The relay rules of a network, or null if it has no relays.
+ * @param configured the height at which relays are enabled, if the genesis file predates them
  * @throws RELAY_PARAMS_INVALID
  */
 export function relayRulesOf(
@@ -52,9 +54,9 @@ export function relayRulesOf(
 }
 
 /**
- * Reads the parameters of relays, and refuses those that do not go together.
- * @param from first height with relays
- * @throws RELAY_PARAMS_INVALID: the message names the parameter and what to write instead
+ * Parses the relay parameters and checks that they are consistent.
+ * @param from the first height with relays
+ * @throws RELAY_PARAMS_INVALID
  */
 export function relayRules(params: ReadonlyMap<string, string>, from: bigint): RelayRules {
   const whole = (name: string, min: bigint, max: bigint): bigint => {
@@ -86,7 +88,7 @@ export function relayRules(params: ReadonlyMap<string, string>, from: bigint): R
   };
   checkTogether(rules);
   const { lastSettlement } = sessionWindows({ height: 0n, blocks: rules.blocksPerSession }, rules.offsets);
-  // Who leaves in the first block of a session stays until its last claim is settled.
+  // An actor that unstakes in a session's first block must stay until its last claim is settled.
   for (const actor of ['app', 'servicer']) whole(`${actor}_unstaking_blocks`, lastSettlement + 1n, LARGEST);
   if (from % rules.blocksPerSession !== 0n) {
     const fix = `write a multiple of blocks_per_session, ${rules.blocksPerSession}`;
@@ -95,16 +97,16 @@ export function relayRules(params: ReadonlyMap<string, string>, from: bigint): R
   return rules;
 }
 
-/** What no parameter shows alone. */
+/** The checks that span several parameters. */
 function checkTogether(rules: RelayRules): void {
   const { grace, claimOpen, claimClose, proofOpen, proofClose } = rules.offsets;
   const refuse = (ok: boolean, name: string, value: bigint | number, fix: string): void => {
     if (!ok) throw invalid(name, String(value), fix);
   };
   refuse(claimOpen >= grace, 'claim_window_open_offset', claimOpen, `write at least session_grace, ${grace}`);
-  // With less, the last who claim would know which claims are drawn.
+  // With less, the last claimants would know the draw.
   refuse(proofOpen >= 2n, 'proof_window_open_offset', proofOpen, 'write at least 2');
-  // A quarter of a stake covers a session only if the claims on the one before it are in.
+  // A quarter of the stake covers a session only if the claims for the session before it are committed.
   const room = rules.blocksPerSession - claimOpen - 1n;
   refuse(
     claimClose <= room,

@@ -5,11 +5,12 @@ import { HASH_BYTES } from '../encoding/sizes.ts';
 import type { SessionStart } from '../state/session-start.ts';
 
 /**
- * Who serves whom. A session follows from the state before its first block alone: a seed, the hash of the block before, puts the
- * servicers of a service into a line, the same for all applications, and each application is served by a stretch of it.
+ * Seat assignment. A session depends only on the state before its first block. The seed, which is the previous block's
+ * hash, ranks the servicers of a service. All applications share that ranking, and each is served by a contiguous range
+ * of it.
  */
 
-/** The session that block `height` begins, if it begins one. @param last the one before; undefined: there was none */
+/** The session that starts at block `height`, or null. @param last the previous session, if any */
 export function startedBy(
   height: bigint,
   parentHash: Uint8Array,
@@ -17,13 +18,13 @@ export function startedBy(
   blocksPerSession: bigint,
 ): SessionStart | null {
   if (last !== undefined && height < last.height + last.blocks) return null;
-  // Block 0 begins nothing: the first session is written down by block 1.
+  // Genesis is not executed, so block 1 records the first session.
   const start = last === undefined ? height - (height % blocksPerSession) : last.height + last.blocks;
   const number = last === undefined ? start / blocksPerSession : last.number + 1n;
   return { height: start, number, blocks: blocksPerSession, seed: parentHash, proofSeed: new Uint8Array() };
 }
 
-/** What a session is known by, 32 bytes. @param publicKey of the application */
+/** The 32-byte session ID. @param publicKey the application's key */
 export function sessionId(
   { height, seed }: Pick<SessionStart, 'height' | 'seed'>,
   service: string,
@@ -49,7 +50,7 @@ export function sessionPreimage(
   return preimage;
 }
 
-/** These by ascending rank. */
+/** Sorts the candidates by rank. */
 export function lineOf<T extends { readonly address: Uint8Array }>(seed: Uint8Array, candidates: readonly T[]): T[] {
   const ranks = hashMany(
     'sha3-256',
@@ -71,8 +72,9 @@ function rankPreimage(seed: Uint8Array, address: Uint8Array): Uint8Array {
 }
 
 /**
- * Those of the line that serve a session: from a place that its id says, round the end; all where there are not more.
- * @param near part of the line that half of the seats are filled from first
+ * Assigns the seats: a range of the ranking that starts at a position given by the session ID and wraps around. If there
+ * are no more servicers than seats, all are seated.
+ * @param near a subset of the ranking that fills half of the seats first
  */
 export function seatsOf<T>(line: readonly T[], id: Uint8Array, seats: number, near: readonly T[] = []): T[] {
   const drawn = new DataView(id.buffer, id.byteOffset).getBigUint64(0);

@@ -2,16 +2,16 @@
 export interface WindowOffsets {
   /** Blocks after the end in which relays of the session are still served. */
   readonly grace: bigint;
-  /** From the end of the session until claims are taken. */
+  /** Blocks from the end of the session to the claim window. */
   readonly claimOpen: bigint;
-  /** Further blocks that take claims. */
+  /** Blocks from the first to the last block of the claim window. */
   readonly claimClose: bigint;
-  /** From the last claims until proofs are taken. */
+  /** Blocks from the end of the claim window to the proof window. */
   readonly proofOpen: bigint;
   readonly proofClose: bigint;
 }
 
-/** Heights of a session; windows have both their ends. */
+/** The heights of a session. Windows include both ends. */
 export interface SessionWindows {
   /** Last block of the session. */
   readonly end: bigint;
@@ -21,11 +21,11 @@ export interface SessionWindows {
   readonly claimClose: bigint;
   readonly proofOpen: bigint;
   readonly proofClose: bigint;
-  /** The first claims are settled when proofs close, the others as long after as they were made after the first. */
+  /** The earliest claims settle when the proof window closes. Later claims settle correspondingly later. */
   readonly lastSettlement: bigint;
 }
 
-/** @param session its first block, and how many it has */
+/** @param session its start height and length */
 export function sessionWindows(
   { height, blocks }: { readonly height: bigint; readonly blocks: bigint },
   offsets: WindowOffsets,
@@ -39,7 +39,7 @@ export function sessionWindows(
   return { end, graceEnd: end + offsets.grace, claimOpen, claimClose, proofOpen, proofClose, lastSettlement };
 }
 
-/** Height at whose end a claim that was made at `height` is settled. */
+/** A claim committed at `height` is settled at the end of the returned height. */
 export function settlementOf(height: bigint, { claimOpen, proofClose }: SessionWindows): bigint {
   return height + proofClose - claimOpen;
 }

@@ -23,11 +23,11 @@ const ACTOR: Format<typeof ActorSchema> = {
   maxBytes: MAX_VALUE_BYTES,
 };
 
-/** What an actor was in the sessions up to one, where it has changed since. */
+/** An actor's earlier values, kept for open sessions after it has changed. */
 export interface Term {
-  /** First block of the last session that it counts for. */
+  /** The start height of the last session that this term applies to. */
   until: bigint;
-  /** Empty where it took no part. */
+  /** Empty if the actor was inactive. */
   chains: string[];
   /** uPOKT. */
   stake: bigint;
@@ -49,23 +49,23 @@ export interface Actor {
   serviceUrl: string;
   /** uPOKT. */
   stakedAmount: bigint;
-  /** NO_HEIGHT, or since when. */
+  /** The height at which it was paused, or NO_HEIGHT. */
   pausedHeight: bigint;
   /** NO_HEIGHT, or when the stake is paid out. */
   unstakingHeight: bigint;
-  /** Who gets the stake back, 20 bytes. */
+  /** Receives the stake after unstaking. 20 bytes. */
   output: Uint8Array;
-  /** Of a validator: blocks in a row that it did not sign. */
+  /** Consecutive blocks that a validator has missed. */
   missedBlocks: bigint;
-  /** Greatest height of an offence that it was punished for; 0 for none. */
+  /** The height of the latest offence that it was slashed for, or 0. */
   punishedHeight: bigint;
   /** By ascending session. Validators have none. */
   terms: Term[];
-  /** Of an application: addresses of 20 bytes that may sign relays for it, ascending. */
+  /** The 20-byte addresses that may sign relays for an application, ascending. */
   gateways: Uint8Array[];
 }
 
-/** The fields of one that has just been staked. */
+/** The initial fields of a newly staked actor. */
 export const NEW_ACTOR: Readonly<
   Pick<Actor, 'pausedHeight' | 'unstakingHeight' | 'missedBlocks' | 'punishedHeight' | 'terms' | 'gateways'>
 > = {
@@ -74,17 +74,17 @@ export const NEW_ACTOR: Readonly<
   gateways: [],
 };
 
-/** True for one that takes part: neither paused nor leaving. */
+/** True if the actor is neither paused nor unstaking. */
 export function isActive({ pausedHeight, unstakingHeight }: Actor): boolean {
   return pausedHeight === NO_HEIGHT && unstakingHeight === NO_HEIGHT;
 }
 
-/** What holds of an actor now; who is paused or leaves takes no part in a session that begins. */
+/** The actor's current values. An inactive actor has no services, so it joins no new session. */
 export function presentTerm(actor: Actor): Omit<Term, 'until'> {
   return { chains: isActive(actor) ? actor.chains : [], stake: actor.stakedAmount, gateways: actor.gateways };
 }
 
-/** What an actor was when a session began. @param session its first block */
+/** The actor's values at the start of a session. @param session the session's start height */
 export function termAt(actor: Actor, session: bigint): Omit<Term, 'until'> {
   return actor.terms.find(({ until }) => until >= session) ?? presentTerm(actor);
 }

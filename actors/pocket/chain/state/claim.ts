@@ -9,7 +9,7 @@ import { ClaimSchema } from '../gen/state_pb.ts';
 export const CLAIM_ROOT_BYTES = HASH_BYTES + 16;
 const SERVICE_ID = /^[0-9A-Za-z]{4}$/;
 
-/** What a claim is about: there is one at most. */
+/** Identifies a claim. There is at most one claim for each such combination. */
 export interface ClaimPlace {
   /** 20 bytes. */
   servicer: Uint8Array;
@@ -21,14 +21,14 @@ export interface ClaimPlace {
   sessionHeight: bigint;
 }
 
-/** What a servicer says that it has served an application in a session, until that is settled. */
+/** An unsettled claim for the relays that a servicer has served an application in one session. */
 export interface Claim extends ClaimPlace {
   /** Root of the sum trie of the relays, with the sum of their compute units and their number. */
   root: Uint8Array;
-  /** uPOKT that left the stake of the application for it. */
+  /** uPOKT deducted from the application's stake. */
   amount: bigint;
   proved: boolean;
-  /** At the end of this block it is paid, or not. */
+  /** The claim is settled at the end of this block. */
   settleHeight: bigint;
 }
 
@@ -59,7 +59,7 @@ export function claimKey({ servicer, application, service, sessionHeight }: Clai
   return sha3_256(encodeCanonical(ClaimSchema, { servicer, application, service, sessionHeight }));
 }
 
-/** What of a claim its servicer has said: the bytes that the draw of its proof is bound to. */
+/** The fields that the servicer submitted, encoded as input to the draw. */
 export function claimedBytes({
   servicer,
   application,

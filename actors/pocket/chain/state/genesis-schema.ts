@@ -11,7 +11,7 @@ import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor
 import { isOwnerParam, RELAY_PARAMS } from './params.ts';
 import { RELAY_POOLS } from './pools.ts';
 
-/** Every message here is what the operator should write instead: it follows the path and the value. */
+/** Each message says how to fix the entry. It is printed after the entry's path and value. */
 
 const ADDRESS = /^[0-9a-f]{40}$/;
 const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
@@ -82,7 +82,7 @@ const publicKey = z
   .transform(fromHex);
 
 const serviceUrl = z.string(SERVICE_URL_FIX).refine(isServiceUrl, { error: SERVICE_URL_FIX });
-/** Nobody calls an application; the earlier node wrote `unused` or nothing. */
+/** An application is never called. The earlier node wrote `unused` or nothing. */
 const noServiceUrl = z
   .string()
   .max(MAX_URL_CHARACTERS)
@@ -138,7 +138,7 @@ const paramValue = z.union(
   'write a whole number, or a text of at most 128 characters',
 );
 
-/** An owner's address is text in the state, where one value has one text. */
+/** Normalizes owner addresses, because the state stores them as text and each value must have one encoding. */
 function plainOwners(values: Record<string, string>): Record<string, string> {
   const plain = ([name, value]: [string, string]): [string, string] => [
     name,
@@ -184,7 +184,7 @@ export const genesisSchema = z.strictObject({
     )
     .default('round_robin'),
   allow_v1_transactions: z.boolean('write true or false').default(false),
-  /** Left out in files that are older than relays: their nodes are configured with the height. */
+  /** Absent in files that predate relays. Nodes of those networks have the height in their configuration. */
   relays_from_height: z.literal(0, 'write 0, or leave it out for a network without relays').optional(),
   pools: z.array(pool).default([]),
   accounts: z.array(account).default([]),

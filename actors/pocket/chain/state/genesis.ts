@@ -11,7 +11,7 @@ import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import type { Account } from './account.ts';
 import type { Actor } from './actor.ts';
 
-/** Room of a header: the fixed part, and the QC's part for each validator. */
+/** Bytes reserved for a header: a fixed part, and a part of the QC for each validator. */
 export const HEADER_BYTES = 2_048;
 export const HEADER_BYTES_PER_VALIDATOR = 120;
 
@@ -49,7 +49,7 @@ export interface Genesis {
   params: ReadonlyMap<string, string>;
 }
 
-/** Most validators whose certificate a block of this network has room for. */
+/** The largest validator set whose certificate fits into a block of this network. */
 export function maxValidators({ maxBlockBytes }: Pick<Genesis, 'maxBlockBytes'>): number {
   const room = maxBlockBytes - MAX_TRANSACTION_BYTES - HEADER_BYTES;
   return Math.min(MAX_VALIDATORS, Math.floor(room / HEADER_BYTES_PER_VALIDATOR));
@@ -60,7 +60,7 @@ export function genesisValidators(genesis: Genesis): ValidatorSet {
   return validatorSet(activeValidators(genesis.validators, genesis.voteWeight, maxValidators(genesis)));
 }
 
-/** The file for a genesis: complete (defaults written out), in one order, with the time as ISO 8601. */
+/** The canonical genesis file: all defaults written out, a fixed order, and the time in ISO 8601. */
 export function genesisJson(genesis: Genesis): string {
   const file = {
     genesis_time: new Date(Number(genesis.genesisTime_ms)).toISOString(),
@@ -70,7 +70,7 @@ export function genesisJson(genesis: Genesis): string {
     empty_block_interval_ms: genesis.emptyBlockInterval_ms,
     tx_window_blocks: genesis.txWindowBlocks,
     allow_v1_transactions: genesis.allowV1Transactions,
-    // Left out where it is the default: the file's hash is that of networks which are older than these keys.
+    // Omitted at their defaults, so that the genesis hashes of older networks do not change.
     ...(genesis.voteWeight === 'validator' ? {} : { vote_weight: genesis.voteWeight }),
     ...(genesis.leaderElection === 'round_robin' ? {} : { leader_election: genesis.leaderElection }),
     ...(genesis.hasRelays ? { relays_from_height: 0 } : {}),

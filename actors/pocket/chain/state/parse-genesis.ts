@@ -64,7 +64,7 @@ function checkFile(json: unknown): GenesisFile {
   throw invalid(pathText(issue.path), value, fix);
 }
 
-/** What no entry shows alone. */
+/** The checks that span several entries. */
 function checkWhole(genesis: Genesis): void {
   for (const name of ['accounts', 'applications', 'validators', 'servicers', 'fishermen'] as const) {
     checkDuplicates(name, genesis[name]);
@@ -93,7 +93,7 @@ function checkWhole(genesis: Genesis): void {
   checkSupply(genesis);
 }
 
-/** A balance can then never exceed MAX_AMOUNT, whoever pays whom. What is staked is in the pools. */
+/** Bounding the supply bounds every balance. Stakes are counted in the pools. */
 function checkSupply(genesis: Genesis): void {
   const supply = [...genesis.accounts, ...genesis.pools].reduce((sum, { amount }) => sum + amount, 0n);
   if (supply <= MAX_AMOUNT) return;
@@ -130,7 +130,7 @@ function allParams({ params }: GenesisFile, defaults: ReadonlyMap<string, string
   return new Map([...defaults].map(([name, value]) => [name, params[name] ?? value]));
 }
 
-/** Every pool. One that the file does not name holds what its actors have staked; one that it names, at least that. */
+/** All pools. A pool that the file omits holds its actors' stakes, and one that it lists must hold at least those. */
 function allPools(file: GenesisFile): Account[] {
   checkDuplicates('pools', file.pools);
   const stakes = new Map<string, readonly Actor[]>([

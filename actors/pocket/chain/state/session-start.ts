@@ -2,7 +2,7 @@ import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from 
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { SessionStartSchema } from '../gen/state_pb.ts';
 
-/** A session, for as long as it has claims to be made or settled. */
+/** A session. It stays in the state until its last claim can be settled. */
 export interface SessionStart {
   /** Its first block. */
   height: bigint;
@@ -11,7 +11,7 @@ export interface SessionStart {
   blocks: bigint;
   /** Hash of the block before it. */
   seed: Uint8Array;
-  /** Hash of the block before its proof window, which draws what has to be proved; empty until then. */
+  /** The hash of the block before its proof window, which seeds the draw. Empty until then. */
   proofSeed: Uint8Array;
 }
 
@@ -36,7 +36,7 @@ export function decodeSessionStart(bytes: Uint8Array): SessionStart {
   return session;
 }
 
-/** Its key there: the height in 8 bytes, so that they lie in their order. */
+/** The session's trie key: its height in 8 big-endian bytes, so that keys sort by height. */
 export function sessionKey(height: bigint): Uint8Array {
   const key = new Uint8Array(8);
   new DataView(key.buffer).setBigUint64(0, height);

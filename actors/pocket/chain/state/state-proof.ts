@@ -18,31 +18,31 @@ import { type Genesis, genesisValidators } from './genesis.ts';
 import { stateHashOf } from './state-root.ts';
 import { decodeStateValue, type ProvableTree, type StateValue, trieKeyOf } from './state-values.ts';
 
-/** A validator as the hash of its set binds it. */
+/** The fields of a validator that the validator set hash covers. */
 export type Voter = Pick<Validator, 'address' | 'publicKey' | 'power'>;
 
-/** A header with what shows who decided it. */
+/** A header with its commit certificate and validator set. */
 export interface Certified {
   /** Canonical bytes. */
   readonly header: Uint8Array;
   /** Canonical bytes of the commit QC of that block; empty for genesis. */
   readonly commitQc: Uint8Array;
-  /** Who decided that block. */
+  /** The validator set of that block. */
   readonly validators: readonly Voter[];
 }
 
-/** That a state which was decided, that of the header, holds a value, or nothing, under a key; with all it takes to check that. */
+/** A self-contained proof that the state of a committed header has a value, or no value, at a key. */
 export interface StateProof extends Certified {
   readonly tree: ProvableTree;
-  /** 20 bytes; of a parameter its name in UTF-8; of a session or a claim its key in the trie. */
+  /** A 20-byte address, a parameter name in UTF-8, or the trie key of a session or claim. */
   readonly key: Uint8Array;
-  /** What the trie holds; null: nothing. */
+  /** Null if the key is absent. */
   readonly value: Uint8Array | null;
-  /** encodeTrieProof of the way to the root of the trie. */
+  /** The path to the trie root, encoded by encodeTrieProof. */
   readonly proof: Uint8Array;
 }
 
-/** What a proof is judged by: the one thing that whoever checks it has from elsewhere. */
+/** The root of trust for a proof, which the verifier must get from another source. */
 export type Trust =
   /** These validators, by validatorSetHash; see verifyDecided. A network id that is absent is taken from the proof. */
   | { readonly kind: 'validators'; readonly hash: Uint8Array; readonly networkId?: string }
@@ -51,7 +51,7 @@ export type Trust =
   /** An earlier header; see verifyHeader. */
   | { readonly kind: 'header'; readonly trusted: TrustedHeader };
 
-/** What a proof was found to show. */
+/** The result of a verified proof. */
 export interface Proven {
   readonly tree: ProvableTree;
   readonly key: Uint8Array;
@@ -69,13 +69,13 @@ const TRIE_PROOF: Format<typeof TrieProofSchema> = {
   maxBytes: 16_384,
 };
 
-/** The validators of a genesis file: they decide as long as no transaction has changed them. */
+/** Trusts the validators of a genesis file. This works until the validator set changes. */
 export function trustGenesis(genesis: Genesis): Trust {
   const hash = validatorSetHash(genesisValidators(genesis));
   return { kind: 'validators', hash, networkId: genesis.networkId };
 }
 
-/** The one encoding of a proof from a state trie. What only helps to delete the leaf is left out. */
+/** The canonical encoding of a trie proof, without the data that is needed only to delete the leaf. */
 export function encodeTrieProof(proof: CompactProof): Uint8Array {
   const { sideNodes, nonMembershipLeafData, bitMask, numSideNodes } = proof;
   const nonMembershipLeaf = nonMembershipLeafData ?? new Uint8Array();
@@ -90,9 +90,8 @@ function decodeTrieProof(bytes: Uint8Array): CompactProof {
 }
 
 /**
- * Checks a proof from the certificate down to the value: that its header is to be believed, that the state hash of the
- * header is that of its tries, and that the trie holds the value, or nothing.
- * @throws PROOF_* for a proof that is none, LIGHT_*, QC_*, VALIDATORS_INVALID for a header that is not believed
+ * Verifies the header, then the tree roots against its state hash, then the value or its absence.
+ * @throws PROOF_* for an invalid proof; LIGHT_*, QC_*, VALIDATORS_INVALID for a header that fails verification
  */
 export function verifyStateProof(proof: StateProof, trust: Trust): Proven {
   const { tree, key, value } = proof;
@@ -112,10 +111,7 @@ export function verifyStateProof(proof: StateProof, trust: Trust): Proven {
   return { tree, key, value: value === null ? null : decodeStateValue(tree, value), header };
 }
 
-/**
- * Judges the header that stands beside its certificate and those who decided it.
- * @throws LIGHT_*, QC_*, VALIDATORS_INVALID for one that is not believed
- */
+/** Verifies a header with its certificate and validator set. @throws LIGHT_*, QC_*, VALIDATORS_INVALID */
 export function believe(proof: Certified, trust: Trust): BelievedHeader {
   const header = decodeHeader(proof.header);
   const validators = voters(proof.validators);
@@ -141,7 +137,7 @@ export function believe(proof: Certified, trust: Trust): BelievedHeader {
   }
 }
 
-/** The header is trusted as it is: what stands beside it must still belong to it. */
+/** The header is trusted by its hash, but the certificate and validator set must still match it. */
 function requireOwn({ commitQc }: Certified, header: Header, validators: ValidatorSet): BelievedHeader {
   const trusted = { networkId: header.networkId, validatorsHash: header.valSetHash };
   if (header.height > 0n) return verifyDecided(trusted, header, commitQc, validators);
@@ -161,7 +157,7 @@ function requireCertificate({ height }: Header, commitQc: Uint8Array): void {
 
 function shows(header: Header, { tree, key, value, proof }: StateProof): boolean {
   const trees = header.stateTreeHashes;
-  // These are left out of a header while they hold nothing.
+  // A header omits these trees while they are empty.
   const empty = tree === 'session' || tree === 'claim' ? new Uint8Array(HASH_BYTES) : undefined;
   const root = trees.find(({ name }) => name === tree)?.root ?? empty;
   ensure(root !== undefined, 'PROOF', 'header', `has no trie ${tree}`);
@@ -169,7 +165,7 @@ function shows(header: Header, { tree, key, value, proof }: StateProof): boolean
   const compact = decodeTrieProof(proof);
   ensure(value === null || compact.nonMembershipLeafData === null, 'PROOF', 'proof', 'shows a leaf and its absence');
   const whole = SparseMerkleTrie.expand(compact);
-  // Bits behind the last side node, or an empty one written out, would be a second form of the same proof.
+  // Trailing mask bits, or an explicit empty side node, would give one proof a second encoding.
   if (!equalBytes(encodeTrieProof(SparseMerkleTrie.compact(whole)), proof)) {
     throw new CodedError('PROOF_NOT_CANONICAL', 'a trie proof must be in its canonical encoding');
   }

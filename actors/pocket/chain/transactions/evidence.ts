@@ -13,7 +13,7 @@ import { isUint32, isUint64 } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';
 import { HASH_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 
-/** One thing that a validator has signed; the network is that of the transaction that carries the evidence. */
+/** A consensus message that a validator has signed, on the network of the enclosing transaction. */
 export interface Statement {
   /** MESSAGE_PROPOSE or MESSAGE_VOTE. */
   type: number;
@@ -29,8 +29,8 @@ export interface Statement {
 }
 
 /**
- * Two statements of one validator for one place of the protocol, for different blocks. No honest validator makes them: its
- * signer refuses the second.
+ * Two statements by one validator for different blocks at the same height, round and step. An honest validator's signer
+ * refuses the second.
  */
 export interface Evidence {
   /** By ascending block hash: the same two always give the same bytes. */
@@ -40,34 +40,34 @@ export interface Evidence {
   address: Uint8Array;
 }
 
-/** The evidence that two messages give; null where an honest validator may have sent both. Signatures are not looked at. */
+/** The evidence from two messages, or null if they do not conflict. Does not verify signatures. */
 export function evidenceOf(a: ConsensusMessage, b: ConsensusMessage): Evidence | null {
   if (a.networkId !== b.networkId || !equalBytes(a.address, b.address)) return null;
   const [first, second] = [statementOf(a), statementOf(b)];
   return first && second && evidenceBetween(a.address, first, second);
 }
 
-/** The evidence that two statements of one validator give; null where an honest one may have made both. */
+/** The evidence from two statements by one validator, or null if they do not conflict. */
 export function evidenceBetween(address: Uint8Array, a: Statement, b: Statement): Evidence | null {
   const ordered = compareBytes(a.blockHash, b.blockHash) < 0 ? { first: a, second: b } : { first: b, second: a };
   const evidence = { ...ordered, address };
   return evidenceProblem(evidence) === null ? evidence : null;
 }
 
-/** What a message states about a block, where that can be evidence; null for a message that repeats what a QC says. */
+/** The statement in a message, or null if the message cannot be used as evidence. */
 export function statementOf(message: ConsensusMessage): Statement | null {
   const { type, height, round, step, blockHash, justify, signature } = message;
   if (blockHash === null || !choosesBlock(message)) return null;
   return { type, height, round, step, blockHash, justifyHash: justify ? sha256(justify) : new Uint8Array(), signature };
 }
 
-/** A vote, or the proposal of PREPARE: the later proposals repeat what a certificate says. */
+/** True for a vote or a PREPARE proposal. Later proposals only repeat a certificate. */
 function choosesBlock({ type, step }: { type: number; step: number }): boolean {
   if (type === MESSAGE_PROPOSE) return step === STEP_PREPARE;
   return type === MESSAGE_VOTE && step >= STEP_PREPARE && step <= STEP_COMMIT;
 }
 
-/** What is wrong with its form; null for evidence that only the signatures can refute. */
+/** Describes why the evidence is malformed, or returns null. Does not verify signatures. */
 export function evidenceProblem({ first, second, address }: Evidence): string | null {
   if (address.length !== ADDRESS_BYTES) return 'the address of the validator must be 20 bytes';
   for (const statement of [first, second]) {
@@ -93,7 +93,7 @@ function statementProblem(statement: Statement): string | null {
   return signature.length === SIGNATURE_BYTES ? null : 'a signature must be 64 bytes';
 }
 
-/** Did the holder of this key sign both statements, for this network? The form is the decoder's business. */
+/** True if this key signed both statements for this network. The decoder has checked their form. */
 export function verifyEvidence({ first, second }: Evidence, publicKey: Uint8Array, networkId: string): boolean {
   const items = [first, second].map(({ justifyHash, signature, ...view }) => ({
     publicKey,

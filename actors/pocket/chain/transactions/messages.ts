@@ -35,12 +35,12 @@ export interface MessageSend {
   amount: bigint;
 }
 
-/** Makes an actor. Its address, that of its operator, is that of the public key. */
+/** Stakes a new actor. Its address, the operator address, is derived from the public key. */
 export interface MessageStake {
   type: 'utility.MessageStake';
   /** ACTOR_APP … ACTOR_VALIDATOR, as in all messages below. */
   actorType: number;
-  /** Of the operator, 32 bytes. */
+  /** The operator's key, 32 bytes. */
   publicKey: Uint8Array;
   /** Ids of relay chains, four characters each. */
   chains: string[];
@@ -48,9 +48,9 @@ export interface MessageStake {
   amount: bigint;
   /** As in Actor. */
   serviceUrl: string;
-  /** Who gets the stake back, 20 bytes. */
+  /** Receives the stake after unstaking. 20 bytes. */
   output: Uint8Array;
-  /** Who pays: operator or output. 20 bytes, as in all messages below. */
+  /** The paying account: the operator or the output address. 20 bytes, as in all messages below. */
   signer: Uint8Array;
 }
 
@@ -58,10 +58,10 @@ export interface MessageStake {
 export interface MessageEditStake {
   type: 'utility.MessageEditStake';
   actorType: number;
-  /** Of the actor, 20 bytes. */
+  /** The actor's address, 20 bytes. */
   address: Uint8Array;
   chains: string[];
-  /** The whole stake from now on, not the difference. */
+  /** The new total stake, not the increase. */
   amount: bigint;
   serviceUrl: string;
   signer: Uint8Array;
@@ -70,7 +70,7 @@ export interface MessageEditStake {
 interface MessageOnActor<T extends string> {
   type: T;
   actorType: number;
-  /** Of the actor, 20 bytes. */
+  /** The actor's address, 20 bytes. */
   address: Uint8Array;
   signer: Uint8Array;
 }
@@ -91,7 +91,7 @@ interface MessageOnGateway<T extends string> {
 export type MessageDelegate = MessageOnGateway<'utility.MessageDelegate'>;
 export type MessageUndelegate = MessageOnGateway<'utility.MessageUndelegate'>;
 
-/** Says what a servicer has served in a session. */
+/** Claims the relays that a servicer has served in a session. */
 export interface MessageClaim extends ClaimPlace {
   type: 'utility.MessageClaim';
   /** As in Claim. */
@@ -100,7 +100,7 @@ export interface MessageClaim extends ClaimPlace {
   signer: Uint8Array;
 }
 
-/** Shows the one relay of a claim that was drawn. */
+/** Proves the selected relay of a claim. */
 export interface MessageProof extends ClaimPlace {
   type: 'utility.MessageProof';
   /** Canonical CountedRelay. */
@@ -111,19 +111,19 @@ export interface MessageProof extends ClaimPlace {
   signer: Uint8Array;
 }
 
-/** Side nodes of a trie without those of empty subtrees, which the bits of the mask stand for. */
+/** A compact Merkle path. Set bits in the mask stand for empty subtrees, whose side nodes are left out. */
 interface TriePath {
   sideNodes: Uint8Array[];
   bitMask: Uint8Array;
   numSideNodes: number;
 }
 
-/** Proves that a validator has signed two things that exclude each other. Nobody signs or pays for it. */
+/** Proves that a validator signed two conflicting messages. It has no signature and no fee. */
 interface MessageDoubleSign extends Evidence {
   type: 'utility.MessageDoubleSign';
 }
 
-/** What a transaction asks for. `type` is the full protobuf name. */
+/** The payload of a transaction. `type` is the full protobuf name. */
 export type Message =
   | MessageSend
   | MessageStake
@@ -137,7 +137,7 @@ export type Message =
   | MessageProof
   | MessageDoubleSign;
 
-/** The bytes of one type of message, and the form that it must have. */
+/** Encodes, decodes and checks one message type. */
 interface Codec<M> {
   encode(message: M): Uint8Array;
   decode(bytes: Uint8Array): M;
@@ -158,7 +158,7 @@ function codec<M extends Message, D extends DescMessage>(
     encode: (message) => encodeCanonical(schema, rest.wire(message)),
     decode(bytes) {
       const message = rest.read(decodeCanonical(format, bytes, true)) as M;
-      // Copied into a literal with the type, it would take twice as long to decode a payment.
+      // Copying it into a new object with the type would double the time to decode a transfer.
       message.type = type;
       return message;
     },
@@ -306,18 +306,18 @@ export function encodeMessage(message: Message): Uint8Array {
   return codecOf(message).encode(message);
 }
 
-/** Reads a message, with views into the bytes; its form is for checkMessage. @throws TX_* */
+/** Decodes a message into views of `bytes`. Call checkMessage on the result. @throws TX_* */
 export function decodeMessage(type: string, bytes: Uint8Array): Message {
   if (Object.hasOwn(CODECS, type)) return CODECS[type as Message['type']].decode(bytes);
   throw new CodedError('TX_UNKNOWN_MESSAGE', 'unknown message type', { type: type.slice(0, 128) });
 }
 
-/** Checks what the message says of itself. @throws TX_* */
+/** The stateless checks of a message. @throws TX_* */
 export function checkMessage(message: Message): void {
   codecOf(message).check(message);
 }
 
-/** Who signs and pays, 20 bytes; null for evidence, which proves itself. */
+/** The 20-byte address that signs and pays. Null for evidence. */
 export function signerOf(message: Message): Uint8Array | null {
   if (message.type === 'utility.MessageSend') return message.from;
   return message.type === 'utility.MessageDoubleSign' ? null : message.signer;
@@ -328,7 +328,7 @@ export function isOnClaim(message: Message): message is MessageClaim | MessagePr
   return message.type === 'utility.MessageClaim' || message.type === 'utility.MessageProof';
 }
 
-/** Whom a transaction is indexed for beside its signer: who receives, or who is punished. */
+/** The second address that a transaction is indexed by: the recipient, or the offender. */
 export function recipientOf(message: Message): Uint8Array {
   if (message.type === 'utility.MessageSend') return message.to;
   return message.type === 'utility.MessageDoubleSign' ? message.address : new Uint8Array();
@@ -337,7 +337,7 @@ export function recipientOf(message: Message): Uint8Array {
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator'] as const;
 
-/** Name of the governance parameter that says what the message costs; null for what is free. */
+/** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {
   if (message.type === 'utility.MessageSend') return 'message_send_fee';
   if (message.type === 'utility.MessageDoubleSign') return null;
@@ -379,7 +379,7 @@ function checkStake(message: { actorType: number; chains: string[]; amount: bigi
   checkAmount(amount);
   for (const id of chains) checkChain(id);
   check(new Set(chains).size === chains.length, 'TX_CHAINS_INVALID', 'a relay chain is listed twice');
-  // Nobody calls an application.
+  // An application is never called, so its URL has no required format.
   const isReached = actorType === ACTOR_APP ? serviceUrl.length <= MAX_URL_CHARACTERS : isServiceUrl(serviceUrl);
   check(isReached, 'TX_SERVICE_URL_INVALID', `invalid service URL: ${SERVICE_URL_FIX}`, {
     service_url: serviceUrl.slice(0, 80),
@@ -427,7 +427,7 @@ function invalidAmount(value: string): CodedError {
   });
 }
 
-/** A statement that is missing becomes one that no check lets through. */
+/** A missing statement becomes one that fails validation. */
 function readStatement(wire: WireStatement | undefined): Statement {
   const { type, height, round, step, blockHash, justifyHash, signature } = wire ?? {
     ...{ type: 0, height: 0n, round: 0, step: 0 },

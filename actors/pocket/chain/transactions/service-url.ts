@@ -5,7 +5,7 @@ export const MAX_URL_CHARACTERS = 255;
 
 export const SERVICE_URL_FIX = 'write host:port, http://host:port or https://host:port';
 
-/** Where a staked actor is reached: with a scheme, as the published messages have it, or without, as genesis files do. */
+/** True for `host:port`, with a scheme (as in published messages) or without one (as in genesis files). */
 export function isServiceUrl(text: string): boolean {
   if (text.length > MAX_URL_CHARACTERS) return false;
   const port = Number(SERVICE_URL.exec(text)?.[2] ?? 0);

@@ -19,15 +19,15 @@ const NONCE = /^[ -~]{1,64}$/;
 
 export interface UnsignedTransaction {
   message: Message;
-  /** 1 to 64 printable ASCII characters; makes equal payments different. Unordered. */
+  /** 1 to 64 printable ASCII characters that distinguish otherwise equal transactions. Nonces have no order. */
   nonce: string;
-  /** The network that it is for; empty (with height 0) in the form of the earlier client, which only some networks admit. */
+  /** Empty, with a last height of 0, in the earlier client's format, which only some networks accept. */
   networkId: string;
   /** Last height at which it may be committed. */
   validUntilHeight: bigint;
 }
 
-/** Evidence carries neither key nor signature: both are empty there, and nowhere else. */
+/** The key and the signature are empty for evidence, and only for evidence. */
 export interface Transaction extends UnsignedTransaction {
   /** 32 bytes. */
   publicKey: Uint8Array;
@@ -43,9 +43,9 @@ const TRANSACTION: Format<typeof TransactionSchema> = {
 };
 
 /**
- * Reads a transaction and checks its form: everything but the signature itself and the state.
+ * Decodes a transaction and runs the stateless checks. It does not verify the signature.
  * @param inPlace as in decodeCanonical
- * @throws TX_* of errors.ts
+ * @throws TX_*
  */
 export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transaction {
   const wire = decodeCanonical(TRANSACTION, bytes, inPlace);
@@ -108,17 +108,17 @@ export function signedBytes(transaction: UnsignedTransaction): Uint8Array {
   return encodeCanonical(TransactionSchema, unsignedFields(transaction));
 }
 
-/** The same, of the bytes of a transaction that was decoded: what `signedBytes` would write again is in them. */
+/** Equal to `signedBytes`, but cut from a transaction's encoding instead of encoded again. */
 export function signedPart(bytes: Uint8Array): Uint8Array {
   return withoutField(bytes, SIGNATURE_TAG);
 }
 
-/** By what a transaction is known: SHA3-256 of its canonical bytes. */
+/** A transaction's ID: the SHA3-256 of its canonical bytes. */
 export function transactionHash(bytes: Uint8Array): Uint8Array {
   return sha3_256(bytes);
 }
 
-/** By what a replay is recognised: SHA3-256 of the signed bytes, the same however it is signed. */
+/** The key for replay protection: the SHA3-256 of the signed bytes, which does not depend on the signature. */
 export function replayKey(transaction: UnsignedTransaction): Uint8Array {
   return sha3_256(signedBytes(transaction));
 }
@@ -155,7 +155,7 @@ function checkUnsigned(transaction: UnsignedTransaction): void {
   );
 }
 
-/** Bound to a network and a last height, or to neither: half a binding protects nobody. */
+/** A transaction has both a network ID and a last height, or neither. One alone does not prevent replays. */
 function checkBinding({ networkId, validUntilHeight }: UnsignedTransaction): void {
   const unbound = networkId === '' && validUntilHeight === 0n;
   const bound = NETWORK_ID.test(networkId) && isUint64(validUntilHeight) && validUntilHeight > 0n;

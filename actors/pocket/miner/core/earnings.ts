@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** Sessions that are listed after they are settled; the sums have all of them. */
+/** The number of settled sessions that stay in the list. The totals include all of them. */
 const MAX_SETTLED = 500;
 
 const amount = z.string().regex(/^\d+$/);
@@ -13,23 +13,23 @@ const earningSchema = z.object({
   /** Relays in the log, and the sum of their compute units. */
   relays: z.int(),
   units: amount,
-  /** `proved`: it needed a proof, and has it. */
+  /** `proved`: a proof was required and is committed. */
   state: z.enum(['served', 'claimed', 'proved', 'paid', 'lost']),
-  /** uPOKT: what is claimed, and at last what the servicer got. */
+  /** uPOKT: the claimed amount, or the servicer's share once it is paid. */
   upokt: amount,
-  /** At the end of this block it is paid or not; null before it is claimed. */
+  /** The claim is settled at the end of this block. Null until it is claimed. */
   settle_height: z.string().nullable(),
-  /** True once its proof is drawn. */
+  /** True once the claim is selected for a proof. */
   proof_needed: z.boolean(),
-  /** Why it is lost, or what holds it up; empty: nothing. */
+  /** Why it is lost or delayed; empty otherwise. */
   reason: z.string(),
 });
-/** What one session with one application brings. */
+/** The earnings of one session with one application. */
 export type Earning = z.infer<typeof earningSchema>;
 
 const sumsSchema = z.object({ relays: z.int(), claimed: amount, paid: amount, lost: z.int() });
 export const earningsSchema = z.object({
-  /** Over all sessions that are settled. */
+  /** Totals over all settled sessions. */
   settled: sumsSchema,
   /** Oldest first. */
   sessions: z.array(earningSchema),
@@ -43,7 +43,7 @@ export function isSettled({ state }: Earning): boolean {
   return state === 'paid' || state === 'lost';
 }
 
-/** With a session that has just been settled added to the sums, and no more of them than are listed. @param claimed uPOKT */
+/** Adds a newly settled session to the totals, and trims the list. @param claimed uPOKT */
 export function withSettled({ settled, sessions }: Earnings, one: Earning, claimed: bigint): Earnings {
   const paid = one.state === 'paid';
   const excess = sessions.filter(isSettled).length - MAX_SETTLED;

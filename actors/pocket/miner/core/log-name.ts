@@ -3,12 +3,12 @@ import type { LogPlace } from '../protocol.ts';
 
 const NAME = /^(\d{1,20})-([0-9A-Za-z]{4})-([0-9a-f]{40})-([0-9a-f]{40})\.relays$/;
 
-/** File name of a log: all that a claim needs besides its relays. */
+/** The file name of a log. It encodes everything that a claim needs except the relays. */
 export function logName({ sessionHeight, service, application, servicer }: LogPlace): string {
   return `${sessionHeight}-${service}-${toHex(application)}-${toHex(servicer)}.relays`;
 }
 
-/** Null for a file that is no log. */
+/** Null if the file is not a relay log. */
 export function parseLogName(name: string): LogPlace | null {
   const [, height, service, application, servicer] = NAME.exec(name) ?? [];
   if (height === undefined) return null;

@@ -3,7 +3,7 @@ import type { NodeApi } from '../../../../http/node-api.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 
-/** What a refusal may say besides accepted: a former try got through. */
+/** Accepted now, already pending, or already committed. */
 const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
 
 const claimSchema = z.object({
@@ -16,7 +16,7 @@ const claimSchema = z.object({
   proved: z.boolean(),
   settle_height: z.int().transform(BigInt),
 });
-/** A claim that is not settled, as the node shows it. */
+/** An unsettled claim, as the node reports it. */
 export type OpenClaim = z.infer<typeof claimSchema>;
 
 const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int() });
@@ -29,7 +29,7 @@ const stakeSchema = z.object({ staked_amount: z.string().transform(BigInt) });
 const PAGE = 1_000;
 const MAX_SERVICERS = 1_000;
 
-/** What the miner asks of its node. All of it throws as NodeApi. */
+/** The miner's requests to its node. All methods throw the errors of NodeApi. */
 export class ChainApi {
   readonly #api: NodeApi;
   #networkId: string | undefined;
@@ -97,7 +97,7 @@ export class ChainApi {
     return (await orNull(answer, 'TX_NOT_FOUND'))?.height ?? null;
   }
 
-  /** Null: accepted; else why not. */
+  /** Returns null if the node accepts the transaction, and the reason otherwise. */
   async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
     const request = { raw_hex_bytes: toHex(transaction) };
     const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);

@@ -11,14 +11,16 @@ interface LoggedRelay extends ClaimedRelay {
   readonly record: Uint8Array;
 }
 
-/** Every relay counts in this version: nobody needs a secret for that. */
+/** Every relay counts in this version, so no secret is needed. */
 const NO_SECRET = new Uint8Array();
-/** By the first two bytes of their paths relays are found again without all of them in memory. */
+/**
+ * Relays are grouped by the first two bytes of their paths, so that one can be found without holding all in memory.
+ */
 const PLACES = 2 ** 16;
 
 /**
- * The trie of a claim, built in one go from the log: a million relays take some 250 MB of a kernel of their own, and as many
- * seconds as it would take minutes to keep the trie up to date relay by relay.
+ * The trie of a claim, built from the log in one pass. A million relays take about 250 MB in a separate kernel. Building
+ * it at once takes seconds, where updating it for each relay would take minutes.
  */
 export class ClaimTrie {
   readonly #log: RelayLog;
@@ -57,7 +59,7 @@ export class ClaimTrie {
     return this.#trie.sum;
   }
 
-  /** The record at a position of the compute units, and the way from it to the root. */
+  /** The record at a compute unit position, and its path to the root. */
   async show(position: bigint): Promise<Pick<MessageProof, 'record' | 'path'>> {
     let before = 0n;
     let place = 0;
@@ -78,7 +80,7 @@ export class ClaimTrie {
   }
 }
 
-/** A request that was served twice, because the servicer was killed in between, counts once. */
+/** A request that was served twice, before and after a crash, counts once. */
 function firstOnes(relays: readonly LoggedRelay[]): LoggedRelay[] {
   const seen = new Set<string>();
   return relays.filter(({ digest }) => {

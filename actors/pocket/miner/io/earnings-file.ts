@@ -4,7 +4,9 @@ import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { type Earnings, earningsSchema, NO_EARNINGS } from '../core/earnings.ts';
 
-/** What has come of relays, for people and for the next life. Written beside the work: relays wait for no disk here. */
+/**
+ * The earnings on disk, for operators and for the next start. Writes are asynchronous, so relays never wait for them.
+ */
 export class EarningsFile {
   readonly #path: string;
   #written = '';
@@ -14,7 +16,7 @@ export class EarningsFile {
     this.#path = path;
   }
 
-  /** Where the file is damaged, what is not settled is asked of the chain again; the sums begin anew. */
+  /** If the file is corrupt, the totals restart from zero and open claims are read from the chain again. */
   read(log: Logger): Earnings {
     try {
       return earningsSchema.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
@@ -29,7 +31,7 @@ export class EarningsFile {
     }
   }
 
-  /** A reader sees the former content or this one. Resolves when it is on the disk; writes one after the other. */
+  /** Replaces the file atomically. Writes are serialized, and each resolves once it is on disk. */
   write(earnings: Earnings): Promise<void> {
     const next = this.#writing.then(() => this.#replace(`${JSON.stringify(earnings, null, 1)}\n`));
     this.#writing = next.catch(() => undefined);

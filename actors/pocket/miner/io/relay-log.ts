@@ -7,16 +7,16 @@ import { decodeCountedRelay, MAX_RECORD_BYTES } from '../../chain/relays/counted
 import { decodeRelayMeta } from '../../chain/relays/relay.ts';
 import { MINER_ERRORS } from '../errors.ts';
 
-/** Before each record: its length and its CRC-32, which the runtime computes natively. */
+/** Each record is preceded by its length and its CRC-32, which the runtime computes natively. */
 const HEAD_BYTES = 8;
-/** Read at a time; between two the thread does other work. */
+/** Bytes per read. The thread does other work between reads. */
 const CHUNK_BYTES = 2 ** 20;
 
 const sync = promisify(fdatasync);
 
 /**
- * The relays of one claim, in a file that only grows. What `append` has returned for is with the operating system: it survives
- * this process, and a second later a loss of power, too.
+ * The relays of one claim, in an append-only file. When `append` returns, the operating system has the data, so it
+ * survives a crash of this process. After the next sync it also survives a power failure.
  */
 export class RelayLog {
   readonly path: string;
@@ -38,7 +38,7 @@ export class RelayLog {
     return new RelayLog(path, { bytes: 0, relays: 0, units: 0n });
   }
 
-  /** Opens what a former life has left; a tail that was torn is cut off: nobody was answered for it. */
+  /** Opens an existing log and truncates a torn last record. No response was sent for that record. */
   static async reopen(path: string): Promise<RelayLog> {
     const found = { bytes: 0, relays: 0, units: 0n };
     for await (const records of readRecords(path)) {
@@ -68,7 +68,7 @@ export class RelayLog {
       let written = 0;
       while (written < bytes.length) written += writeSync(this.#file, bytes, written);
     } catch (error) {
-      // Half a record would hide what comes after it.
+      // A partial record would hide all later ones.
       truncateSync(this.path, this.#bytes);
       throw new CodedError('RELAY_LOG_FAILED', `${MINER_ERRORS.RELAY_LOG_FAILED} ${toErrorRecord(error).message}`);
     }
@@ -78,14 +78,14 @@ export class RelayLog {
     this.#isDirty = true;
   }
 
-  /** Has the disk take what was written. */
+  /** Flushes the log to disk. */
   async sync(): Promise<void> {
     if (!this.#isDirty) return;
     this.#isDirty = false;
     await sync(this.#file);
   }
 
-  /** All records, some at a time, in their order. */
+  /** All records in order, in batches. */
   read(): AsyncGenerator<Uint8Array[]> {
     return readRecords(this.path);
   }
@@ -116,7 +116,7 @@ function framed(records: readonly Uint8Array[]): Buffer {
   return bytes;
 }
 
-/** Ends before the first record that is not whole. */
+/** Stops at the first incomplete record. */
 async function* readRecords(path: string): AsyncGenerator<Uint8Array[]> {
   const file = await open(path, 'r');
   try {

@@ -2,16 +2,16 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Actor, encodeActor, isActive } from '../../chain/state/actor.ts';
 import type { ChangeSet } from '../../persistence/protocol.ts';
 
-/** The staked actors of one type over a parent's: what is written is what is read next. By hex address. */
+/** A block's changes to the actors of one type, overlaid on the parent's state. Keyed by hex address. */
 export class ActorBook {
   readonly #parent: ReadonlyMap<string, Actor>;
   readonly #now: Map<string, Actor>;
   readonly #written = new Set<string>();
   #active: number;
-  /** Staked ones that the block has nothing to do with. */
+  /** The number of staked actors that the block did not read. */
   readonly #others: number;
 
-  /** @param staked how many there are in the parent's state, where not all of them are in the map */
+  /** @param staked the total in the parent's state, if the map holds only some of them */
   constructor(parent: ReadonlyMap<string, Actor>, staked = parent.size) {
     this.#parent = parent;
     this.#now = new Map(parent);
@@ -32,7 +32,7 @@ export class ActorBook {
     return this.#now.get(address);
   }
 
-  /** By ascending address, so that every node goes through them in one order. */
+  /** Ordered by address, so that all nodes iterate in the same order. */
   list(): Actor[] {
     return [...this.#now].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, actor]) => actor);
   }
@@ -45,14 +45,14 @@ export class ActorBook {
     this.#set(toHex(address), undefined);
   }
 
-  /** Without this one nobody would be left to decide the next height. */
+  /** True if this is the only active actor. */
   isLastActive(actor: Actor): boolean {
     return this.#active === 1 && isActive(actor);
   }
 
   /**
-   * The actors that differ from the parent's, and those that are gone, by ascending address.
-   * @param finish makes of one that differs what is kept
+   * The changed and the removed actors, ordered by address.
+   * @param finish maps a changed actor to the value to store
    */
   changes(
     finish: (actor: Actor, before: Actor | undefined) => Actor = (actor) => actor,

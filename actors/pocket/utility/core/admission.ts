@@ -10,10 +10,10 @@ import type { LedgerRules } from './rules.ts';
 import { requireOpenSlot } from './slots.ts';
 import type { StateView } from './view.ts';
 
-/** The state that a batch of admissions is judged by: read at a height, with the blocks since laid over it. */
+/** The committed state that a batch is validated against. RecentBlocks supplies the blocks after `height`. */
 export interface TipView extends Pick<StateView, 'accounts' | 'replayed' | 'validators'> {
   readonly height: bigint;
-  /** The next block, as it begins for relays; null where nobody has asked for them. */
+  /** The relay state at the start of the next block. Null if the batch has no claim or proof. */
   readonly relays: RelayBook | null;
 }
 
@@ -39,9 +39,10 @@ export function checkDuplicate(mempool: Mempool, prepared: Prepared): void {
 }
 
 /**
- * Takes a transaction into the mempool if the state allows it. Its terms and signature are checked by the caller.
- * What the journal held was accepted before: it waits for funds or for its end, as it would have without a restart.
- * @throws CodedError TX_COMMITTED, TX_DUPLICATE, MEMPOOL_FULL, SENDER_LIMIT, INSUFFICIENT_FUNDS, EVIDENCE_*, those of judge
+ * Adds a transaction to the mempool if the state allows it. The caller has done the stateless and signature checks. A
+ * journaled transaction was accepted before, so it waits for funds or expires as it would have without a restart.
+ * @throws CodedError TX_COMMITTED, TX_DUPLICATE, MEMPOOL_FULL, SENDER_LIMIT, INSUFFICIENT_FUNDS, EVIDENCE_*, claim and
+ * proof errors
  */
 export function admit(
   mempool: Mempool,
@@ -55,7 +56,7 @@ export function admit(
     throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
   }
   checkDuplicate(mempool, prepared);
-  // What the journal held was in its window when it was accepted: a later one is told by its last height.
+  // A journaled claim was in its window when it was accepted, and its last valid height expires it.
   if (prepared.claim !== null && !journaled) judge(tip.relays!, prepared, tip.height + 1n);
   requireOpenSlot(prepared, tip);
   const cost = costOf(prepared, rules);

@@ -1,7 +1,7 @@
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
 
-/** Balances over a parent's: what is written is what is read next. */
+/** A block's changes to balances, overlaid on the parent's state. */
 export class Balances {
   readonly #parent: ReadonlyMap<string, bigint>;
   readonly #written = new Map<string, bigint>();

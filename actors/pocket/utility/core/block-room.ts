@@ -1,25 +1,25 @@
-/** How long a block may take to build or to execute: all wait for the leader, and then the leader for them. */
+/** The target time to build or execute a block. A round pays it twice: once on the leader, once on the replicas. */
 const AIM_ms = 500;
-/** Fewer tell little of what one costs; and no busy machine proposes fewer. */
+/** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
 const LEAST = 100;
-/** Of the newest block in the average. */
+/** The weight of the newest block in the moving average. */
 const WEIGHT = 0.5;
 
 /**
- * How many transactions to propose: as many as this machine has lately got through in `AIM_ms`. Where it has too much to do, blocks
- * get smaller instead of late, and rounds do not time out.
+ * Limits a proposal to the transactions that this machine has recently processed in the target time. Under load, blocks
+ * get smaller instead of late, so rounds do not time out.
  */
 export class BlockRoom {
   #each_ms = 0;
 
-  /** A block with so many was built or executed. */
+  /** Records the time that a block took to build or execute. */
   note(transactions: number, took_ms: number): void {
     if (transactions < LEAST) return;
     const each_ms = took_ms / transactions;
     this.#each_ms = this.#each_ms === 0 ? each_ms : this.#each_ms + WEIGHT * (each_ms - this.#each_ms);
   }
 
-  /** @param most that are ever proposed */
+  /** @param most the configured maximum */
   transactions(most: number): number {
     if (this.#each_ms === 0) return most;
     return Math.min(most, Math.max(LEAST, Math.floor(AIM_ms / this.#each_ms)));

@@ -4,7 +4,7 @@ import type { Balances } from './balances.ts';
 import type { RelayBook } from './relays/relay-book.ts';
 import type { LedgerRules } from './rules.ts';
 
-/** The state inside a block: every step of it reads what the steps before have written. */
+/** The state during a block. Each step sees the writes of the steps before it. */
 export interface BlockState {
   readonly rules: LedgerRules;
   readonly height: bigint;
@@ -15,12 +15,12 @@ export interface BlockState {
   readonly relays: RelayBook | null;
 }
 
-/** The staked actors of a type. Whether it can be staked was found out before. */
+/** The actors of a type. The caller has checked that the type can be staked. */
 export function bookOf({ validators, relays }: BlockState, type: number): ActorBook {
   return type === ACTOR_VALIDATOR ? validators : relays!.actors.get(type)!;
 }
 
-/** Of all types that can be staked. */
+/** The actors of every type that can be staked. */
 export function booksOf({ validators, relays }: BlockState): ActorBook[] {
   return [validators, ...(relays?.actors.values() ?? [])];
 }

@@ -4,8 +4,8 @@ export const RESULT_OK = 0;
 export const RESULT_DUPLICATE = 35;
 
 /**
- * The number that a client sees for each reason of a refusal. Below 200 they are the earlier implementation's;
- * from 201 on they are ours. Numbers are never given a second meaning.
+ * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from
+ * 201 are Potoroo's. A code is never reused.
  */
 const RESULT_CODES: Readonly<Record<string, number>> = {
   TX_SIGNER_INVALID: 3,
@@ -66,7 +66,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   PROOF_INVALID: 242,
 };
 
-/** Result code and message of a refusal. Anything that is no refusal (a bug, a dead peer) is thrown again. */
+/** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */
 export function resultOf(error: unknown): { code: number; message: string } {
   const record: ErrorRecord = toErrorRecord(error);
   const code = RESULT_CODES[record.code];
@@ -74,7 +74,7 @@ export function resultOf(error: unknown): { code: number; message: string } {
   return { code, message: `${record.code}: ${record.message}` };
 }
 
-/** Refusals that may be different later: when there is room, or when the account has received something. */
+/** Rejections that may not recur once there is room or the account has received funds. */
 const TEMPORARY = new Set(
   ['TX_DUPLICATE', 'INSUFFICIENT_FUNDS', 'MEMPOOL_FULL', 'SENDER_LIMIT'].map((code) => RESULT_CODES[code]),
 );
@@ -90,7 +90,7 @@ const WORTHLESS = new Set(
     .map((name) => RESULT_CODES[name]),
 );
 
-/** True if the bytes of a transaction with this result show that it never was of any use: a node that looked at it passes none on. */
+/** True if the transaction's bytes alone make it invalid, so that no honest node forwards it. */
 export function isWorthless(code: number): boolean {
   return WORTHLESS.has(code);
 }

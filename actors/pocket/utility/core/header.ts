@@ -7,14 +7,14 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 import type { StateView } from './view.ts';
 
-/** What a header is judged by: its parent, and the validators of the parent's state. */
+/** What a header is validated against: its parent, and the validators in the parent's state. */
 export interface Parent extends Pick<StateView, 'validators'> {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly stateHash: Uint8Array;
 }
 
-/** What consensus asks a block for. */
+/** The parameters of a proposal, set by consensus. */
 export interface ProposalTerms {
   readonly parent: Uint8Array;
   readonly height: bigint;
@@ -64,7 +64,7 @@ export function checkProposal(terms: ProposalTerms, parent: Parent, rules: Ledge
   if (!isActive(terms.proposer, parent, rules)) refuse('the proposer is not an active validator');
 }
 
-/** As signersOf, of the certificate that a proposal is asked for with. @throws CodedError PROPOSAL_INVALID */
+/** The signers of the certificate in a proposal request. @throws CodedError PROPOSAL_INVALID */
 export function signersFor(terms: ProposalTerms): ReadonlySet<string> | null {
   try {
     return signersOf(terms.quorumCertificate);
@@ -77,7 +77,7 @@ function proposalInvalid({ height }: ProposalTerms, reason: string, options?: Er
   return new CodedError('PROPOSAL_INVALID', `Cannot build a block: ${reason}.`, { height }, options);
 }
 
-/** What can be checked before the parent is read. The body root was checked by the decoder. @throws BLOCK_INVALID */
+/** The checks that do not need the parent. The decoder has checked the body root. @throws BLOCK_INVALID */
 export function checkBlock(block: Block, encodedBytes: number, rules: LedgerRules): void {
   const { header, transactions } = block;
   const check = (ok: boolean, reason: string): void => requireBlock(header, ok, reason);
@@ -87,7 +87,7 @@ export function checkBlock(block: Block, encodedBytes: number, rules: LedgerRule
   check(header.networkId === rules.networkId, `it belongs to network ${header.networkId}`);
 }
 
-/** What the parent decides. @throws BLOCK_INVALID */
+/** The checks against the parent. @throws BLOCK_INVALID */
 export function checkSuccession(header: Header, parent: Parent, rules: LedgerRules): void {
   const check = (ok: boolean, reason: string): void => requireBlock(header, ok, reason);
   check(header.height === parent.height + 1n, `its parent has height ${parent.height}`);
@@ -96,7 +96,7 @@ export function checkSuccession(header: Header, parent: Parent, rules: LedgerRul
   check(isActive(header.proposerAddress, parent, rules), 'its proposer is not an active validator');
 }
 
-/** True for one of those that decide the height after the parent. */
+/** True for a member of the validator set of the height after the parent. */
 function isActive(address: Uint8Array, { validators }: Parent, { validatorLimit }: LedgerRules): boolean {
   const active = activeValidators(validators.values(), 'validator', validatorLimit);
   return active.some((validator) => equalBytes(validator.address, address));

@@ -25,30 +25,30 @@ import type { StateView } from './view.ts';
 const FEES = toHex(POOL_FEE_COLLECTOR);
 const DAO = toHex(POOL_DAO);
 
-/** What the ledger needs of a block before its transactions. */
+/** The header fields that the ledger needs. */
 export interface BlockTerms {
   readonly height: bigint;
   readonly proposer: Uint8Array;
-  /** Hex addresses in the certificate of the parent; null at height 1, whose parent nobody decided. */
+  /** Hex addresses in the parent's certificate. Null at height 1, because genesis has no certificate. */
   readonly parentSigners: ReadonlySet<string> | null;
 }
 
 /**
- * What the ledger needs of a block. The signatures in its transactions are verified by the caller: those of evidence by the keys
- * of the parent's validators.
+ * A block as the ledger sees it. The caller has verified all signatures, those in evidence against the keys in the
+ * parent's state.
  */
 export interface LedgerBlock extends BlockTerms {
   readonly transactions: readonly Prepared[];
 }
 
-/** A block in the making: its begin, transactions one after the other, its end. */
+/** A block in progress: the constructor begins it, transactions are applied in order, and `end` finishes it. */
 class BlockLedger {
   readonly #state: BlockState;
-  /** Those of the parent's state, by hex address: by their keys evidence was verified. */
+  /** The validators in the parent's state, by hex address. Evidence was verified against their keys. */
   readonly #verified: StateView['validators'];
-  /** Starts as the window's; grows by the block's own. */
+  /** The replay window, plus this block's transactions so far. */
   readonly #replayed: Set<string>;
-  /** What the transaction that was admitted last makes of a claim. */
+  /** The claim that results from the last admitted transaction. */
   #judged: Claim | null = null;
 
   constructor(view: StateView, rules: LedgerRules, { height, parentSigners }: BlockTerms) {
@@ -66,14 +66,14 @@ class BlockLedger {
     if (parentSigners !== null) countMissed(this.#state, view.voters, parentSigners);
   }
 
-  /** What the payer of a transaction has left at this point of the block. */
+  /** An account's balance at this point of the block. */
   balanceOf(address: string): bigint {
     return this.#state.accounts.get(address);
   }
 
   /**
-   * Checks whether a transaction may stand at this point of the block.
-   * @throws CodedError TX_*, EVIDENCE_*, those of judge, INSUFFICIENT_FUNDS (cannot pay the fee): a block with it is invalid
+   * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
+   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee)
    */
   admit(prepared: Prepared): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -84,7 +84,7 @@ class BlockLedger {
     const evidence = evidenceIn(prepared);
     if (evidence !== null) {
       const offender = toHex(evidence.address);
-      // Against who was staked in this very block, nobody has looked at the signatures.
+      // Evidence against a validator that staked in this block has not been verified.
       requirePunishable(this.#verified.has(offender) ? validators.get(offender) : undefined, evidence);
       return;
     }
@@ -100,7 +100,7 @@ class BlockLedger {
     this.#judged = prepared.claim === null ? null : judge(relays!, prepared, height);
   }
 
-  /** Applies an admitted transaction: the fee first, which is kept whatever happens next. */
+  /** Applies an admitted transaction. The fee is charged first and is kept even if the message fails. */
   apply(prepared: Prepared): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
     this.#replayed.add(prepared.replayHex);
@@ -137,8 +137,8 @@ class BlockLedger {
   }
 
   /**
-   * Ends the block: all fees collected go to the proposer (its percentage, truncated) and the DAO; stakes that are due are paid
-   * out; who was paused too long begins to leave.
+   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due claims, pays out due
+   * stakes, and unstakes actors that have been paused too long.
    */
   end(proposer: Uint8Array): ChangeSet {
     const { rules, accounts, pools, validators, relays } = this.#state;
@@ -165,7 +165,9 @@ class BlockLedger {
   }
 }
 
-/** What each message does. A handler throws before it writes anything: its code is the transaction's result. */
+/**
+ * The message handlers. A handler throws only before it writes, and its error code becomes the transaction's result.
+ */
 const HANDLERS: {
   readonly [T in Exclude<Message, ClaimPlace>['type']]: (
     state: BlockState,
@@ -198,8 +200,8 @@ function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void
 }
 
 /**
- * The ledger's one function: the state after a block and the result of each of its transactions.
- * @throws CodedError with the reason why the block is invalid; its data name the transaction
+ * The state transition: returns a block's state changes and the result of each transaction.
+ * @throws CodedError with the reason why the block is invalid
  */
 export function applyBlock(
   view: StateView,
@@ -257,7 +259,7 @@ export function selectTransactions(
   return { chosen, rejected };
 }
 
-/** Applies what may stand at this point of the block and can be paid in full; false for all else. */
+/** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
 function tryApply(ledger: BlockLedger, prepared: Prepared, rules: LedgerRules): boolean {
   if (ledger.balanceOf(prepared.sender) < costOf(prepared, rules)) return false;
   try {
@@ -271,8 +273,8 @@ function tryApply(ledger: BlockLedger, prepared: Prepared, rules: LedgerRules): 
 }
 
 /**
- * What a transaction takes from its sender, as far as its own bytes say: of the amount of an edited stake only the state knows
- * how much is new, so that its fee alone is counted.
+ * What a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because the increase
+ * depends on the state.
  */
 export function costOf({ transaction: { message } }: Prepared, rules: LedgerRules): bigint {
   const takes = message.type === 'utility.MessageSend' || message.type === 'utility.MessageStake';

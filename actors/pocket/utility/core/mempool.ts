@@ -4,14 +4,14 @@ import { type BlockLimits, BlockSpace } from './block-space.ts';
 import { evidenceIn, type Prepared } from './prepared.ts';
 import { claimSlotOf, type FilledSlots, hasSlot } from './slots.ts';
 
-/** What the mempool holds at most. Full means refusal: only what cannot be paid gives way to what comes later. */
+/** A full mempool refuses new transactions. Only unfunded ones are evicted. */
 export interface MempoolLimits {
   readonly max_transactions: number;
   readonly max_bytes: number;
   readonly max_per_sender: number;
 }
 
-/** Where it is fuller than this, what waits for funds gives way, until it is as empty as that. */
+/** Above CROWDED, unfunded transactions are evicted until the mempool is down to ROOMY. */
 const CROWDED = 0.9;
 const ROOMY = 0.75;
 /** A validator can sign evidence against itself for every height of the evidence age; one piece is enough to pause it. */
@@ -19,30 +19,30 @@ const MAX_EVIDENCE_PER_OFFENDER = 16;
 
 interface Entry {
   readonly prepared: Prepared;
-  /** What it takes from its sender: amount and fee. */
+  /** Amount plus fee. */
   readonly cost: bigint;
-  /** True once it is in the journal of this node, so that its sender may be told so. */
+  /** True once it is in this node's journal. Only then is the client told that it is accepted. */
   journaled: boolean;
   readonly account: Sender;
 }
 
 interface Sender {
   readonly entries: Set<string>;
-  /** Of its entries those that have room of their own. */
+  /** How many of its entries are claims or proofs, which do not count against the limits. */
   claims: number;
   /** Sum of the costs of its entries. */
   pending: bigint;
-  /** At the tip, as far as it is known. */
+  /** The last known committed balance. */
   balance: bigint;
 }
 
-/** A transaction that left for good; the journal may forget it. */
+/** A transaction that was removed and can be deleted from the journal. */
 export interface Dropped {
   readonly hash: Uint8Array;
   readonly journaled: boolean;
 }
 
-/** Accepted transactions in order of arrival. Pure: it knows no clock and no peer. */
+/** Accepted transactions in order of arrival. It has no clock and does no I/O. */
 export class Mempool {
   readonly #limits: MempoolLimits;
   /** By hex hash; a Map iterates in order of insertion, which is the order of arrival. */
@@ -51,10 +51,10 @@ export class Mempool {
   readonly #senders = new Map<string, Sender>();
   /** Hex hashes of the evidence by offender. It goes ahead of everything. */
   readonly #evidence = new Map<string, Set<string>>();
-  /** Hex hashes of claims and proofs by what they are about: they follow, and have room of their own. */
+  /** Hex hashes of claims and proofs by slot. They follow the evidence and do not count against the limits. */
   readonly #claims = new Map<string, string>();
   #claimBytes = 0;
-  /** Hex hashes by last valid height, so that a new height costs what it expires. Height 0 never expires. */
+  /** Hex hashes by last valid height, so that expiry does not scan the mempool. Height 0 never expires. */
   readonly #byLastHeight = new Map<bigint, Set<string>>();
   #bytes = 0;
 
@@ -80,7 +80,7 @@ export class Mempool {
     return this.#entries.get(hash)?.prepared;
   }
 
-  /** Hex hash of the transaction that is signed over the same bytes. */
+  /** The hex hash of the pending transaction with this replay key. */
   sameAs(replayKey: string): string | undefined {
     return this.#byReplayKey.get(replayKey);
   }
@@ -100,9 +100,9 @@ export class Mempool {
   }
 
   /**
-   * Checks the bounds. A full mempool keeps nobody from being punished: of evidence there is one piece an offender and height, and
-   * MAX_EVIDENCE_PER_OFFENDER in all. Nor does it keep servicers from being paid: there is
-   * one claim and one proof a seat in a session.
+   * Checks the limits. A full mempool must not block slashing or payment for relays, so these have their own: one piece
+   * of evidence per offender and height, up to MAX_EVIDENCE_PER_OFFENDER, and one claim and one proof per seat in a
+   * session.
    * @throws CodedError MEMPOOL_FULL, SENDER_LIMIT
    */
   checkRoom(prepared: Prepared): void {
@@ -149,8 +149,8 @@ export class Mempool {
   }
 
   /**
-   * Adds a transaction that was checked: room, duplicates, funds.
-   * @param balance of its sender at the tip
+   * Adds a transaction. The caller has checked limits, duplicates and funds.
+   * @param balance the sender's committed balance
    */
   add(prepared: Prepared, cost: bigint, balance: bigint, journaled: boolean): void {
     const { hashHex, replayHex, sender, transaction, bytes } = prepared;
@@ -172,7 +172,7 @@ export class Mempool {
     addTo(this.#byLastHeight, transaction.validUntilHeight, hashHex);
   }
 
-  /** Removes what is committed, also where what stands in the block carries another signature. */
+  /** Removes a committed transaction, even if the block has it with a different signature. */
   removeCommitted(replayKey: string): Dropped | undefined {
     const hash = this.#byReplayKey.get(replayKey);
     return hash === undefined ? undefined : this.#remove(hash);
@@ -194,7 +194,7 @@ export class Mempool {
     return hashes.flatMap((hash) => (this.#entries.has(hash) ? this.#remove(hash) : []));
   }
 
-  /** Drops what may not stand in a block of this height any more. */
+  /** Drops transactions whose last valid height is below `nextHeight`. */
   expire(nextHeight: bigint): Dropped[] {
     const dropped: Dropped[] = [];
     for (const [last, hashes] of this.#byLastHeight) {
@@ -205,14 +205,14 @@ export class Mempool {
   }
 
   /**
-   * Takes note of what a sender has at the tip, and drops those of its transactions, the latest, whose fees it cannot pay beside
-   * those before them: no block can hold them. What it has the fees for waits for the amount.
+   * Records a sender's committed balance, and drops its newest transactions if it cannot pay all their fees.
+   * Transactions whose fees are covered stay and wait for funds.
    */
   dropUnpayable(sender: string, balance: bigint, feeOf: (prepared: Prepared) => bigint): Dropped[] {
     const account = this.#senders.get(sender);
     if (account === undefined) return [];
     account.balance = balance;
-    // Their costs have the fees in them.
+    // Costs include fees.
     if (account.pending <= balance) return [];
     let left = balance;
     const dropped: Dropped[] = [];
@@ -225,8 +225,9 @@ export class Mempool {
   }
 
   /**
-   * Where there is hardly any room, drops what no block holds because its sender has the fees only: the latest, of those who have most
-   * here first. So nobody keeps others out with payments that he cannot make, and who waits for an income loses them only then.
+   * If the mempool is nearly full, drops transactions whose senders can pay only the fee: the newest first, starting
+   * with the sender that has the most. Unfunded transfers therefore cannot keep others out, but are kept while there is
+   * room.
    */
   dropUnfunded(): Dropped[] {
     const dropped: Dropped[] = [];
@@ -256,7 +257,7 @@ export class Mempool {
     return Math.max(transactions / max_transactions, bytes / max_bytes);
   }
 
-  /** What shares the bounded room: all but claims and proofs. */
+  /** What counts against the limits: everything except claims and proofs. */
   get #shared(): { transactions: number; bytes: number } {
     return { transactions: this.#entries.size - this.#claims.size, bytes: this.#bytes - this.#claimBytes };
   }

@@ -20,7 +20,7 @@ import {
 } from '../../chain/transactions/transaction.ts';
 import { isPool, type LedgerRules, relaysAt, stakeableAt } from './rules.ts';
 
-/** A transaction with all that is computed from its bytes alone. */
+/** A decoded transaction, with everything that can be derived from its bytes. */
 export interface Prepared {
   readonly bytes: Uint8Array;
   readonly transaction: Transaction;
@@ -30,20 +30,17 @@ export interface Prepared {
   readonly replayHex: string;
   /** Who signs and pays, 20 bytes; null for evidence. */
   readonly payer: Uint8Array | null;
-  /** False where the public key is another's than the payer's. */
+  /** False if the public key does not belong to the payer. */
   readonly isPayersKey: boolean;
-  /**
-   * On whose account the mempool keeps it: the hex address of the payer. Evidence, for which nobody pays, is kept by offender and
-   * height.
-   */
+  /** The mempool's accounting key: the payer's hex address or, for evidence, the offender and height. */
   readonly sender: string;
   /** Hex key of the claim that it makes or proves. */
   readonly claim: string | null;
-  /** What was found of its signature, or of what it proves; null until somebody has looked. */
+  /** The cached result of verifying its signature or its evidence. Null until it is verified. */
   isValid: boolean | null;
 }
 
-/** Decodes a transaction, in the bytes that it keeps, and checks its form. @throws CodedError TX_* of chain */
+/** Decodes and checks a transaction. The result keeps a reference to `bytes`. @throws CodedError TX_* */
 export function prepare(bytes: Uint8Array, hash = transactionHash(bytes)): Prepared {
   const transaction = decodeTransaction(bytes, true);
   const replayKey = sha3_256(signedPart(bytes));
@@ -63,12 +60,12 @@ export function prepare(bytes: Uint8Array, hash = transactionHash(bytes)): Prepa
   };
 }
 
-/** The evidence that a transaction carries; null for all that are signed and paid. */
+/** The evidence in a transaction, or null for other message types. */
 export function evidenceIn({ transaction: { message } }: Prepared): Evidence | null {
   return message.type === 'utility.MessageDoubleSign' ? message : null;
 }
 
-/** Who pays for these, by sender. */
+/** The paying addresses of these transactions, keyed by `sender`. */
 export function payersOf(transactions: readonly Prepared[]): Map<string, Uint8Array> {
   const payers = new Map<string, Uint8Array>();
   for (const { sender, payer } of transactions) if (payer !== null) payers.set(sender, payer);
@@ -85,8 +82,8 @@ function senderOf(message: Message): string {
 }
 
 /**
- * Checks all that depends neither on the state nor on the signature.
- * @param height of the block that the transaction would be in
+ * The checks that need neither the state nor the signature.
+ * @param height of the block that would contain the transaction
  * @throws CodedError TX_*, EVIDENCE_TERMS
  */
 export function checkTerms(prepared: Prepared, rules: LedgerRules, height: bigint): void {
@@ -145,7 +142,10 @@ function checkStakeTerms(
   });
 }
 
-/** One piece of evidence has one encoding, and nobody is punished for a height to come: it would cover those before it. */
+/**
+ * The last valid height is fixed so that evidence has one encoding. Slashing for a future height would excuse all
+ * earlier offences.
+ */
 function checkEvidenceTerms({ first }: Evidence, validUntil: bigint, rules: LedgerRules, height: bigint): void {
   const last = first.height + rules.maxEvidenceAge;
   if (validUntil === last && first.height <= height) return;

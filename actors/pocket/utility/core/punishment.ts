@@ -7,9 +7,9 @@ import { stakingRules } from './rules.ts';
 import { beginUnstaking } from './staking.ts';
 
 /**
- * The begin of a block: of those that decided the parent and are active still, who did not sign its certificate has missed one
- * more in a row. Only what is in the header counts, so that all nodes count alike.
- * @param voters hex addresses of those that decided the parent
+ * Runs at the start of a block. A still-active validator of the parent's set that is not in the parent's certificate has
+ * missed one more block. Only the header's certificate counts, so all nodes agree.
+ * @param voters hex addresses of the parent's validator set
  * @param signers hex addresses in its certificate
  */
 export function countMissed(state: BlockState, voters: readonly string[], signers: ReadonlySet<string>): void {
@@ -17,7 +17,7 @@ export function countMissed(state: BlockState, voters: readonly string[], signer
     const actor = state.validators.get(address);
     if (actor === undefined || !isActive(actor)) continue;
     if (!signers.has(address)) miss(state, actor);
-    // A row is written for a change only: an honest network writes none.
+    // Write only on a change, so that a healthy network writes no rows.
     else if (actor.missedBlocks > 0n) state.validators.put({ ...actor, missedBlocks: 0n });
   }
 }
@@ -32,8 +32,8 @@ function miss(state: BlockState, actor: Actor): void {
 }
 
 /**
- * May this evidence stand in a block of this height? Its signatures are verified by the caller.
- * @param offender the validator in the state, undefined where there is none
+ * Checks that the offender can be slashed for this evidence. The caller verifies the signatures.
+ * @param offender the validator in the state, if any
  * @throws EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED
  */
 export function requirePunishable(offender: Actor | undefined, { first, address }: Evidence): void {
@@ -49,21 +49,21 @@ export function requirePunishable(offender: Actor | undefined, { first, address 
   );
 }
 
-/** Punishes for evidence that requirePunishable let pass. Who is paused or leaving loses a part of the stake all the same. */
+/** Slashes for evidence that passed requirePunishable. Paused and unstaking validators are slashed too. */
 export function punishDoubleSign(state: BlockState, { first, address }: Evidence): void {
   const offender = state.validators.get(toHex(address))!;
   punish(state, { ...offender, punishedHeight: first.height }, state.rules.doubleSignBurnPercentage);
 }
 
 /**
- * Burns, pauses, and sends away who has less than the minimum then. The last active validator goes on: a network that nobody
- * decides for would punish everyone.
+ * Burns part of the stake, pauses the validator, and unstakes it if it falls below the minimum. The last active
+ * validator is neither paused nor unstaked, because the chain would halt.
  */
 function punish(state: BlockState, actor: Actor, percentage: bigint): void {
   const { pool, minimumStake } = stakingRules(state.rules, actor.type);
   const isLast = state.validators.isLastActive(actor);
   const share = (actor.stakedAmount * percentage) / 100n;
-  // Of the last one something is left: where stakes are votes, it keeps one.
+  // The last validator keeps at least 1 uPOKT, so that it has voting power when votes are weighted by stake.
   const burned = isLast && share > 0n && share === actor.stakedAmount ? share - 1n : share;
   const stakedAmount = actor.stakedAmount - burned;
   state.pools.add(pool, -burned);

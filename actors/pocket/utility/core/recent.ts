@@ -2,8 +2,8 @@ import { amountsByAddress } from '../../chain/state/account.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
 
 /**
- * Blocks remembered: an answer of persistence is at most some hundred ms old when it is used, and a node that catches
- * up commits 16 at a time.
+ * A reply from persistence is at most a few hundred ms old when it is used, and a syncing node commits 16 blocks at a
+ * time.
  */
 const RECENT_BLOCKS = 32;
 
@@ -14,8 +14,8 @@ interface RecentBlock {
 }
 
 /**
- * The last committed blocks. A transaction may be committed between the moment persistence is asked about it
- * and the moment the answer is used; these blocks are laid over the answer.
+ * The last committed blocks. A block can be committed between a read from persistence and the use of its result, so
+ * these are overlaid on the result.
  */
 export class RecentBlocks {
   readonly #blocks: RecentBlock[] = [];
@@ -29,7 +29,7 @@ export class RecentBlocks {
     if (this.#blocks.length > RECENT_BLOCKS) this.#blocks.shift();
   }
 
-  /** No answer is to come that is older than this height. */
+  /** Call when no outstanding read is older than this height. */
   forgetUpTo(height: bigint): void {
     while (this.#blocks.length > 0 && this.#blocks[0]!.height <= height) this.#blocks.shift();
   }

@@ -15,8 +15,8 @@ import { type BlockState, bookOf, booksOf } from './block-state.ts';
 import { type StakingRules, stakingRules } from './rules.ts';
 
 /**
- * What the messages of staked actors do (spec 5.2). Each checks everything before it writes anything: what it throws is the
- * result of a transaction whose fee is kept.
+ * The handlers of staking messages. Each does all its checks before it writes. An error becomes the transaction's
+ * result, and the fee is kept.
  */
 
 /** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL */
@@ -86,13 +86,13 @@ export function unpause(state: BlockState, message: MessageUnpause): void {
   bookOf(state, actor.type).put({ ...actor, pausedHeight: NO_HEIGHT, missedBlocks: 0n });
 }
 
-/** From the next height on the actor has no part in anything; its stake is paid out at the end of the stated height. */
+/** The actor is inactive from the next height. Its stake is paid out at the end of `unstakingHeight`. */
 export function beginUnstaking(state: BlockState, actor: Actor): void {
   const { unstakingBlocks } = stakingRules(state.rules, actor.type);
   bookOf(state, actor.type).put({ ...actor, unstakingHeight: state.height + unstakingBlocks });
 }
 
-/** The end of a block, for those that leave: stakes that are due go to their outputs. */
+/** At the end of a block, pays due stakes to their output addresses. */
 export function payOut(state: BlockState): void {
   for (const book of booksOf(state)) {
     for (const actor of dueActors(book.list(), state.height)) {
@@ -104,12 +104,12 @@ export function payOut(state: BlockState): void {
   }
 }
 
-/** Those whose stake is paid out at the end of this height. */
+/** The actors whose stakes are paid out at the end of this height. */
 export function dueActors(actors: Iterable<Actor>, height: bigint): Actor[] {
   return [...actors].filter(({ unstakingHeight }) => unstakingHeight !== NO_HEIGHT && unstakingHeight <= height);
 }
 
-/** The end of a block, for those that were paused too long: they begin to leave, once. */
+/** At the end of a block, unstakes the actors that have been paused too long. */
 export function retirePaused(state: BlockState): void {
   for (const actor of booksOf(state).flatMap((book) => book.list())) {
     const { pausedHeight, unstakingHeight } = actor;
@@ -127,7 +127,7 @@ function mine(state: BlockState, message: { actorType: number; address: Uint8Arr
   );
 }
 
-/** The actor that a message is about, if its signer may speak for it. @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID */
+/** Returns the actor if the signer is its operator or output address. @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID */
 export function actorOf(book: ActorBook, key: ActorKey, signer: Uint8Array): Actor {
   const actor = book.get(toHex(key.address));
   if (actor === undefined) throw refuse('ACTOR_UNKNOWN', key, 'is not staked');
@@ -141,7 +141,7 @@ export function requireStaying(actor: Actor): void {
   throw refuse('ACTOR_STATUS', actor, `is unstaking. Its stake will be paid out at height ${actor.unstakingHeight}`);
 }
 
-/** A block that leaves nobody to decide the next one would be the last. @throws LAST_VALIDATOR */
+/** The chain would halt without an active validator. @throws LAST_VALIDATOR */
 function requireOthers(state: BlockState, actor: Actor): void {
   if (actor.type !== ACTOR_VALIDATOR || !state.validators.isLastActive(actor)) return;
   throw refuse('LAST_VALIDATOR', actor, 'is the last active validator. The chain would halt without it');

@@ -21,24 +21,24 @@ const POOLS_OF_RELAYS = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_PROPOSER_REWA
 export interface StateView {
   readonly accounts: ReadonlyMap<string, bigint>;
   readonly pools: ReadonlyMap<string, bigint>;
-  /** Hex replay keys that were committed and are remembered. */
+  /** Hex replay keys that are in the replay window. */
   readonly replayed: ReadonlySet<string>;
-  /** All of the state, whatever their status, by hex address. */
+  /** All staked validators, whatever their status, by hex address. */
   readonly validators: ReadonlyMap<string, Actor>;
-  /** Hex addresses of those that decided the parent itself, ascending. */
+  /** Hex addresses of the parent's validator set, ascending. */
   readonly voters: readonly string[];
   /** Null before relays begin. */
   readonly relays: RelayView | null;
 }
 
-/** The keys that applying a block reads, beside the accounts that its end pays stakes out to. */
+/** The keys that a block reads, apart from the accounts that receive payouts at its end. */
 export interface TouchedKeys {
   readonly accounts: Uint8Array[];
   readonly pools: Uint8Array[];
   readonly replayKeys: HashList;
 }
 
-/** @param withRelays false before they begin */
+/** @param withRelays false until relays are enabled */
 export function touchedKeys(transactions: readonly Prepared[], proposer: Uint8Array, withRelays = false): TouchedKeys {
   const accounts = new Map([[toHex(proposer), proposer]]);
   for (const { sender, payer, transaction } of transactions) {

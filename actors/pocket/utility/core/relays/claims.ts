@@ -19,19 +19,16 @@ import { actorOf } from '../staking.ts';
 import type { RelayBook } from './relay-book.ts';
 import { reserve } from './settlement.ts';
 
-/**
- * Claims and proofs are judged before they may stand in a block, as evidence is: one that fails makes its block invalid. So a block
- * has no room for those that nothing would come of.
- */
+/** Like evidence, an invalid claim or proof makes its block invalid, so failing ones cannot use up a block's quota. */
 
 const EVERY_RELAY_COUNTS = { target: null, secret: new Uint8Array(), minUnits: 1n } as const;
 
-/** Records that were looked at, by the session that they were to be of: two signatures each. */
+/** Caches verified records with the session that they were verified for. Each costs two signature checks. */
 const verified = new WeakMap<Prepared, { readonly session: string; readonly shown: VerifiedRecord }>();
 
 /**
- * What a transaction makes of a claim, if it may stand in a block of this height.
- * @throws CLAIMS_TOO_MANY, and as judgeClaim and judgeProof
+ * Validates a claim or proof for a block at this height, and returns the resulting claim.
+ * @throws CLAIMS_TOO_MANY, and the errors of judgeClaim and judgeProof
  */
 export function judge(book: RelayBook, prepared: Prepared, height: bigint): Claim {
   const { message, validUntilHeight } = prepared.transaction;
@@ -44,7 +41,7 @@ export function judge(book: RelayBook, prepared: Prepared, height: bigint): Clai
   return { ...judgeProof(book, key, prepared, message as MessageProof, height), proved: true };
 }
 
-/** @param claim what `judge` has made of it */
+/** @param claim the result of validating the message */
 export function applyJudged(state: BlockState, message: MessageClaim | MessageProof, claim: Claim): void {
   const isNew = message.type === 'utility.MessageClaim';
   if (isNew) reserve(state, claim);
@@ -52,8 +49,8 @@ export function applyJudged(state: BlockState, message: MessageClaim | MessagePr
 }
 
 /**
- * The claim as the state keeps it.
- * @param key hex, of the claim
+ * Validates a claim and returns its state value.
+ * @param key the claim's hex key
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, NOT_IN_SESSION, CLAIM_ROOT, CLAIM_EXISTS
  */
 function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height: bigint, until: bigint): Claim {
@@ -86,7 +83,7 @@ function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height:
 }
 
 /**
- * The claim that a proof is for, if it proves it.
+ * Validates a proof and returns the claim that it proves.
  * @throws CLAIM_UNKNOWN, PROOF_NOT_NEEDED, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, PROOF_INVALID
  */
 function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: MessageProof, height: bigint): Claim {
@@ -123,7 +120,10 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
   throw new CodedError('PROOF_INVALID', 'the record is not the selected relay of the claim', { key });
 }
 
-/** Verifies the record of a proof ahead of `judge`, which says what is wrong with it. False where there is none to look at. */
+/**
+ * Verifies and caches a proof's record ahead of validation, which reports any error. Returns false if there was nothing
+ * to verify.
+ */
 export function lookAtRecord(book: RelayBook, prepared: Prepared): boolean {
   const { message } = prepared.transaction;
   if (message.type !== 'utility.MessageProof') return false;
@@ -139,7 +139,7 @@ export function lookAtRecord(book: RelayBook, prepared: Prepared): boolean {
   return true;
 }
 
-/** What the record shows by itself; looked at once for a session. */
+/** Verifies a record once per session. */
 function recordOf(
   prepared: Prepared,
   { record }: MessageProof,
@@ -158,7 +158,7 @@ function recordOf(
   return shown;
 }
 
-/** Terms are of the sessions before: what this block has written comes after them. */
+/** Reads the parent's state, because this block's writes do not affect past sessions. */
 function applicationBefore(book: RelayBook, address: Uint8Array): Actor {
   return book.actors.get(ACTOR_APP)!.before(toHex(address))!;
 }
@@ -176,7 +176,7 @@ function requireRoom(taken: number, most: number): void {
   throw new CodedError('CLAIMS_TOO_MANY', `a block holds at most ${most} claims or proofs`, { most });
 }
 
-/** The transaction must end within the window, too, or it would fail in a later block. */
+/** The transaction must also expire within the window, or it would stay pending after it has become invalid. */
 function requireWindow(
   what: string,
   { from, to }: { readonly from: bigint; readonly to: bigint },

@@ -5,7 +5,10 @@ import type { MessageDelegate, MessageUndelegate } from '../../../chain/transact
 import { type BlockState, bookOf } from '../block-state.ts';
 import { actorOf, requireStaying } from '../staking.ts';
 
-/** Lets a gateway sign for an application in the sessions that begin from now on. @throws GATEWAYS_TOO_MANY, and as undelegate */
+/**
+ * Lets a gateway sign for an application from the next session on.
+ * @throws GATEWAYS_TOO_MANY, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID
+ */
 export function delegate(state: BlockState, message: MessageDelegate): void {
   const application = mine(state, message);
   const others = without(application, message.gateway);

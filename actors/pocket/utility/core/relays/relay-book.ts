@@ -8,17 +8,17 @@ import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chai
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import { ActorBook } from '../actor-book.ts';
 
-/** What the parent's state says of relays, for what a block touches and has to do. */
+/** The part of the parent's relay state that a block needs. */
 export interface RelayView {
-  /** By type and hex address: those that the block has to do with. */
+  /** The actors that the block touches, by type and hex address. */
   readonly actors: ReadonlyMap<number, ReadonlyMap<string, Actor>>;
   /** How many are staked, by type. */
   readonly staked: ReadonlyMap<number, number>;
-  /** All that are not settled, ascending. */
+  /** All open sessions, oldest first. */
   readonly sessions: readonly SessionStart[];
   /** By hex key. */
   readonly claims: ReadonlyMap<string, Claim>;
-  /** By hex key of a claim: servicers in its session, if its servicer is one of them, else 0. */
+  /** By hex claim key: the number of servicers in the session, or 0 if the claimant has no seat. */
   readonly seats: ReadonlyMap<string, number>;
   /** Of the parent. */
   readonly blockHash: Uint8Array;
@@ -26,7 +26,7 @@ export interface RelayView {
 
 const NOBODY: Omit<Term, 'until'> = { chains: [], stake: 0n, gateways: [] };
 
-/** Sessions, claims and the actors of relays inside a block: what is written is what is read next. */
+/** A block's changes to sessions, claims, applications and servicers, overlaid on the parent's state. */
 export class RelayBook {
   readonly rules: RelayRules;
   readonly actors: ReadonlyMap<number, ActorBook>;
@@ -39,7 +39,7 @@ export class RelayBook {
   claimsTaken = 0;
   proofsTaken = 0;
 
-  /** Begins the block: it may start a session, and its parent may draw the proofs of another. */
+  /** Begins the block. It may start a session, and the parent's hash may become another session's proof seed. */
   constructor(view: RelayView, rules: RelayRules, height: bigint) {
     this.rules = rules;
     this.#view = view;
@@ -65,7 +65,7 @@ export class RelayBook {
     return sessionWindows(session, this.rules.offsets);
   }
 
-  /** Servicers in the session of a claim, if its servicer is one of them, else 0. */
+  /** The number of servicers in a claim's session, or 0 if the claimant has no seat. */
   seats(claimKey: string): number {
     return this.#view.seats.get(claimKey) ?? 0;
   }
@@ -74,7 +74,7 @@ export class RelayBook {
     return this.#claims.get(key);
   }
 
-  /** @param isNew false for one that was proved */
+  /** @param isNew true for a claim, false for a proof */
   take(claim: Claim, isNew: boolean): void {
     const key = toHex(claimKey(claim));
     this.#writtenClaims.add(key);
@@ -83,7 +83,7 @@ export class RelayBook {
     else this.proofsTaken++;
   }
 
-  /** Takes out the claims that are settled at the end of this height, by ascending key. */
+  /** Removes and returns the claims that settle at the end of this height, ordered by key. */
   takeDue(height: bigint): Claim[] {
     const due = [...this.#claims].filter(([, { settleHeight }]) => settleHeight <= height);
     return due
@@ -95,7 +95,7 @@ export class RelayBook {
       });
   }
 
-  /** Forgets the sessions that have seen their last settlement. */
+  /** Removes the sessions whose last settlement height is reached. */
   dropSettled(height: bigint): void {
     for (const session of [...this.#sessions.values()]) {
       if (this.windowsOf(session).lastSettlement > height) continue;
@@ -104,7 +104,7 @@ export class RelayBook {
     }
   }
 
-  /** What the block leaves of all this, each list by ascending key. */
+  /** The block's changes, each list ordered by key. */
   changes(): Pick<ChangeSet, 'actors' | 'removedActors' | 'values'> {
     const changed = [...this.actors.values()].map((book) =>
       book.changes((actor, before) => this.#withTerm(actor, before)),
@@ -117,8 +117,8 @@ export class RelayBook {
   }
 
   /**
-   * Before its first change in a session an actor keeps what it was when that began: claims on it are judged by that. What no
-   * session needs any more goes.
+   * On an actor's first change in a session, saves its previous values as a term, against which that session's claims
+   * are validated. Drops the terms that no open session needs.
    */
   #withTerm(actor: Actor, before: Actor | undefined): Actor {
     const heights = [...this.#sessions.keys()].sort((a, b) => (a < b ? -1 : 1));

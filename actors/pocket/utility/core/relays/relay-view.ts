@@ -10,7 +10,7 @@ import type { RelayView } from './relay-book.ts';
 
 const TYPES = [ACTOR_APP, ACTOR_SERVICER];
 
-/** What a block of these transactions asks of its parent's state, beside balances and validators. */
+/** The relay state that a block with these transactions must read. */
 export function relayRequest(
   transactions: readonly Prepared[],
   { staking }: LedgerRules,
@@ -43,7 +43,7 @@ export function relayView({ claims: asked }: RelayRequest, answer: RelayAnswer):
   };
 }
 
-/** Those that a message is about. */
+/** The actors that a message refers to. */
 function actorsOf(message: Message): ActorKey[] {
   switch (message.type) {
     case 'utility.MessageSend':

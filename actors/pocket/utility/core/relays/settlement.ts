@@ -16,15 +16,15 @@ import type { RelayBook } from './relay-book.ts';
 const [APP_STAKES, SERVICER_STAKES] = [toHex(POOL_APP_STAKE), toHex(POOL_SERVICER_STAKE)];
 const [DAO, REWARDS] = [toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
 
-/** A stake that was spent or burned may fall below the minimum: its actor leaves at this part of it. */
+/** Claims and fines can take a stake below the minimum. The actor is unstaked below the minimum divided by this. */
 const LEAST_PART = 10n;
 
-/** Puts the amount of a claim aside: it stays in the pool of the stakes until the claim is settled. */
+/** Deducts a claim's amount from the application's stake. It stays in the stake pool until the claim is settled. */
 export function reserve(state: BlockState, { application, amount }: Claim): void {
   lowerStake(state, partyOf(state, ACTOR_APP, application), amount);
 }
 
-/** What the first block with relays adds to the parameters of a network that is older than them. */
+/** The parameters that the first block with relays adds to an older network. */
 export function paramChanges({ rules, height }: BlockState): ValueChange[] {
   if (height !== rules.relays?.from) return [];
   return rules.relayParams.map(([name, value]) => ({
@@ -34,14 +34,14 @@ export function paramChanges({ rules, height }: BlockState): ValueChange[] {
   }));
 }
 
-/** The end of a block: every proposer gets a part of what relays have earned for proposers. */
+/** At the end of a block, pays the proposer its share of the reward pool. */
 export function rewardProposer(state: BlockState, { rules }: RelayBook, proposer: string): void {
   const reward = state.pools.get(REWARDS) / rules.blocksPerSession;
   state.pools.add(REWARDS, -reward);
   state.accounts.add(proposer, reward);
 }
 
-/** The end of a block: claims whose time has come are paid, or not. */
+/** At the end of a block, settles the claims that are due. */
 export function settleClaims(state: BlockState, book: RelayBook): void {
   for (const claim of book.takeDue(state.height)) settle(state, book, claim);
   book.dropSettled(state.height);
@@ -58,12 +58,12 @@ function settle(state: BlockState, book: RelayBook, claim: Claim): void {
     state.pools.add(SERVICER_STAKES, -burned);
     lowerStake(state, servicer, burned);
   } else if (!isNeeded && servicer.stakedAmount < fine) {
-    // Who could not pay for a false claim is not paid for one that nobody looked at.
+    // An unproved claim is paid only if the servicer could have paid the fine for a false one.
     giveBack(state, claim);
   } else {
     const { dao, proposer, owner, servicer: earned } = sharesOf(claim.amount);
     state.pools.add(APP_STAKES, -claim.amount);
-    // A service has no owner yet.
+    // Services have no owners, so the DAO gets that share.
     state.pools.add(DAO, dao + owner);
     state.pools.add(REWARDS, proposer);
     state.accounts.add(toHex(servicer.output), earned);
@@ -82,7 +82,7 @@ function lowerStake(state: BlockState, actor: Actor, amount: bigint): void {
   if (isTooLow && actor.unstakingHeight === NO_HEIGHT) beginUnstaking(state, lowered);
 }
 
-/** Who leaves is paid out after its last claim is settled, so that it is there. */
+/** The actor always exists, because a stake is paid out only after the last claim is settled. */
 function partyOf(state: BlockState, type: number, address: Uint8Array): Actor {
   return bookOf(state, type).get(toHex(address))!;
 }
