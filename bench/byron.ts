@@ -97,7 +97,7 @@ function tableOf(rows: readonly Row[]): string {
     beside(row, row.in_bulk_us),
     beside(row, row.one_by_one_us),
   ]);
-  const titles = ['µs of processor time each', '', 'gouroboros', 'Potoroo, in bulk', 'Potoroo, block by block'];
+  const titles = ['CPU time each, µs', '', 'gouroboros', 'Potoroo, in bulk', 'Potoroo, block by block'];
   return [titles, titles.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
@@ -111,14 +111,13 @@ try {
   if (flags.blocks && flags.genesis) rows.push(await measure(undefined, flags.genesis, flags.blocks));
   rows.push(await measure('an epoch of empty blocks', ...epoch));
   rows.push(await measure('payments', ...files('payments', makeChain(PAYING_blocks, PAYMENTS))));
-  const legend =
-    'In brackets: how many times the blocks or transactions that gouroboros validates in the same processor time.\n\n';
+  const legend = 'The figures in brackets are the speedup over gouroboros.\n\n';
   const text = `# Byron
 
 \`npm run bench -- byron\` on ${inWords(began)}; ${today()}.
 
 ${tableOf(rows)}
-${peer === null ? '' : legend}A process that has validated ${objects} objects of a network with ${ACCOUNTS} accounts has ${memory_mb} MB of memory.
+${peer === null ? '' : legend}After validating ${objects} objects of a network with ${ACCOUNTS} accounts, the process uses ${memory_mb} MB of memory.
 `;
   if (peer !== null && flags.blocks)
     writeResult(flags.out, 'byron', { machine: began, rows, objects, memory_mb }, text);

@@ -116,14 +116,14 @@ function markdown({ machine: m, snapshot, ...result }: Result): string {
   const { date, command, missed_blocks, seconds, blocks_per_second, served } = result;
   return `# Catching up, ${date}
 
-\`${command}\` on ${inWords(m)}. All four nodes and their databases share this machine, and three of them go on meanwhile.
+\`${command}\` on ${inWords(m)}. All four nodes and their databases share this machine. Three of them keep producing blocks.
 
-| what | value |
+| measurement | value |
 | --- | --- |
 | blocks missed | ${missed_blocks} |
 | snapshot | ${snapshot === null ? 'none' : `of height ${snapshot}`} |
-| seconds until the node took part again | ${seconds.toFixed(1)} |
-| blocks a second | ${blocks_per_second} |
+| seconds until the node rejoined consensus | ${seconds.toFixed(1)} |
+| blocks per second | ${blocks_per_second} |
 | blocks served by each peer | ${served.join(', ')} |
 `;
 }

@@ -103,10 +103,10 @@ const rows: Row[] = [];
 for (const measurement of wanted) await measure(measurement);
 const text = `# Cluster
 
-Four validators on one machine: ${inWords(began)}; ${today()}. Windows of ${seconds} s, after ${WARM_UP_s} s of warm-up.
+Four validators on one machine: ${inWords(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_s} s of warm-up.
 
 ${tableOf(rows)}
-Where the processor time of Potoroo goes, in percent. V8's workers (in Node 20: helpers) compile and collect garbage for all actors.
+The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.
 
 ${sharesOf(rows.filter(({ system }) => system === 'Potoroo'))}`;
 // A part is for who works on it; the result is of one whole run.

@@ -145,13 +145,12 @@ interface Result {
 
 function markdown({ date, machine: host, rows }: Result): string {
   const lines = rows.map((row) => `| ${Object.values(row).join(' | ')} |`);
-  return `# Journal of consensus, ${date}
+  return `# Consensus journal, ${date}
 
 Simulated networks on ${inWords(host)}.
 
-One validator's journal on a real file; empty blocks, so what is written is
-messages and certificates. Times are those of the processor, system calls included; a block's time in the journal is all
-that it adds to the work of the consensus thread.
+One validator writes its journal to a real file. The blocks are empty, so the journal holds only messages and certificates. Times are
+CPU time including system calls. The time per block is everything that the journal adds to the consensus thread.
 
 | validators | records per block | bytes at COMMIT | append µs | new height µs | per block p50 ms | p99 ms | replay ms |
 | --- | --- | --- | --- | --- | --- | --- | --- |

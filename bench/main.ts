@@ -2,18 +2,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './measure.ts';
 
-/** Runs the benchmark of a name with the options that follow it, or says which there are. */
-const BENCHMARKS: Readonly<Record<string, readonly [says: string, run: () => Promise<unknown>]>> = {
-  cluster: ['speed and cost of four validators, beside CometBFT', () => import('./cluster.ts')],
-  'catch-up': ['how quickly a node that lost everything is back', () => import('./catch-up.ts')],
-  restarts: ['how long an actor is away when it dies', () => import('./restarts.ts')],
-  soak: ['what grows in an hour: memory, threads, descriptors, files', () => import('./soak.ts')],
-  relays: ['what a relay costs a servicer, beside a plain HTTP proxy', () => import('./relays.ts')],
-  subscribers: ['whether clients that follow a node hold up its network', () => import('./subscribers.ts')],
-  siege: ['whether a network holds out while one of its nodes is besieged', () => import('./siege.ts')],
-  journal: ['what the journal of consensus costs a block', () => import('./journal.ts')],
-  byron: ['how quickly stored Byron blocks are validated, beside gouroboros', () => import('./byron.ts')],
-  kernels: ['hashes, signatures and tries, beside what one would use instead', () => import('./kernels.ts')],
+/** Runs the named benchmark with the options that follow it, or lists the benchmarks. */
+const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => Promise<unknown>]>> = {
+  cluster: [
+    'throughput, latency, CPU and memory of four validators, compared with CometBFT',
+    () => import('./cluster.ts'),
+  ],
+  'catch-up': ['time for a wiped node to sync, from blocks or from a snapshot', () => import('./catch-up.ts')],
+  restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],
+  soak: ['growth of memory, threads, descriptors and files over an hour', () => import('./soak.ts')],
+  relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays.ts')],
+  subscribers: ['effect of event subscribers on block intervals', () => import('./subscribers.ts')],
+  siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege.ts')],
+  journal: ['cost of the consensus journal per block', () => import('./journal.ts')],
+  byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron.ts')],
+  kernels: ['WebAssembly hashes, signatures and tries, compared with other libraries', () => import('./kernels.ts')],
 };
 
 /** The section of the README that describes a benchmark with its options. */
@@ -25,7 +28,7 @@ function manual(name: string): string {
 const [name = ''] = process.argv.splice(2, 1);
 const found = Object.hasOwn(BENCHMARKS, name) ? BENCHMARKS[name] : undefined;
 if (found === undefined) {
-  const list = Object.entries(BENCHMARKS).map(([one, [says]]) => `  ${one.padEnd(12)}${says}\n`);
+  const list = Object.entries(BENCHMARKS).map(([one, [summary]]) => `  ${one.padEnd(12)}${summary}\n`);
   process.stderr.write(`npm run bench -- NAME [--help or options]\n\n${list.join('')}`);
   process.exitCode = 2;
 } else if (process.argv.includes('--help')) {

@@ -187,13 +187,13 @@ try {
 
 \`npm run bench -- relays\` on ${inWords(on)}
 
-|     | µs of processor time each | a core serves in a second | served a second here | p50, ms | p99, ms |
+|     | CPU time per request, µs | requests/s per core | requests/s measured | p50, ms | p99, ms |
 | --- | ------------------------- | ------------------------- | -------------------- | ------- | ------- |
 ${rows.join('\n')}
 
-${AT_ONCE} requests are under way at once; a batch takes as long as its slowest relay. Client, backend and servicer share the machine, so
-what one core serves follows from the processor time: of the process of the proxy, and of the two threads of the servicer, which
-check, call, sign and record each relay.
+${AT_ONCE} requests are in flight at a time, and a batch takes as long as its slowest relay. The client, the backend and the servicer share
+the machine, so the rate per core is calculated from CPU time. For the proxy, that is the time of its process. For the servicer, it is
+the time of the two threads that check, forward, sign and record each relay.
 `;
   writeResult(flags.out, 'relays', { machine: on, results }, text);
 } finally {

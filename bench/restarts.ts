@@ -111,11 +111,11 @@ function markdown({ date, machine, command, height, actors, deaths }: Result): s
 
 \`${command}\` on ${inWords(machine)}. All nodes, their databases and the load driver share this machine.
 
-Time from the death of an actor until it serves again, as its supervisor measures it; ways to die: ${ways}. One actor
-dies at a time, on each node in turn; the chain was at height ${height} in the end. With persistence, its dependent
-utility is replaced. Percentiles by nearest rank: below 100 deaths p99 is the longest.
+The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${ways}.
+One actor crashes at a time, on each node in turn. The chain ended at height ${height}. Restarting persistence also restarts utility,
+which depends on it. Percentiles use the nearest rank, so p99 equals the maximum below 100 crashes.
 
-| actor | deaths | p50 ms | p99 ms | max ms |
+| actor | crashes | p50 ms | p99 ms | max ms |
 | --- | --- | --- | --- | --- |
 ${rows.join('\n')}
 `;

@@ -70,9 +70,9 @@ await withNetwork(['--load', flags.load], async (network) => {
   const result = { date: today(), machine: machine(), before, before_mb, siege };
   const text = `# Siege, ${result.date}
 
-\`potoroo localnet --load ${flags.load}\` on ${inWords(result.machine)}; nodes, load and besiegers share it. ${flags.silent} connections
-that say nothing, ${flags.messages} worthless messages a second by a peer that comes back when it is cut off, and a client that promises its
-money twice, all against one validator. Time between blocks, ms, in windows of ${seconds} s.
+\`potoroo localnet --load ${flags.load}\` on ${inWords(result.machine)}. The nodes, the load generator and the flood share this machine.
+One validator receives ${flags.silent} idle connections, ${flags.messages} invalid messages per second from a peer that reconnects when it is
+disconnected, and transfers from a double-spending client. The table shows block intervals in ms, over windows of ${seconds} s.
 
 |  | blocks | transactions | p50 | p99 | max |
 | --- | --- | --- | --- | --- | --- |
@@ -81,11 +81,11 @@ money twice, all against one validator. Time between blocks, ms, in windows of $
 
 | memory, MB | before | ${siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / LOOKS} s`).join(' | ')} |
 | --- | --- |${' --- |'.repeat(LOOKS)}
-| the besieged node | ${memories.map(({ besieged }) => besieged).join(' | ')} |
-| a node that is left alone | ${memories.map(({ other }) => other).join(' | ')} |
+| the flooded node | ${memories.map(({ besieged }) => besieged).join(' | ')} |
+| another node | ${memories.map(({ other }) => other).join(' | ')} |
 
-The node closed ${siege.closed} silent connections, and cut the peer off ${siege.lives - 1} times; ${siege.sent} worthless messages were sent, and
-${siege.accepted} payments accepted of money that was promised twice.
+The node closed ${siege.closed} idle connections and disconnected the peer ${siege.lives - 1} times. The peer sent ${siege.sent} invalid messages. The node
+admitted ${siege.accepted} transfers from the double-spending client.
 `;
   writeResult(flags.out, 'siege', result, text);
 });

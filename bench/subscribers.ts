@@ -78,16 +78,16 @@ await withNetwork(['--validators', flags.validators, '--load', flags.load], asyn
     result,
     `# Subscribers, ${result.date}
 
-\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${inWords(result.machine)}; nodes, load and clients share it.
-${clients} clients follow one validator by WebSocket, with all events; ${slow} of them read ${SLOW_BYTES} bytes a second. Time between
-blocks, ms, in windows of ${flags.seconds} s.
+\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${inWords(result.machine)}. The nodes, the load generator and the clients share this machine.
+${clients} clients subscribe to all events of one validator over WebSocket, and ${slow} of them read only ${SLOW_BYTES} bytes per second. The
+table shows block intervals in ms, over windows of ${flags.seconds} s.
 
 | subscribers | blocks | transactions | p50 | p99 | max |
 | --- | --- | --- | --- | --- | --- |
 | none | ${cells(without)} |
 | ${clients} | ${cells(among)} |
 
-Cut off with \`SUBSCRIBER_TOO_SLOW\`: ${cut}. Others that lost their connection: ${crowd.lost}. Events delivered: ${crowd.events}.
+Disconnected with \`SUBSCRIBER_TOO_SLOW\`: ${cut}. Other disconnects: ${crowd.lost}. Events delivered: ${crowd.events}.
 `,
   );
 });

@@ -7,10 +7,10 @@ export interface Row extends Partial<Figures> {
 }
 
 const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
-  'payments/s': (row) => row.payments_per_s?.toFixed(0),
+  'transfers/s': (row) => row.payments_per_s?.toFixed(0),
   'blocks/s': (row) => row.blocks_per_s?.toFixed(1),
   'cores busy': (row) => row.cores?.toFixed(2),
-  'CPU a payment, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
+  'CPU per transfer, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
   'latency p50, ms': (row) => row.latency_ms?.p50.toFixed(0),
   'latency p99, ms': (row) => row.latency_ms?.p99.toFixed(0),
   'longest pause, s': (row) => row.pause_s?.toFixed(1),

@@ -13,16 +13,16 @@ export function markdown({ date, machine, rows }: KernelResult): string {
 
 ${inWords(machine)}, one core.
 
-Ratio: how many times as fast as what it is compared with, in the same run; Go figures are scaled by the speed of
-\`createHash\` in this run. Missed targets are marked.
+The ratio is the speedup over the baseline in the same run. Published Go figures are scaled by the speed of \`createHash\` in
+this run. Missed targets are marked.
 
-| id | work | operations/s | against | ratio | at least |
+| id | work | operations/s | baseline | ratio | target |
 | --- | --- | --- | --- | --- | --- |
 ${rows.map(line).join('\n')}
 
 ## Side by side
 
-Time per operation, ns: median over the rounds, and the best one.
+Time per operation in ns, for the median round and the best round.
 
 | id | candidate | median | best |
 | --- | --- | --- | --- |

@@ -21,41 +21,38 @@ export function markdown(result: SoakResult, chart: string): string {
   const minutes = (summary.length_s / 60).toFixed(0);
   return `# Soak, ${date}
 
-\`${command}\` for ${minutes} minutes on ${inWords(result.machine)}. Everything shares this machine. ${summary.samples}
-samples, one every ${every_s} s, taken from outside.
+\`${command}\` for ${minutes} minutes on ${inWords(result.machine)}. All processes share this machine. An external process took ${summary.samples}
+samples, one every ${every_s} s.
 
-${report === null ? 'The command was ended before it could report.' : reportTable(report)}
+${report === null ? 'The command was stopped before it wrote its report.' : reportTable(report)}
 
 ## Memory
 
 ![memory of every process over time](${chart})
 
-Resident set of nodes and driver; of a database, server and backends together, each with its share of what they have in
-common. **Slope**: least squares, ± its standard error, widened for what neighbouring samples have in common, over the last
-two thirds of the run: before, a young chain's state grows until the first transactions leave its replay window. Samples
-above 1.5 times the median, of an actor that chaos made grow, are left out; where processes were replaced, samples of all
-lives are compared at equal age only (10 to 20 s, 20 to 40 s, and so on): the slope says how much more a process of the same age
-holds an hour later. Begin and end are medians of the first and the last tenth of the run.
+Memory is the resident set size for nodes and the load driver. For a database it is the proportional set size of the server and its
+backends. Start and end are the medians of the first and the last tenth of the run. The slope says how much more memory a process of
+the same age uses an hour later, ± one standard error. The \`soak\` section of bench/README.md describes how it is fitted.
 
-| process | lives | longest life | begin | end | most | slope |
+| process | starts | longest uptime | start | end | max | slope |
 | --- | --- | --- | --- | --- | --- | --- |
 ${processes.map(memoryRow).join('\n')}
 
 ## Threads, descriptors, ports
 
-Begin → end (most). Ports: TCP ports that are listened on. Others: event loops, timers and the like.
+Each cell shows start → end (maximum). Ports are listening TCP ports. Others are event loops, timers and similar descriptors.
 
 | process | ${COUNTS.join(' | ')} |
 | --- |${' --- |'.repeat(COUNTS.length)}
 ${processes.map((one) => `| ${one.name} | ${COUNTS.map((key) => change(one.counts[key])).join(' | ')} |`).join('\n')}
 
-Processes under the command: ${change(summary.descendants)}. Database servers beyond one per node:
+Descendant processes: ${change(summary.descendants)}. Stray database servers:
 ${change(summary.stray_servers)}.
 
 ## Restarts
 
-${restarts.actors} actors and ${restarts.nodes} nodes were replaced between samples; ${restarts.per_minute} actors a
-minute, at most ${restarts.most_in_a_minute} in one. Minutes with a storm (more than ${storm_per_minute}): ${restarts.storms}.
+${restarts.actors} actors and ${restarts.nodes} nodes were restarted between samples. That is ${restarts.per_minute} actors per
+minute on average, and at most ${restarts.most_in_a_minute} in one minute. Minutes with a restart storm (more than ${storm_per_minute}): ${restarts.storms}.
 
 ## Files
 
@@ -72,7 +69,7 @@ ${nodes
 
 function reportTable(report: Readonly<Record<string, unknown>>): string {
   const rows = Object.entries(report).map(([key, value]) => `| ${key} | ${JSON.stringify(value)} |`);
-  return ['| what the command reported | |', '| --- | --- |', ...rows].join('\n');
+  return ['| localnet report | |', '| --- | --- |', ...rows].join('\n');
 }
 
 function memoryRow({ name, lives, longest_life_s, memory_mb, slope }: ProcessSummary): string {
