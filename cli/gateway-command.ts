@@ -3,7 +3,7 @@ import { partStartCommand } from './relays/start-command.ts';
 
 export function gatewayCommand(): Command {
   return new Command('gateway')
-    .description('Take plain HTTP requests and have servicers answer them')
+    .description('Run a gateway that relays HTTP requests to servicers')
     .addHelpText('after', '\nExample:\n  $ potoroo gateway start\n')
     .addCommand(partStartCommand('gateway'));
 }

@@ -14,28 +14,28 @@ interface SendFlags extends PlaceFlags {
 
 export function relayCommand(): Command {
   return new Command('relay')
-    .description('Ask a servicer without a gateway')
+    .description('Send relays to a servicer without a gateway')
     .addHelpText('after', '\nExample:\n  $ potoroo relay send alice 0001 --path /v1/query/height\n')
     .addCommand(sendCommand());
 }
 
 function sendCommand(): Command {
   return withKeysDirectory(withNode(new Command('send')))
-    .description('Send one relay to one servicer of the session, check the answer, and print it')
-    .argument('<key>', 'key of the application, or of a gateway that it has named')
-    .argument('<service>', 'id of the service, four letters or digits')
-    .option('--application <address>', 'who pays, where the key is that of a gateway')
-    .option('--servicer <address>', 'one of the session (default: the first)')
+    .description('Send one relay to a servicer of the current session, verify the response and print it')
+    .argument('<key>', 'key of the application, or of a gateway that it has delegated to')
+    .argument('<service>', 'service ID (four letters or digits)')
+    .option('--application <address>', 'application that pays, if the key belongs to a gateway')
+    .option('--servicer <address>', 'servicer to use (default: the first in the session)')
     .addOption(new Option('--method <method>', 'HTTP method').default('', 'POST with --data, else GET'))
-    .option('--path <path>', 'what to ask the service for', '/')
-    .option('--data <body>', 'body of the request, sent as JSON')
+    .option('--path <path>', 'request path', '/')
+    .option('--data <body>', 'request body, sent as application/json')
     .option(
       '--allow-private <address>',
       'on a public network, allow a servicer at this non-public IP address, address:port or CIDR range (repeatable)',
       (entry: string, previous: string[] = []) => [...previous, entry],
     )
-    .option('--password-file <file>', 'file whose first line is the password of the key')
-    .option('--json', 'answer in JSON: servicer, session, status, time and body', false)
+    .option('--password-file <file>', "read the key's password from the first line of this file")
+    .option('--json', 'print the servicer, session, status, duration and body as JSON', false)
     .addHelpText(
       'after',
       `
@@ -46,7 +46,7 @@ Examples:
     )
     .action(async (wanted: string, service: string, flags: SendFlags) => {
       const key = await openKey(wanted, flags);
-      // What speaks HTTP for relays takes a while to load: the other commands do without it.
+      // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { sendRelay } = await import('./relays/send.ts');
       const { body, ...about } = await sendRelay(key, service, { ...flags, url: nodeUrl(flags) });
       if (flags.json) return printJson({ ...about, body });

@@ -9,21 +9,21 @@ const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 export function sessionCommand(): Command {
   return new Command('session')
-    .description('Who serves an application')
+    .description('Show which servicers serve an application')
     .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021\n`)
     .addCommand(showCommand());
 }
 
 function showCommand(): Command {
   return withHeight(withNode(new Command('show')))
-    .description('Show the session of an application and a service: the present one, or that of a height')
-    .argument('<application>', 'address, 40 hex digits')
-    .argument('<service>', 'id of the service, four letters or digits')
-    .option('--json', 'answer in JSON, one line', false)
+    .description('Show the session of an application and a service, now or at a given height')
+    .argument('<application>', 'application address (40 hex digits)')
+    .argument('<service>', 'service ID (four letters or digits)')
+    .option('--json', 'print one line of JSON', false)
     .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021 --node 1\n`)
     .action(async (given: string, service: string, flags: PlaceFlags & { height?: string; json: boolean }) => {
       const height = BigInt(heightOf(flags.height));
-      // What speaks HTTP for relays takes a while to load: the other commands do without it.
+      // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { sessionOf } = await import('./relays/fetch-session.ts');
       const session = await sessionOf(nodeUrl(flags), toHex(addressIn(given)), service, height);
       if (flags.json) printJson(plainSession(session));
@@ -37,12 +37,12 @@ function linesOf({ session_id, session_height, num_session_blocks, application, 
   return [
     `session   ${toHex(session_id)}`,
     `heights   ${session_height} to ${last}`,
-    `gateways  ${application.gateways.map(toHex).join(', ') || 'none: the application relays for itself'}`,
-    ...columnLines([['servicer', 'service URL', 'paid to'], ...rows], [0, 1, 2]),
+    `gateways  ${application.gateways.map(toHex).join(', ') || 'none (the application signs its own relays)'}`,
+    ...columnLines([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
   ];
 }
 
-/** As the node answers it. */
+/** Uses the field names of the node's API. */
 function plainSession({ session_id, session_height, num_session_blocks, application, servicers }: Session): object {
   const actor = ({ address, public_key, service_url, staked_amount, output_addr }: Session['servicers'][number]) => ({
     ...{ address: toHex(address), public_key: toHex(public_key), service_url, staked_amount: String(staked_amount) },

@@ -10,17 +10,17 @@ const healthSchema = z
   .refine(({ height, block_time }) => height < 0 || !Number.isNaN(Date.parse(block_time)), 'block_time is not a time');
 const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
 
-/** A network that is older than relays has this parameter from their first height on. */
-const OF_RELAYS = 'session_grace';
-/** How often the node is asked for its height: a fraction of the quickest blocks. */
+/** A network that predates relays has this parameter only from the height at which relays begin. */
+const RELAYS_MARKER_PARAM = 'session_grace';
+/** The interval for polling the node's height. It is a fraction of the shortest block time. */
 const POLL_ms = 250;
-/** So much of the time between the last two blocks it is not asked, and a second at most: the next one may be quicker. */
+/** After a new block, polling pauses for this fraction of the last block interval, and for QUIET_MAX_ms at most. */
 const QUIET_PART = 0.75;
 const QUIET_MAX_ms = 1_000;
-/** After a failure. */
-const REST_ms = 1_000;
+/** The delay before polling again after a failure. */
+const RETRY_MS = 1_000;
 
-/** The tip of the chain as a node sees it, followed. */
+/** Follows the tip of the chain by polling a node. */
 export class ChainView {
   readonly #api: Pick<NodeApi, 'ask'>;
   readonly #clock: Clock;
@@ -28,14 +28,14 @@ export class ChainView {
   readonly #onHeight: (height: bigint) => void;
   #height = -1n;
   #blockTime_ms = 0;
-  /** When the latest block was seen, by the monotonic clock; null where nothing follows from that. */
+  /** Monotonic time at which the latest block was seen; null at the start and after an outage. */
   #seen_ms: number | null = null;
   #params: ReadonlyMap<string, string> | undefined;
   readonly #waiters = new Set<{ readonly height: bigint; release(): void }>();
   #cancel: () => void = () => undefined;
   #isStopped = false;
-  /** So that an outage is one line of the log. */
-  #isAway = false;
+  /** Ensures that an outage is logged once. */
+  #isUnreachable = false;
 
   constructor(parts: { api: Pick<NodeApi, 'ask'>; clock: Clock; log: Logger; onHeight?: (height: bigint) => void }) {
     this.#api = parts.api;
@@ -44,23 +44,23 @@ export class ChainView {
     this.#onHeight = parts.onHeight ?? (() => undefined);
   }
 
-  /** Latest committed height; -1 before the node has answered. */
+  /** The latest committed height; -1 until the node has responded. */
   get height(): bigint {
     return this.#height;
   }
 
-  /** Since the time of the latest block. */
+  /** The age of the latest block. */
   get age_ms(): number {
     return this.#clock.now() - this.#blockTime_ms;
   }
 
-  /** Governance parameters; undefined before the node has answered, and where relays have not begun yet. */
+  /** The governance parameters; undefined until the node has responded and relays have begun. */
   get params(): ReadonlyMap<string, string> | undefined {
     return this.#params;
   }
 
   start(): void {
-    void this.#look();
+    void this.#poll();
   }
 
   stop(): void {
@@ -69,7 +69,7 @@ export class ChainView {
     for (const waiter of this.#waiters) waiter.release();
   }
 
-  /** Resolves when the height is there, or the time is over. */
+  /** Resolves when the chain reaches the height or the timeout expires, whichever comes first. */
   async reached(height: bigint, timeout_ms: number): Promise<void> {
     if (this.#height >= height) return;
     await new Promise<void>((resolve) => {
@@ -84,28 +84,28 @@ export class ChainView {
     });
   }
 
-  async #look(): Promise<void> {
-    let rest_ms = POLL_ms;
+  async #poll(): Promise<void> {
+    let delayMs = POLL_ms;
     try {
       const { height, block_time } = await this.#api.ask('/v1/health', null, healthSchema);
-      this.#isAway = false;
-      // The node's database may be away for a moment.
+      this.#isUnreachable = false;
+      // The height is negative while the node's database is unavailable.
       if (height >= 0 && BigInt(height) !== this.#height) {
         this.#params ??= await this.#readParams();
-        this.#moved(BigInt(height), Date.parse(block_time));
-        rest_ms = this.#quiet_ms();
+        this.#advance(BigInt(height), Date.parse(block_time));
+        delayMs = this.#quiet_ms();
       }
     } catch (error) {
-      rest_ms = REST_ms;
+      delayMs = RETRY_MS;
       this.#seen_ms = null;
       if (this.#isStopped) return;
-      if (!this.#isAway) this.#log.warn({ error: toErrorRecord(error) }, 'the node does not answer');
-      this.#isAway = true;
+      if (!this.#isUnreachable) this.#log.warn({ error: toErrorRecord(error) }, 'cannot query the node; retrying');
+      this.#isUnreachable = true;
     }
-    if (!this.#isStopped) this.#cancel = this.#clock.after(rest_ms, () => void this.#look());
+    if (!this.#isStopped) this.#cancel = this.#clock.after(delayMs, () => void this.#poll());
   }
 
-  #moved(height: bigint, blockTime_ms: number): void {
+  #advance(height: bigint, blockTime_ms: number): void {
     this.#height = height;
     this.#blockTime_ms = blockTime_ms;
     for (const waiter of this.#waiters) if (waiter.height <= height) waiter.release();
@@ -122,6 +122,6 @@ export class ChainView {
   async #readParams(): Promise<ReadonlyMap<string, string> | undefined> {
     const params = await this.#api.ask('/v1/query/all_chain_params', null, paramsSchema);
     const byName = new Map(params.map((one) => [one.parameter_name, one.parameter_value]));
-    return byName.has(OF_RELAYS) ? byName : undefined;
+    return byName.has(RELAYS_MARKER_PARAM) ? byName : undefined;
   }
 }

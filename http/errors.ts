@@ -1,12 +1,12 @@
-/** Codes of what goes out over HTTP and fails. */
+/** Errors of the HTTP client and server that relays use. */
 export const HTTP_ERRORS = {
-  HTTP_UNREACHABLE: 'A server did not take the connection: the request has not reached it.',
+  HTTP_UNREACHABLE: 'The connection to a server failed. The request was not sent.',
   HTTP_ADDRESS_BLOCKED:
     'A staked URL resolves to a loopback, private or link-local address on a public network. If you trust the servicer, add it to gateway.allowed_private_addresses.',
-  HTTP_TIMEOUT: 'A server did not answer in time.',
-  HTTP_TOO_LARGE: 'The answer of a server is larger than is taken.',
-  HTTP_BROKEN: 'A server broke off before its answer was complete.',
-  BODY_TOO_LARGE: 'The body of a request is larger than is taken.',
-  SERVER_FULL: 'More is being worked on than is held in memory at once. Repeat in a second.',
-  NODE_ANSWER: 'The node that was asked answered with an error, or in a form that is not its own.',
+  HTTP_TIMEOUT: 'A server did not respond before the timeout.',
+  HTTP_TOO_LARGE: "A server's response exceeds the size limit.",
+  HTTP_BROKEN: 'A server closed the connection or violated HTTP before its response was complete.',
+  BODY_TOO_LARGE: 'The request body exceeds the size limit.',
+  SERVER_FULL: 'Too many requests are in progress. Retry in a second.',
+  NODE_ANSWER: 'The node returned an error without a code, or a response in an unexpected format.',
 } as const;

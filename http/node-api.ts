@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { CodedError } from '../runtime/errors.ts';
 import { HttpOrigin } from './origin.ts';
 
-/** The largest answer that is asked for: a session of a thousand servicers, a page of claims. */
+/** Large enough for a session with a thousand servicers or a page of claims. */
 const MAX_ANSWER_BYTES = 16 * 2 ** 20;
 const CONNECTIONS = 4;
 const TIMEOUT_ms = 10_000;
@@ -16,13 +16,13 @@ const errorSchema = z.object({
   message: z.string().transform((text) => text.slice(0, MAX_MESSAGE_LENGTH).replace(/\p{Cc}/gu, ' ')),
 });
 
-/** Where the API of a node is: its URL, or a file that has it once the node listens. */
+/** Where to find a node's API: its URL, or the file to which the node writes its URL when it starts listening. */
 export interface NodePlace {
   readonly url: string;
   readonly address_file: string;
 }
 
-/** Asks a node over its HTTP API: one in this process, on this machine or elsewhere. */
+/** A client for the HTTP API of a local or remote node. */
 export class NodeApi {
   readonly #place: NodePlace;
   #url = '';
@@ -32,7 +32,7 @@ export class NodeApi {
     this.#place = place;
   }
 
-  /** @param body null: a GET. @throws the node's own codes, NODE_ANSWER, HTTP_* */
+  /** @param body null sends a GET. @throws the node's own codes, NODE_ANSWER, HTTP_* */
   async ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
     const answer = await this.#connected().call({
       method: body === null ? 'GET' : 'POST',
@@ -45,19 +45,25 @@ export class NodeApi {
     if (answer.status !== 200) {
       const error = errorSchema.safeParse(json);
       const code = error.success ? error.data.code : 'NODE_ANSWER';
-      throw new CodedError(code, error.success ? error.data.message : `${path}: status ${answer.status}`, { path });
+      throw new CodedError(
+        code,
+        error.success ? error.data.message : `The node responded to ${path} with status ${answer.status}.`,
+        { path },
+      );
     }
     const result = shape.safeParse(json);
     if (result.success) return result.data;
     const problem = z.prettifyError(result.error).slice(0, 200);
-    throw new CodedError('NODE_ANSWER', `${path} has another form than expected: ${problem}`, { path });
+    throw new CodedError('NODE_ANSWER', `The node's response to ${path} has an unexpected format: ${problem}`, {
+      path,
+    });
   }
 
   async close(): Promise<void> {
     await this.#origin?.close();
   }
 
-  /** The node may have come back at another port. */
+  /** Reads the address on every call, because a restarted node may use another port. */
   #connected(): HttpOrigin {
     const url = this.#place.url || addressIn(this.#place.address_file);
     if (this.#origin === undefined || url !== this.#url) {
@@ -73,7 +79,7 @@ function addressIn(file: string): string {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch {
-    throw new CodedError('HTTP_UNREACHABLE', `the node does not listen yet: there is no ${file}`, { file });
+    throw new CodedError('HTTP_UNREACHABLE', `The node is not listening yet: ${file} does not exist.`, { file });
   }
 }
 

@@ -6,12 +6,12 @@ import { type AddressGuard, createGuardedConnector } from './guarded-connector.t
 
 export interface HttpCall {
   readonly method: string;
-  /** With the query; it begins with a slash. */
+  /** Starts with a slash and includes the query. */
   readonly path: string;
-  /** Names and values by turns. */
+  /** Alternating names and values. */
   readonly headers: string[];
   readonly body: Uint8Array | null;
-  /** For the whole exchange. */
+  /** Covers the whole exchange, including the wait for a connection. */
   readonly timeout_ms: number;
 }
 
@@ -21,7 +21,7 @@ export interface HttpAnswer {
   readonly body: Uint8Array;
 }
 
-/** After these nothing of the request has left. */
+/** These errors guarantee that no part of the request was sent. */
 const NOT_SENT: ReadonlySet<string> = new Set([
   ...['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'],
   ...['UND_ERR_CONNECT_TIMEOUT', 'ERR_TLS_CERT_ALTNAME_INVALID', 'UND_ERR_DESTROYED'],
@@ -36,19 +36,19 @@ export interface OriginOptions {
   readonly guard?: AddressGuard;
 }
 
-/** One server, with kept connections. Answers come whole, within a size and a time. */
+/** A pooled HTTP client for one server. Responses are buffered completely, within a size limit and a timeout. */
 export class HttpOrigin {
-  /** What stands before the path of every call, without a slash at the end. */
+  /** Prepended to every path. It has no trailing slash. */
   readonly #prefix: string;
   readonly #pool: Pool;
   readonly #maxBytes: number;
 
-  /** @param url with or without a path, which all calls go below */
+  /** @param url its path is prepended to every call. The caller must reject untrusted paths with dot segments. */
   constructor(url: string, { connections, maxBytes, guard }: OriginOptions) {
     const parsed = new URL(url);
     this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
-    // Times are measured here, for the whole exchange.
+    // undici's timeouts are off, because `call` times the whole exchange.
     const timeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: CONNECT_TIMEOUT_ms };
     const connector = guard && { connect: createGuardedConnector(parsed, guard, CONNECT_TIMEOUT_ms) };
     this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, ...connector });
@@ -76,13 +76,13 @@ export class HttpOrigin {
         end(error);
         stop?.(error);
       };
-      const timer = setTimeout(() => fail('HTTP_TIMEOUT', `no answer within ${timeout_ms} ms`), timeout_ms);
+      const timer = setTimeout(() => fail('HTTP_TIMEOUT', `No response within ${timeout_ms} ms.`), timeout_ms);
       this.#pool.dispatch(
         { method: method as 'GET', path: this.#pathOf(path), headers, body },
         {
           onRequestStart(controller) {
             stop = (reason) => controller.abort(reason);
-            // Its time was over while it waited for a connection.
+            // The call timed out while it waited for a connection.
             if (isOver) controller.abort(new Error('too late'));
           },
           // undici hands over the socket of a tunnel or an upgrade and no longer manages it.
@@ -96,7 +96,7 @@ export class HttpOrigin {
           },
           onResponseData(_controller, chunk) {
             length += chunk.length;
-            if (length > maxBytes) fail('HTTP_TOO_LARGE', `the answer has more than ${maxBytes} bytes`);
+            if (length > maxBytes) fail('HTTP_TOO_LARGE', `The response exceeds ${maxBytes} bytes.`);
             else chunks.add(chunk);
           },
           onResponseEnd: () => end(),
@@ -106,7 +106,7 @@ export class HttpOrigin {
     });
   }
 
-  /** A URL with a path is itself what `/` asks for: many servers take no slash after it. */
+  /** `/` maps to the prefix itself, because many servers reject a trailing slash. */
   #pathOf(path: string): string {
     // A server that parses `//host/path` as a URL would take the first segment for the host.
     if (this.#prefix === '') return path.replace(/^[/\\]+/, '/');
@@ -114,7 +114,7 @@ export class HttpOrigin {
     return isRoot ? this.#prefix + path.slice(1) : this.#prefix + path;
   }
 
-  /** Cuts what is under way. */
+  /** Aborts the calls in progress. */
   close(): Promise<void> {
     return this.#pool.destroy();
   }

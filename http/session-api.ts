@@ -27,13 +27,13 @@ const sessionSchema = z.object({
   servicers: z.array(actorSchema),
 });
 
-/** A session as a node tells it: actors as they were when it began. */
+/** A session as the node reports it. The actors have the state that they had when it began. */
 export type Session = z.infer<typeof sessionSchema>;
 export type SessionServicer = Session['servicers'][number];
 
 /**
- * @param height any height of the session; 0: the session of the next block
- * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, RELAYS_NOT_BEGUN, and as NodeApi
+ * @param height any height in the session; 0 selects the session of the next block
+ * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, RELAYS_NOT_BEGUN, and the errors of NodeApi
  */
 export function fetchSession(api: NodeApi, application: string, service: string, height: bigint): Promise<Session> {
   const request = { app_address: application, chain: service, session_height: Number(height) };

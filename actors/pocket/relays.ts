@@ -11,19 +11,19 @@ import type { MinerStart } from './miner/config.ts';
 import type { ServicerStart } from './servicer/config.ts';
 
 /**
- * Relays under way outlive the collections of a small young heap, and are copied from there one by one: with a thousand of them, this
- * saves a tenth of a servicer's processor time.
+ * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a thousand
+ * relays in progress, this size saves a tenth of a servicer's CPU time.
  */
 const YOUNG_HEAP_mb = 96;
 
-/** What serves relays or sends them: a group of actors beside a node, or in a process of its own. */
+/** A relay role. Its actors run inside a node or in a separate process. */
 export type RelayPart = 'servicer' | 'gateway';
 
 export interface RelayPartOptions extends Surroundings {
   readonly config: NodeConfig;
 }
 
-/** The groups of relays that a node has beside its own. */
+/** The supervision groups of the relay roles that are enabled in a node. */
 export function relayGroups(config: NodeConfig, home: string): GroupSpec[] {
   const layout = homeLayout(home);
   const parts = (['servicer', 'gateway'] as const).filter((part) => config[part].enabled);
@@ -52,14 +52,14 @@ function groupOf(part: RelayPart, isBesideNode: boolean, config: NodeConfig, lay
   ]);
 }
 
-/** One part of relays, running as this process. */
+/** A servicer or a gateway that runs as this process. */
 export interface RunningPart {
-  /** Settles when it cannot go on, with the reason. */
+  /** Resolves with the reason if the process cannot continue. */
   readonly failed: Promise<CodedError>;
   stop(): Promise<void>;
 }
 
-/** Starts a servicer or a gateway without a node. @throws the coded error of whatever could not start */
+/** Starts a servicer or a gateway without a node. @throws the coded error of the actor that failed to start */
 export async function startRelayPart(part: RelayPart, options: RelayPartOptions): Promise<RunningPart> {
   const { config, home } = options;
   const layout = homeLayout(home);

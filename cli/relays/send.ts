@@ -15,15 +15,15 @@ import { addressIn } from '../places.ts';
 import { usageError } from '../terminal.ts';
 import { sessionOf, withNodeApi } from './fetch-session.ts';
 
-/** What is asked, of whom, and who pays. */
+/** The request, the servicer that receives it, and the application that pays. */
 export interface RelayWish {
-  /** Of the node that knows the session. */
+  /** URL of the node to query for the session. */
   readonly url: string;
-  /** Undefined: that of the key. */
+  /** Defaults to the key's address. */
   readonly application?: string;
-  /** Undefined: the first of the session. */
+  /** Defaults to the first servicer in the session. */
   readonly servicer?: string;
-  /** Empty: POST with data, else GET. */
+  /** If empty: POST when there is data, otherwise GET. */
   readonly method: string;
   readonly path: string;
   readonly data?: string;
@@ -32,7 +32,7 @@ export interface RelayWish {
 }
 
 export interface RelayAnswer {
-  /** Who has answered, 40 hex digits. */
+  /** The servicer's address, 40 hex digits. */
   readonly servicer: string;
   readonly session_height: bigint;
   readonly status: number;
@@ -40,18 +40,18 @@ export interface RelayAnswer {
   readonly body: string;
 }
 
-/** Sends one relay to one servicer and checks the answer. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, those of nodes */
-export async function sendRelay(key: LoadedKey, service: string, wish: RelayWish): Promise<RelayAnswer> {
-  const request = buildRequest(wish);
-  const invalid = wish.allowPrivate?.find((entry) => parseAddressRule(entry) === null);
+/** Sends one relay and verifies the response. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, and the node's errors */
+export async function sendRelay(key: LoadedKey, service: string, options: RelayWish): Promise<RelayAnswer> {
+  const request = buildRequest(options);
+  const invalid = options.allowPrivate?.find((entry) => parseAddressRule(entry) === null);
   if (invalid !== undefined)
     throw usageError(`--allow-private ${invalid}: use an IP address, address:port or a CIDR range.`);
-  const application = wish.application === undefined ? key.address : toHex(addressIn(wish.application));
-  const session = await sessionOf(wish.url, application, service);
-  const servicer = servicerOf(session, wish.servicer);
+  const application = options.application === undefined ? key.address : toHex(addressIn(options.application));
+  const session = await sessionOf(options.url, application, service);
+  const servicer = servicerOf(session, options.servicer);
   const begun_ms = performance.now();
   const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
-  const outcome = await send({ session, service, servicer, signer }, request, wish);
+  const outcome = await send({ session, service, servicer, signer }, request, options);
   if (!('response' in outcome)) throw relayFailure(servicer, outcome.reason);
   const { response } = outcome;
   return {
@@ -66,7 +66,7 @@ function servicerOf({ servicers }: Session, wanted: string | undefined): Session
   const servicer = servicers.find((one) => address === null || toHex(one.address) === address);
   if (servicer !== undefined) return servicer;
   const known = servicers.map((one) => toHex(one.address)).join(', ');
-  throw new CodedError('RELAY_SERVICER_UNKNOWN', `the session is served by ${known}: give one of them`);
+  throw new CodedError('RELAY_SERVICER_UNKNOWN', `That servicer is not in the session. Use one of: ${known}`);
 }
 
 /** @throws USAGE for a request that servicers reject */
@@ -100,5 +100,5 @@ function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: Re
 function relayFailure({ address, service_url }: SessionServicer, reason: string): CodedError {
   const hint =
     reason === 'HTTP_ADDRESS_BLOCKED' ? '. Its address is not public. If you trust it, pass --allow-private.' : '';
-  return new CodedError('RELAY_REFUSED', `${toHex(address)} at ${service_url} does not answer: ${reason}${hint}`);
+  return new CodedError('RELAY_REFUSED', `The relay to ${toHex(address)} at ${service_url} failed: ${reason}${hint}`);
 }

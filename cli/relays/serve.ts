@@ -10,8 +10,8 @@ import { EXIT_FAILED, EXIT_OK, report } from '../terminal.ts';
 import { version } from '../version.ts';
 
 /**
- * Runs a servicer or a gateway of a home as this process, which ends with it: interrupted, in order; else with the reason. The
- * node may run in the same home, or anywhere.
+ * Runs a home's servicer or gateway as this process. It shuts down gracefully on a signal, and exits with the error on a failure.
+ * The node may run in the same home or anywhere else.
  */
 export async function serveRelays(part: RelayPart, home: string): Promise<never> {
   const layout = homeLayout(home);
@@ -26,7 +26,9 @@ export async function serveRelays(part: RelayPart, home: string): Promise<never>
     });
     const running = await startRelayPart(part, { config, home: layout.home, version: version(), log, relay });
     const failure = await Promise.race([interrupted, running.failed]);
-    await running.stop().catch((error: unknown) => log.error({ error: toErrorRecord(error) }, 'not stopped in order'));
+    await running
+      .stop()
+      .catch((error: unknown) => log.error({ error: toErrorRecord(error) }, 'graceful shutdown failed'));
     close();
     release();
     if (failure !== undefined) throw failure;

@@ -3,19 +3,19 @@ import type { RelayPart } from '../../actors/pocket/relays.ts';
 import { homeOf, type PlaceFlags, withHome } from '../places.ts';
 
 const DESCRIPTIONS: Readonly<Record<RelayPart, string>> = {
-  servicer: 'Serve relays, apart from the node, until interrupted',
-  gateway: 'Relay the requests of applications, until interrupted',
+  servicer: 'Run a servicer as a separate process until interrupted',
+  gateway: 'Run a gateway as a separate process until interrupted',
 };
 
-/** `start` of a servicer or a gateway. */
+/** The `start` subcommand of `servicer` and `gateway`. */
 export function partStartCommand(part: RelayPart): Command {
   return withHome(new Command('start'))
     .description(DESCRIPTIONS[part])
     .addHelpText(
       'after',
       `
-It follows the section ${part} of config.json, with the keys in keys/${part} of the home. The node that it asks is that of the same
-home, or the one at ${part}.node_url. To run it within the node, write "enabled": true there instead.
+Reads the "${part}" section of config.json and the keys in keys/${part} of the home. It queries the node at ${part}.node_url, or
+the home's own node if that is empty. To run the ${part} inside the node's process instead, set ${part}.enabled to true.
 
 Example:
   $ potoroo ${part} start --home ./${part}
@@ -23,7 +23,7 @@ Example:
     )
     .action(async (flags: PlaceFlags) => {
       const { home } = homeOf(flags);
-      // The libraries take a while to load: the other commands do without them.
+      // Imported lazily, because the actors are slow to load and other commands do not need them.
       const { serveRelays } = await import('./serve.ts');
       await serveRelays(part, home);
     });

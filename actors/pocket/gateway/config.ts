@@ -4,50 +4,58 @@ import { parseAddressRule } from '../../../http/ip-address.ts';
 const applicationSchema = z.strictObject({
   address: z
     .string()
-    .regex(/^[0-9a-f]{40}$/, 'write 40 hex digits')
-    .describe('Who pays.'),
+    .regex(/^[0-9a-f]{40}$/, 'must be 40 lowercase hex digits')
+    .describe('Address of the application that pays for the relays.'),
   api_keys: z
-    .array(z.string().regex(/^[0-9A-Za-z_-]{16,128}$/, 'write 16 to 128 letters, digits, - or _'))
+    .array(z.string().regex(/^[0-9A-Za-z_-]{16,128}$/, 'must be 16 to 128 letters, digits, - or _'))
     .max(1_000)
     .default([])
-    .describe('Who shows one of them spends the stake of this application. Empty: everybody who names no key.'),
-  requests_per_s: z.number().min(0).default(0).describe('For each of its keys; 0: no limit.'),
+    .describe('API keys that select this application. If empty, the application pays for requests without a key.'),
+  requests_per_s: z
+    .number()
+    .min(0)
+    .default(0)
+    .describe('Rate limit for each API key of this application. 0 means no limit.'),
 });
 export type ApplicationConfig = z.infer<typeof applicationSchema>;
 
-/** Section `gateway` of the configuration. */
+/** The `gateway` section of the configuration. */
 export const gatewayConfigSchema = z.strictObject({
   enabled: z
     .boolean()
     .default(false)
-    .describe('True: `potoroo start` runs a gateway beside the node. `potoroo gateway start` does it in any case.'),
+    .describe('If true, `potoroo start` also runs a gateway. `potoroo gateway start` ignores this setting.'),
   host: z
     .string()
     .min(1)
     .default('127.0.0.1')
-    .describe('Address to listen on. Who reaches it spends the stake of an application that asks for no key.'),
-  port: z.int().min(0).max(65_535).default(8_800).describe('TCP port; 0 takes a free one.'),
+    .describe('Address to listen on. Anyone who can reach it can spend the stake of an application without API keys.'),
+  port: z.int().min(0).max(65_535).default(8_800).describe('TCP port to listen on. 0 selects a free port.'),
   metrics_port: z
     .int()
     .min(0)
     .max(65_535)
     .default(0)
     .describe(
-      'TCP port of /metrics of `potoroo gateway start`; 0 takes a free one. Beside a node they are with its own.',
+      "TCP port of /metrics under `potoroo gateway start`. 0 selects a free port. Inside a node, the gateway uses the node's metrics port.",
     ),
   node_url: z
     .string()
     .default('')
-    .describe('HTTP API of the node that is asked for sessions; empty: the one of this home.'),
+    .describe('URL of the node to query for sessions. If empty, the node of this home is used.'),
   password_file: z
     .string()
     .default('')
-    .describe('File with the password of the key, mode 0600; relative to the home; empty: it is not encrypted.'),
+    .describe(
+      "File that contains the key's password (mode 0600), relative to the home. Leave empty if the key is not encrypted.",
+    ),
   applications: z
     .array(applicationSchema)
     .max(10_000)
     .default([])
-    .describe('Who pays for the relays. Each has named this gateway, or its key is that of the gateway.'),
+    .describe(
+      'Applications that pay for relays. Each must have delegated to this gateway, or have its key in keys/gateway.',
+    ),
   allowed_private_addresses: z
     .array(
       z.string().refine((text) => parseAddressRule(text) !== null, 'use an IP address, address:port or a CIDR range'),
@@ -57,44 +65,46 @@ export const gatewayConfigSchema = z.strictObject({
     .describe(
       'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". Not needed if no validator has a public address.',
     ),
-  timeout_ms: z.int().min(100).max(600_000).default(30_000).describe('Longest time of a request, all tries together.'),
-  try_timeout_ms: z.int().min(100).max(600_000).default(12_000).describe('Longest time of one try.'),
+  timeout_ms: z.int().min(100).max(600_000).default(30_000).describe('Timeout for a request, including all retries.'),
+  try_timeout_ms: z.int().min(100).max(600_000).default(12_000).describe('Timeout for one attempt with one servicer.'),
   batch_wait_ms: z
     .int()
     .min(0)
     .max(100)
     .default(1)
-    .describe('Relays to one servicer within this time travel together, under one signature.'),
-  max_connections: z.int().min(1).max(100_000).default(4_096).describe('Open connections of clients.'),
+    .describe('Relays for the same servicer that arrive within this time are sent as one signed batch.'),
+  max_connections: z.int().min(1).max(100_000).default(4_096).describe('Maximum number of client connections.'),
   max_body_bytes: z
     .int()
     .min(1_024)
     .max(64 * 2 ** 20)
     .default(8 * 2 ** 20)
-    .describe('Largest body of a request.'),
+    .describe('Maximum size of a request body.'),
   max_answer_bytes: z
     .int()
     .min(1_024)
     .max(256 * 2 ** 20)
     .default(64 * 2 ** 20)
-    .describe('Largest batch of answers.'),
+    .describe("Maximum size of a servicer's response to one batch."),
   max_buffered_bytes: z
     .int()
     .min(1_024)
     .default(256 * 2 ** 20)
-    .describe('Bodies held in memory at once, all together; more are refused.'),
+    .describe(
+      'Maximum total size of the request bodies in memory; further requests are rejected. Also limits unread responses.',
+    ),
 });
 export type GatewayConfig = z.infer<typeof gatewayConfigSchema>;
 
-/** What the actor is started with. */
+/** The actor's start parameters. */
 export interface GatewayStart {
-  /** True in a node, which goes on without it. */
+  /** True if the gateway runs inside a node, which keeps running if the gateway cannot start. */
   readonly isBesideNode: boolean;
   readonly gateway: GatewayConfig;
-  /** File with the URL of the node, where `node_url` is empty. */
+  /** File that contains the node's URL. Used if `node_url` is empty. */
   readonly nodeAddressFile: string;
   /** Directory of the key that signs relays. */
   readonly keys: string;
-  /** File that receives the URL of the gateway. */
+  /** File to which the gateway writes its URL. */
   readonly addressFile: string;
 }

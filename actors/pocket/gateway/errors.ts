@@ -1,15 +1,18 @@
-/** What a client of the gateway may be told. */
+/** Errors that the gateway returns to its clients. */
 export const GATEWAY_ERRORS = {
-  GATEWAY_ROUTE_UNKNOWN: 'Requests go to /v1/<service>/…, the id of a service having four letters or digits (404).',
+  GATEWAY_ROUTE_UNKNOWN:
+    'Unknown route (404). Use /v1/<service>/<path>, where the service ID is four letters or digits.',
   GATEWAY_KEY_UNKNOWN:
-    'The API key is not known, or one is needed (401): header `x-api-key`, or `?api_key=` in the URL.',
-  GATEWAY_RATE_EXCEEDED: 'The API key has used up its requests for now (429). Repeat in a second.',
-  GATEWAY_BODY_TOO_LARGE: 'The body is larger than gateway.max_body_bytes (413).',
-  GATEWAY_REQUEST_INVALID: 'The request cannot be relayed (400): its method, path or a header has a wrong form.',
-  GATEWAY_FULL: 'The gateway has too much work (503). Repeat in a second.',
-  GATEWAY_NO_SESSION: 'Nobody serves the application at the moment (502). The message says why.',
-  GATEWAY_NO_ANSWER: 'No servicer has answered (502). The message has the last reason.',
-  RELAY_ANSWER_INVALID: 'A servicer has answered with a wrong signature, or other relays than it was sent (502).',
+    'The API key is missing or unknown (401). Send it in the `x-api-key` header or as `?api_key=` in the URL.',
+  GATEWAY_RATE_EXCEEDED: 'The rate limit is exceeded (429). Retry in a second.',
+  GATEWAY_BODY_TOO_LARGE: 'The request body exceeds gateway.max_body_bytes (413).',
+  GATEWAY_REQUEST_INVALID:
+    'The request cannot be relayed (400): its method, its path or a header is malformed or not allowed.',
+  GATEWAY_FULL: 'The gateway is overloaded (503). Retry in a second.',
+  GATEWAY_NO_SESSION: 'The application has no usable session for this service (502).',
+  GATEWAY_NO_ANSWER: 'No servicer returned a valid response (502).',
+  RELAY_ANSWER_INVALID:
+    "A servicer's response has an invalid signature, status or headers, or belongs to other relays (502).",
 } as const;
 
 export type GatewayErrorCode = keyof typeof GATEWAY_ERRORS;

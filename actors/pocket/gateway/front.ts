@@ -10,11 +10,11 @@ import { GATEWAY_ERRORS, gatewayStatus } from './errors.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Relayer } from './relayer.ts';
 
-/** /v1/<service>, and what the service is asked for. */
+/** Captures the service ID and the path to relay. */
 const ROUTE = /^\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)(.*)$/;
 /** The API key is for this gateway only. Responses must be uncompressed so that they can be validated. */
 const GATEWAY_ONLY_HEADERS: ReadonlySet<string> = new Set(['x-api-key', 'accept-encoding']);
-/** How errors below are called here. */
+/** Maps error codes of lower layers to the gateway's. */
 const CODES: Readonly<Record<string, keyof typeof GATEWAY_ERRORS>> = {
   BODY_TOO_LARGE: 'GATEWAY_BODY_TOO_LARGE',
   SERVER_FULL: 'GATEWAY_FULL',
@@ -30,7 +30,7 @@ export interface FrontParts {
   readonly log: Logger;
 }
 
-/** What clients see: a plain HTTP server that answers as the service itself would. */
+/** Handles client requests. To a client, the gateway looks like the service itself. */
 export class Front {
   readonly #parts: FrontParts;
 
@@ -54,15 +54,15 @@ export class Front {
     return { status: response.status, headers, body: response.body };
   }
 
-  /** As HTTP and as JSON-RPC: whichever the client speaks, it finds the reason. */
+  /** The error body suits both plain HTTP and JSON-RPC clients. */
   refuse(error: unknown): ServerAnswer {
     const record = toErrorRecord(error);
     const code = CODES[record.code] ?? record.code;
     const status = gatewayStatus(code);
     this.#parts.metrics.requests.inc({ service: '', status: String(status) });
-    if (status === 500) this.#parts.log.error({ err: error }, 'a request was not answered');
+    if (status === 500) this.#parts.log.error({ err: error }, 'request failed with an internal error');
     const known = CODES[record.code] === undefined ? record.message : GATEWAY_ERRORS[CODES[record.code]!];
-    const message = status === 500 ? 'a defect of the gateway: see its log' : known;
+    const message = status === 500 ? "Internal error. See the gateway's log." : known;
     const body = { jsonrpc: '2.0', id: null, error: { code: -32_000, message: `${code}: ${message}` }, code, message };
     return { status, headers: JSON_TYPE, body: Buffer.from(JSON.stringify(body)) };
   }
@@ -88,7 +88,7 @@ function keyIn({ headers }: IncomingMessage): string | undefined {
   return /^Bearer (\S+)$/i.exec(headers.authorization ?? '')?.[1];
 }
 
-/** Clients that know nothing but a URL have the key in it: the service does not get to see it. */
+/** Extracts the `api_key` query parameter and removes it, so that the service never sees it. */
 function withoutKey(rest: string): { path: string; key: string | undefined } {
   const path = rest.startsWith('/') ? rest : `/${rest}`;
   const key = /[?&]api_key=([^&]*)/.exec(path)?.[1];

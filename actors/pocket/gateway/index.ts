@@ -15,7 +15,7 @@ import { gatewayMetrics } from './metrics.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
 import { Relayer } from './relayer.ts';
 
-/** Reads the keys and listens. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
+/** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ stop(): Promise<void> }> {
   const { clock, random, log, config } = context;
   const { gateway, nodeAddressFile, addressFile } = config;
@@ -31,7 +31,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
   const server = createRelayServer(gateway, front, log);
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
-  log.info({ url, gateways: keys.map(({ address }) => address) }, 'gateway open');
+  log.info({ url, gateways: keys.map(({ address }) => address) }, 'gateway listening');
   return {
     async stop() {
       chain.stop();

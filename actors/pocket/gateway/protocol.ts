@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../../runtime/protocol.ts';
 
-/** Takes plain HTTP and relays it. No actor sends to it. */
+/** The gateway relays plain HTTP requests to servicers. It receives no messages from other actors. */
 export const gatewayProtocol = defineProtocol('gateway', {});
 export type GatewayProtocol = typeof gatewayProtocol;

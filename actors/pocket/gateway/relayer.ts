@@ -16,9 +16,9 @@ import type { Route, Sender } from './io/sender.ts';
 import type { Sessions } from './io/sessions.ts';
 import type { GatewayMetrics } from './metrics.ts';
 
-/** Servicers that a request is tried with, each of another owner. */
+/** Attempts per request. Each goes to a servicer with a different owner. */
 const MAX_TRIES = 3;
-/** After these the session is another one, and nobody is to blame. */
+/** These codes usually mean that the session has changed, so they do not count as a servicer failure at first. */
 const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 const PAUSE_ms = 100;
 /** Warnings about blocked servicer addresses. The metric counts every attempt. */
@@ -35,7 +35,7 @@ export interface RelayerParts {
   readonly timeout_ms: number;
 }
 
-/** Finds a servicer who answers a request, and another one where that fails. */
+/** Relays a request to a servicer, and retries with another one if that fails. */
 export class Relayer {
   readonly #parts: RelayerParts;
   readonly #standing = new Standing();
@@ -45,7 +45,7 @@ export class Relayer {
     this.#parts = parts;
   }
 
-  /** @param application 40 hex digits, who pays. @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER */
+  /** @param application the paying application, 40 hex digits. @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER */
   async relay(application: string, service: string, request: HttpRequest): Promise<HttpResponse> {
     const { clock, sessions, sender, metrics, timeout_ms } = this.#parts;
     const kind = kindOf(request);
@@ -55,9 +55,9 @@ export class Relayer {
     const tried = new Set<string>();
     /** For each servicer that has rejected a session: the height of that session. */
     const rejections = new Map<string, bigint>();
-    /** An answer of a service that is not well is better than none. */
-    let poor: HttpResponse | undefined;
-    let reason = 'nobody is left to ask';
+    /** The last faulty response. It is returned if no servicer does better. */
+    let fallback: HttpResponse | undefined;
+    let reason = 'no servicer is available';
     while (tried.size < MAX_TRIES && clock.monotonic_ms() < until_ms) {
       const session = await this.#session(application, service, until_ms);
       const route = this.#route(session, service, tried, rejections);
@@ -84,11 +84,11 @@ export class Relayer {
       if (reason === 'HTTP_ADDRESS_BLOCKED') this.#warnBlocked(route);
       this.#standing.failed(name, clock.monotonic_ms());
       tried.add(toHex(route.servicer.output_addr));
-      if ('response' in outcome) poor = outcome.response;
+      if ('response' in outcome) fallback = outcome.response;
       if (!kind.isRepeatable && ('response' in outcome || outcome.mayBeDone)) break;
     }
-    if (poor !== undefined) return poor;
-    throw new CodedError('GATEWAY_NO_ANSWER', `${GATEWAY_ERRORS.GATEWAY_NO_ANSWER} ${reason}`);
+    if (fallback !== undefined) return fallback;
+    throw new CodedError('GATEWAY_NO_ANSWER', `${GATEWAY_ERRORS.GATEWAY_NO_ANSWER} Last failure: ${reason}`);
   }
 
   #warnBlocked({ servicer }: Route): void {
@@ -100,7 +100,7 @@ export class Relayer {
     );
   }
 
-  /** The node may be starting anew: it is asked again while there is time. */
+  /** Retries until the deadline while the node is unreachable, because it may be restarting. */
   async #session(application: string, service: string, until_ms: number): Promise<Session> {
     const { sessions, clock } = this.#parts;
     for (;;) {
@@ -108,8 +108,8 @@ export class Relayer {
         return await sessions.current(application, service);
       } catch (error) {
         const { code, message } = toErrorRecord(error);
-        const isPassing = code.startsWith('HTTP_') && clock.monotonic_ms() < until_ms;
-        if (!isPassing) {
+        const isTransient = code.startsWith('HTTP_') && clock.monotonic_ms() < until_ms;
+        if (!isTransient) {
           throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${code}: ${message}`);
         }
         await pause(PAUSE_ms);
@@ -117,7 +117,7 @@ export class Relayer {
     }
   }
 
-  /** @param tried owners who have failed. @throws GATEWAY_NO_SESSION */
+  /** @param tried output addresses of the owners that have already failed. @throws GATEWAY_NO_SESSION */
   #route(
     session: Session,
     service: string,
@@ -132,7 +132,7 @@ export class Relayer {
       const own = keys.map(({ address }) => address).join(', ');
       throw new CodedError(
         'GATEWAY_NO_SESSION',
-        `application ${application} had not named this gateway (${own}) when the session began: \`potoroo application delegate\``,
+        `Application ${application} had not delegated to this gateway (${own}) when the session began. Run \`potoroo application delegate\` and wait for the next session.`,
       );
     }
     const others = session.servicers.filter(({ output_addr }) => !tried.has(toHex(output_addr)));

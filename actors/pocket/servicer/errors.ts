@@ -1,20 +1,20 @@
-/** Why a servicer refuses a batch of relays. The text of a single relay's refusal is its number: docs/relays/serve.md. */
+/** Reasons for rejecting a whole batch. Single relays are rejected with a number: see docs/relays/serve.md. */
 export const SERVICER_ERRORS = {
-  RELAY_TOO_LARGE: 'The batch is larger than servicer.max_body_bytes (413). Send fewer relays at once.',
-  RELAY_MALFORMED: 'The body is not a batch of relays (400).',
-  RELAY_WRONG_SERVICER: 'The servicer that the batch names is not served here (421).',
-  RELAY_SERVICE_UNKNOWN: 'The service is not configured here (404).',
-  RELAY_NODE_BEHIND:
-    "The servicer's node has had no block for too long, or does not answer (503). Ask another servicer.",
-  RELAY_SESSION_UNKNOWN: 'The session has not begun, or no session begins at this height (409).',
-  RELAY_SESSION_OVER: 'The session is over (410). Ask for the present one.',
+  RELAY_TOO_LARGE: 'The batch exceeds servicer.max_body_bytes (413). Send fewer relays per batch.',
+  RELAY_MALFORMED: 'The request body is not a valid batch of relays (400).',
+  RELAY_WRONG_SERVICER: 'This process does not have the key of the servicer that the batch is addressed to (421).',
+  RELAY_SERVICE_UNKNOWN: 'The servicer has no backend for this service (404).',
+  RELAY_NODE_BEHIND: "The servicer's node is unreachable or has no recent block (503). Try another servicer.",
+  RELAY_SESSION_UNKNOWN: 'The session has not started yet, or no session starts at this height (409).',
+  RELAY_SESSION_OVER: 'The session has ended (410). Fetch the current session.',
   RELAY_APPLICATION_UNKNOWN: 'The application was not staked for the service when the session began (403).',
-  RELAY_NOT_IN_SESSION: 'The servicer does not serve this session (403).',
-  RELAY_SIGNER_UNKNOWN: 'Neither the application nor a gateway that it had named has signed (403).',
-  RELAY_SIGNATURE_INVALID: 'The signature of the batch is wrong (403).',
-  RELAY_NOT_RECORDED: 'The servicer could not keep what it had served, and so did not answer (503).',
-  RELAY_SERVER_FULL: 'The servicer has too much work (503). Ask another one.',
-  RELAY_ROUTE_UNKNOWN: 'Relays are sent to POST /v1/relays (404).',
+  RELAY_NOT_IN_SESSION: 'The servicer is not assigned to this session (403).',
+  RELAY_SIGNER_UNKNOWN:
+    'The batch is not signed by the application or by a gateway that it had delegated to when the session began (403).',
+  RELAY_SIGNATURE_INVALID: "The batch's signature is invalid (403).",
+  RELAY_NOT_RECORDED: 'The servicer could not record the relays, so it withheld the responses (503).',
+  RELAY_SERVER_FULL: 'The servicer is overloaded (503). Try another servicer.',
+  RELAY_ROUTE_UNKNOWN: 'Unknown route (404). Send relays to POST /v1/relays.',
 } as const;
 
 export type ServicerErrorCode = keyof typeof SERVICER_ERRORS;
@@ -36,7 +36,7 @@ const STATUS: { readonly [code in ServicerErrorCode]?: number } = {
   RELAY_ROUTE_UNKNOWN: 404,
 };
 
-/** The HTTP status of a refusal; 500 for what is a defect. */
+/** The HTTP status for an error code; 500 for an internal error. */
 export function refusalStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
 }

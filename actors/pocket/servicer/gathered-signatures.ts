@@ -7,7 +7,7 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
-/** Verifies the signatures that arrive in one turn of the event loop at once: each takes half of the time or less. */
+/** Verifies all signatures that arrive in one event-loop turn as a batch, which at least halves the cost of each. */
 export class GatheredSignatures {
   #waiting: Waiting[] = [];
 

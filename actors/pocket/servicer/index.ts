@@ -13,7 +13,7 @@ import { Sessions } from './io/sessions.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 
-/** Reads the keys and listens. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
+/** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
   context: Context<ServicerProtocol, ServicerStart>,
 ): Promise<{ sessions: Sessions; stop(): Promise<void> }> {
@@ -34,7 +34,10 @@ async function open(
   const server = createRelayServer(servicer, intake, log);
   const url = await listenHttp(server, { ...servicer, address_file: addressFile, section: 'servicer' });
   chain.start();
-  log.info({ url, servicers: keys.map(({ address }) => address), services: [...backends.keys()] }, 'relays served');
+  log.info(
+    { url, servicers: keys.map(({ address }) => address), services: [...backends.keys()] },
+    'servicer listening',
+  );
   return {
     sessions,
     async stop() {

@@ -31,7 +31,7 @@ const HASH_BYTES = 32;
 const PROTOBUF = ['content-type', 'application/x-protobuf'];
 const NOTHING = new Uint8Array();
 
-/** How errors below the relay are called here. */
+/** Maps error codes of lower layers to the servicer's. */
 const CODES: Readonly<Record<string, keyof typeof SERVICER_ERRORS>> = {
   BODY_TOO_LARGE: 'RELAY_TOO_LARGE',
   RELAY_NOT_CANONICAL: 'RELAY_MALFORMED',
@@ -39,9 +39,9 @@ const CODES: Readonly<Record<string, keyof typeof SERVICER_ERRORS>> = {
 };
 
 export interface IntakeParts {
-  /** Seeds by address in hex. */
+  /** Key seeds, by hex address. */
   readonly keys: ReadonlyMap<string, Uint8Array>;
-  /** By the id of the service. */
+  /** By service ID. */
   readonly backends: ReadonlyMap<string, Backend>;
   readonly sessions: Sessions;
   readonly miner: Peer<MinerProtocol>;
@@ -49,7 +49,7 @@ export interface IntakeParts {
   readonly log: Logger;
 }
 
-/** The way of a batch of relays: checks from cheap to dear, the backend, the signature, the record, the answer. */
+/** Processes a batch of relays: checks it (cheapest checks first), calls the backend, signs, records and responds. */
 export class Intake {
   readonly #parts: IntakeParts;
   readonly #recent = new RecentRequests();
@@ -77,14 +77,15 @@ export class Intake {
     }
   }
 
-  /** All relays of a batch are refused, with the code first. */
+  /** Rejects the whole batch. The error text starts with the code, which gateways parse. */
   refuse(error: unknown): ServerAnswer {
     const record = toErrorRecord(error);
     const code = CODES[record.code] ?? record.code;
     const status = refusalStatus(code);
     this.#parts.metrics.refused.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
-    if (status === 500) this.#parts.log.error({ err: error }, 'a batch of relays was not answered');
-    const text = status === 500 ? 'INTERNAL_ERROR: see the log of the servicer' : `${code}: ${record.message}`;
+    if (status === 500) this.#parts.log.error({ err: error }, 'relay batch failed with an internal error');
+    const text =
+      status === 500 ? "INTERNAL_ERROR: Internal error. See the servicer's log." : `${code}: ${record.message}`;
     const body = encodeRelayAnswers({ id: 0n, signature: NOTHING, answers: [], error: text });
     return { status, headers: PROTOBUF, body };
   }
@@ -138,7 +139,7 @@ export class Intake {
     return outcome;
   }
 
-  /** Before an answer leaves, what shows that it is owed is with the miner. @throws RELAY_NOT_RECORDED */
+  /** Hands the evidence for payment to the miner before the response is sent. @throws RELAY_NOT_RECORDED */
   async #record(
     { servicer, application, service, sessionHeight, relays }: RelayBatch,
     signed: {
@@ -176,14 +177,14 @@ export class Intake {
   }
 }
 
-/** How many there are of each code. */
+/** Counts the outcomes by code. */
 function countsOf(outcomes: readonly Outcome[]): Map<number, number> {
   const counts = new Map<number, number>();
   for (const { code } of outcomes) counts.set(code, (counts.get(code) ?? 0) + 1);
   return counts;
 }
 
-/** What the signature of the batch covers. */
+/** The encoded RelayMeta of each relay. The batch's signature covers these. */
 function metasOf({ servicer, signer, relays }: RelayBatch, sessionId: Uint8Array): Uint8Array[] {
   const hashes = hashMany(
     'sha256',

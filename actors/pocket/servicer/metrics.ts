@@ -12,7 +12,7 @@ export function servicerMetrics(registry: Registry) {
   let watched: ReadonlyMap<string, { readonly calls: number }> = new Map();
   new Gauge({
     name: 'potoroo_servicer_backend_calls',
-    help: 'Calls to the backend in work or waiting, by service.',
+    help: 'Backend requests in progress or queued, by service.',
     labelNames: ['service'] as const,
     registers,
     collect() {
@@ -22,21 +22,21 @@ export function servicerMetrics(registry: Registry) {
   return {
     relays: new Counter({
       name: 'potoroo_servicer_relays_total',
-      help: 'Relays answered, by service and code; 0 is served, the others are refusals.',
+      help: 'Relays processed, by service and result code. Code 0 means served; all others are rejections.',
       labelNames: ['service', 'code'] as const,
       registers,
     }),
     refused: new Counter({
       name: 'potoroo_servicer_batches_refused_total',
-      help: 'Batches of relays refused as a whole, by the code of the reason.',
+      help: 'Relay batches that were rejected as a whole, by error code.',
       labelNames: ['code'] as const,
       registers,
     }),
-    // Found once: to look a series up by its labels costs as much as to check a signature in a batch.
+    // Resolved once: looking up a series by its labels costs as much as verifying a signature in a batch.
     check: duration.labels('check'),
     backend: duration.labels('backend'),
     record: duration.labels('record'),
-    /** Has the queues of these backends read whenever somebody asks. */
+    /** Reports the queue lengths of these backends on every scrape. */
     watch(backends: ReadonlyMap<string, { readonly calls: number }>): void {
       watched = backends;
     },

@@ -1,13 +1,13 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
 import type { LogPlace } from '../miner/protocol.ts';
 
-/** Codes with which a servicer refuses a whole batch, for gateways. */
+/** The codes with which a servicer rejects a whole batch. Gateways need them too. */
 export { SERVICER_ERRORS } from './errors.ts';
 
-/** Takes relays over HTTP. */
+/** The servicer receives relays over HTTP and answers them from its backends. */
 export const servicerProtocol = defineProtocol('servicer', {
   ask: {
-    /** Batches of a session that are not answered yet: the miner waits for them with its claim. */
+    /** Counts a session's batches in progress. The miner delays its claim until they finish. */
     underWay: question<LogPlace, { batches: number }>(
       'consensus',
       1_000,

@@ -12,18 +12,18 @@ import {
   RelayResultSchema,
 } from '../gen/relay_pb.ts';
 
-/** What gateways and servicers send each other: one signature covers a batch of relays, another the answers. */
+/** Messages between gateways and servicers. One signature covers a batch of relays, and another covers its responses. */
 
 export const MAX_RELAYS = 256;
 export const NONCE_BYTES = 16;
-/** Of one relay; what a service asks for is at most this. */
+/** The most compute units that one relay can cost. */
 export const MAX_COMPUTE_UNITS = 2n ** 20n;
-/** Upper limit of what a servicer may be configured to take at once. */
+/** The largest batch that a servicer can be configured to accept. */
 const MAX_RELAY_BYTES = 256 * 2 ** 20;
 /** Top-level fields of one message. A two-byte field decodes to a whole object, so they are counted before decoding. */
 const MAX_FIELDS = 2_048;
 
-/** What the code of an answer says. Everything but SERVED is a refusal, and unpaid. */
+/** The result codes of a single relay. Every code except SERVED is a rejection and is not paid. */
 export const ANSWER = {
   SERVED: 0,
   REPEATED: 1,
@@ -38,7 +38,7 @@ export const ANSWER = {
 } as const;
 
 export interface RelayBatch {
-  /** The sender's own number for it; the answers have the same. */
+  /** Chosen by the sender and echoed in the response. */
   readonly id: bigint;
   /** Address. */
   readonly application: Uint8Array;
@@ -48,7 +48,7 @@ export interface RelayBatch {
   readonly sessionHeight: bigint;
   /** Address. */
   readonly servicer: Uint8Array;
-  /** Public key of the application or of a gateway that it has named. */
+  /** Public key of the application or of a gateway that it has delegated to. */
   readonly signer: Uint8Array;
   readonly signature: Uint8Array;
   readonly relays: readonly Relay[];
@@ -66,12 +66,12 @@ export interface RelayAnswers {
   readonly id: bigint;
   readonly signature: Uint8Array;
   readonly answers: readonly Answer[];
-  /** Where all relays are refused: the code of the reason, and what to do. */
+  /** Set if the whole batch is rejected: the error code, a colon and a message. */
   readonly error: string;
 }
 
 interface Answer {
-  /** Of the relay in its batch. */
+  /** The relay's position in its batch. */
   readonly index: number;
   /** One of ANSWER. */
   readonly code: number;
@@ -86,7 +86,7 @@ export interface HttpHeader {
 
 export interface HttpRequest {
   readonly method: string;
-  /** With the query, from the service's own root. */
+  /** Relative to the service's root. Includes the query. */
   readonly path: string;
   readonly headers: readonly HttpHeader[];
   readonly body: Uint8Array;
@@ -98,7 +98,7 @@ export interface HttpResponse {
   readonly body: Uint8Array;
 }
 
-/** What the signature of a batch covers of a relay. */
+/** The fields of a relay that the batch's signature covers. */
 export interface RelayMeta {
   readonly sessionId: Uint8Array;
   /** Address. */
@@ -111,7 +111,7 @@ export interface RelayMeta {
   readonly nonce: Uint8Array;
 }
 
-/** What the signature of the answers covers of one. */
+/** The fields of a response that the servicer's signature covers. */
 export interface RelayResult {
   /** SHA-256 of the canonical RelayMeta. */
   readonly requestHash: Uint8Array;
@@ -164,7 +164,7 @@ export function encodeRelayAnswers(answers: RelayAnswers): Uint8Array {
 }
 
 /**
- * Reads answers, with views into the bytes. That they fit the relays is for who asked.
+ * Decodes responses, with views into the bytes. The caller checks that they match its relays.
  * @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL, RELAY_TOO_LARGE
  */
 export function decodeRelayAnswers(bytes: Uint8Array): RelayAnswers {
@@ -180,7 +180,10 @@ export function encodeHttpRequest(request: HttpRequest): Uint8Array {
   return encodeCanonical(HttpRequestSchema, request as MessageShape<typeof HttpRequestSchema>);
 }
 
-/** @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL: nothing comes out that would be more than one request */
+/**
+ * Checks the syntax only, which rules out request splitting. http-policy.ts decides what is forwarded.
+ * @throws RELAY_MALFORMED, RELAY_NOT_CANONICAL
+ */
 export function decodeHttpRequest(bytes: Uint8Array): HttpRequest {
   const request = decodeInPlace(REQUEST, bytes);
   ensure(METHOD.test(request.method), 'RELAY', 'method', 'must be 1 to 16 capital letters');
@@ -259,7 +262,7 @@ function ensureUnits(units: bigint): void {
 
 function ensureHeaders(headers: readonly HttpHeader[]): void {
   for (const { name, value } of headers) {
-    ensure(HEADER_NAME.test(name), 'RELAY', 'headers', 'the name of a header has characters that none may have');
-    ensure(HEADER_VALUE.test(value), 'RELAY', 'headers', 'the value of a header has characters that none may have');
+    ensure(HEADER_NAME.test(name), 'RELAY', 'headers', 'a header name contains invalid characters');
+    ensure(HEADER_VALUE.test(value), 'RELAY', 'headers', 'a header value contains invalid characters');
   }
 }

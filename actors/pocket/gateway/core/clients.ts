@@ -9,7 +9,7 @@ interface Client {
   readonly rate: Rate;
 }
 
-/** Who pays for whom, by API key. */
+/** Maps API keys to the applications that pay, and enforces each key's rate limit. */
 export class Clients {
   readonly #byKey = new Map<string, Client>();
   readonly #keyless: Client | undefined;
@@ -22,7 +22,11 @@ export class Clients {
     this.#keyless = open && { application: open.address, rate: new Rate(open.requests_per_s) };
   }
 
-  /** The application that pays. @param key undefined: none was shown. @throws GATEWAY_KEY_UNKNOWN, GATEWAY_RATE_EXCEEDED */
+  /**
+   * Returns the paying application.
+   * @param key undefined if the request has none
+   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_RATE_EXCEEDED
+   */
   admit(key: string | undefined, now_ms: number): string {
     const client = key === undefined ? this.#keyless : this.#byKey.get(key);
     if (client === undefined) throw new CodedError('GATEWAY_KEY_UNKNOWN', GATEWAY_ERRORS.GATEWAY_KEY_UNKNOWN);

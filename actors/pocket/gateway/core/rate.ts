@@ -1,7 +1,7 @@
-/** A client may save up the requests of so long, and use them at once. */
+/** The bucket holds this many seconds' worth of requests. */
 const BURST_s = 1;
 
-/** Requests of one API key within a rate. */
+/** The token bucket of one API key. */
 export class Rate {
   readonly #perSecond: number;
   #left: number;
@@ -13,7 +13,7 @@ export class Rate {
     this.#left = this.#most;
   }
 
-  /** False where the rate is used up. @param now_ms of a clock that never goes back */
+  /** Takes a token. Returns false if none is left. @param now_ms monotonic time */
   take(now_ms: number): boolean {
     if (this.#perSecond === 0) return true;
     const earned = ((now_ms - this.#at_ms) / 1_000) * this.#perSecond;

@@ -1,7 +1,7 @@
-/** After the first failure a servicer rests for so long, after each further one for twice as long. */
-const REST_ms = 1_000;
-const LONGEST_REST_ms = 60_000;
-/** Servicers whose failures are remembered. */
+/** The backoff after the first failure. It doubles with each further failure. */
+const BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 60_000;
+/** The most servicers whose failures are tracked. */
 const MAX_KNOWN = 10_000;
 
 interface Failures {
@@ -9,7 +9,7 @@ interface Failures {
   readonly until_ms: number;
 }
 
-/** Who has failed of late, by the key of servicer and service. */
+/** Tracks recent failures for each servicer and service. */
 export class Standing {
   readonly #failures = new Map<string, Failures>();
 
@@ -18,8 +18,8 @@ export class Standing {
     this.#failures.delete(name);
     const [oldest] = this.#failures.keys();
     if (this.#failures.size >= MAX_KNOWN && oldest !== undefined) this.#failures.delete(oldest);
-    const rest_ms = Math.min(REST_ms * 2 ** (count - 1), LONGEST_REST_ms);
-    this.#failures.set(name, { count, until_ms: now_ms + rest_ms });
+    const backoffMs = Math.min(BACKOFF_MS * 2 ** (count - 1), MAX_BACKOFF_MS);
+    this.#failures.set(name, { count, until_ms: now_ms + backoffMs });
   }
 
   served(name: string): void {
@@ -27,13 +27,13 @@ export class Standing {
   }
 
   /**
-   * One of those that do not rest, by chance; where all of them do, the one that is done with it first: a bad answer is better than
-   * none. @param chance from 0 to below 1
+   * Picks a random candidate that is not in backoff. If all are, picks the one whose backoff ends first.
+   * @param chance a random number in [0, 1)
    */
   choose<T>(candidates: readonly T[], nameOf: (one: T) => string, now_ms: number, chance: number): T | undefined {
     const until = (one: T): number => this.#failures.get(nameOf(one))?.until_ms ?? 0;
-    const rested = candidates.filter((one) => until(one) <= now_ms);
-    if (rested.length > 0) return rested[Math.floor(chance * rested.length)];
+    const healthy = candidates.filter((one) => until(one) <= now_ms);
+    if (healthy.length > 0) return healthy[Math.floor(chance * healthy.length)];
     return [...candidates].sort((a, b) => until(a) - until(b))[0];
   }
 }

@@ -22,23 +22,23 @@ import { toClientResponse } from '../core/client-response.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 
 const HASH_BYTES = 32;
-/** Servicers with open connections; beyond that the one that was used longest ago is cut off. */
+/** The most servicers with a connection pool. Beyond that, the least recently used pool is closed. */
 const MAX_ORIGINS = 2_000;
 const CONNECTIONS = 64;
-/** A batch is sent before it grows larger than this, well below what servicers take. */
+/** A batch is sent before it exceeds this size, which is well below the servicers' default limit. */
 const MAX_BATCH_BYTES = 4 * 2 ** 20;
 
-/** What a relay brought. */
+/** The result of one relay. */
 export type Outcome =
   | { readonly response: HttpResponse }
   | {
-      /** Why there is no response: a code of the servicer, or one of ours. */
+      /** The servicer's error code, or the gateway's own. */
       readonly reason: string;
-      /** True if the service may have got the call. */
+      /** True if the backend may have executed the request. */
       readonly mayBeDone: boolean;
     };
 
-/** To whom, for whom, and signed by whom. */
+/** The servicer that receives a relay, the session that pays for it, and the key that signs it. */
 export interface Route {
   readonly session: Session;
   readonly service: string;
@@ -57,7 +57,7 @@ interface Batch {
   bytes: number;
 }
 
-/** Refusals of single relays; after the others the service may have got the call. */
+/** Codes of single relays that guarantee that the backend did not execute the request. */
 const NOT_DONE: ReadonlySet<number> = new Set([
   ...[ANSWER.REPEATED, ANSWER.UNITS_TOO_LOW, ANSWER.ALLOWANCE_SPENT, ANSWER.BUSY, ANSWER.BACKEND_DOWN],
   ANSWER.REQUEST_FORBIDDEN,
@@ -67,7 +67,7 @@ const NOT_SENT: ReadonlySet<string> = new Set(['HTTP_UNREACHABLE', 'HTTP_ADDRESS
 const INVALID_RESPONSE: Outcome = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
 const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
 
-/** Sends relays, those that go to one servicer at about the same time under one signature, and checks what comes back. */
+/** Batches and signs relays for each servicer, sends them, and verifies the responses. */
 export class Sender {
   readonly #config: GatewayConfig;
   readonly #random: Random;
@@ -82,7 +82,7 @@ export class Sender {
     this.#guard = guard;
   }
 
-  /** Never fails: what goes wrong is an outcome. @param payload an encoded HttpRequest */
+  /** Never rejects: failures are returned as outcomes. @param payload an encoded HttpRequest */
   send(route: Route, payload: Uint8Array, units: bigint): Promise<Outcome> {
     const { session, servicer } = route;
     const name = Buffer.concat([session.session_id, servicer.address]).toString('latin1');
@@ -171,7 +171,7 @@ export class Sender {
   }
 }
 
-/** Of each relay in its order. @throws RELAY_* where all of it cannot be believed */
+/** Returns the outcomes in the order of the relays. @throws RELAY_* if the whole response is invalid */
 function outcomesOf(
   body: Uint8Array,
   { id, metas, servicer }: { id: bigint; metas: readonly Uint8Array[]; servicer: SessionServicer },
@@ -181,7 +181,7 @@ function outcomesOf(
   const places = new Set(answers.map(({ index }) => index));
   const isWhole = answers.length === metas.length && places.size === metas.length;
   if (answered !== id || !isWhole || answers.some(({ index }) => index >= metas.length))
-    throw invalid('it is to other relays');
+    throw invalid('it belongs to other relays');
   const requests = hashMany('sha256', metas);
   const payloads = hashMany(
     'sha256',
@@ -190,7 +190,7 @@ function outcomesOf(
   const results = answers.map(({ index, code }, i) =>
     encodeRelayResult({ requestHash: digestAt(requests, index), code, payloadHash: digestAt(payloads, i) }),
   );
-  if (!verifyBatch('response', servicer.public_key, results, signature)) throw invalid('its signature is wrong');
+  if (!verifyBatch('response', servicer.public_key, results, signature)) throw invalid('its signature is invalid');
   const outcomes: Outcome[] = [];
   for (const { index, code, payload } of answers) {
     outcomes[index] =
@@ -201,7 +201,7 @@ function outcomesOf(
   return outcomes;
 }
 
-/** What no client could be given harms none of the others in its batch. */
+/** An invalid response fails its own relay only, not the rest of the batch. */
 function responseIn(payload: Uint8Array): Outcome {
   try {
     const response = toClientResponse(decodeHttpResponse(payload));
@@ -211,17 +211,17 @@ function responseIn(payload: Uint8Array): Outcome {
   }
 }
 
-/** All relays are refused. What a servicer writes is a code only if it is one: they are counted by it. */
+/** The servicer rejected the batch. Only known codes are kept, because they become metric labels. */
 function refused(error: string): CodedError {
   const [text = ''] = error.split(':', 1);
   const code = Object.hasOwn(SERVICER_ERRORS, text) ? text : 'RELAY_REFUSED';
-  // The others are found out before anything is served.
+  // All other errors are detected before any relay is served.
   const mayBeDone = code === 'RELAY_NOT_RECORDED' || code === 'RELAY_REFUSED';
   return new CodedError(code, error.slice(0, 300), { mayBeDone });
 }
 
 function invalid(problem: string): CodedError {
-  return new CodedError('RELAY_ANSWER_INVALID', `the answer of a servicer is not one: ${problem}`);
+  return new CodedError('RELAY_ANSWER_INVALID', `The servicer's response was rejected: ${problem}.`);
 }
 
 function digestAt(digests: Uint8Array, index: number): Uint8Array {

@@ -1,15 +1,15 @@
-/** Requests that are remembered: at least the last so many. */
+/** At least this many of the latest requests are remembered. */
 const REMEMBERED = 2 ** 20;
 
 /**
- * The last signed requests, so that none is served twice. Known by 52 bits of their hash: a new one is taken for an old one with a
- * chance of 2^-32, and then sent again with another nonce.
+ * Replay protection. Requests are identified by 52 bits of their hash, so a new request is mistaken for a replay with a
+ * probability of about 2^-32. Its sender then retries with another nonce.
  */
 export class RecentRequests {
   #recent = new Set<number>();
   #former = new Set<number>();
 
-  /** False if the request was here before. */
+  /** Returns false if the request was seen before. */
   add(requestHash: Uint8Array): boolean {
     const view = new DataView(requestHash.buffer, requestHash.byteOffset);
     const name = view.getUint32(0) * 2 ** 20 + (view.getUint32(4) >>> 12);

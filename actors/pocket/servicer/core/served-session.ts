@@ -6,26 +6,26 @@ import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import { SERVICER_ERRORS, type ServicerErrorCode } from '../errors.ts';
 
-/** A session as the chain tells it, as far as it matters to one servicer. */
+/** The parts of a session that a servicer needs. */
 export interface SessionTerms {
   readonly id: Uint8Array;
   readonly height: bigint;
   readonly blocks: bigint;
   /** Addresses of the application and of its gateways. */
   readonly signers: readonly Uint8Array[];
-  /** uPOKT that the application had staked, for so many services. */
+  /** The application's stake in uPOKT. It is divided among `services` services. */
   readonly stake: bigint;
   readonly services: number;
   /** Addresses. */
   readonly servicers: readonly Uint8Array[];
 }
 
-/** One session of one servicer: who may ask, until when, and how much is paid for. */
+/** One servicer's view of a session: its signers, its last height and its spending allowance. */
 export class ServedSession {
   readonly id: Uint8Array;
-  /** After this block nothing of the session is served. */
+  /** The session is no longer served once this block is committed. */
   readonly lastHeight: bigint;
-  /** Batches that are not answered yet. */
+  /** The number of batches in progress. */
   underWay = 0;
   readonly #signers: readonly Uint8Array[];
   readonly #rules: RelayRules;
@@ -33,7 +33,7 @@ export class ServedSession {
   #units: bigint;
 
   /**
-   * @param units served before, in a former life
+   * @param units compute units that were served before a restart
    * @throws RELAY_NOT_IN_SESSION
    */
   constructor(terms: SessionTerms, servicer: Uint8Array, rules: RelayRules, units: bigint) {
@@ -52,7 +52,7 @@ export class ServedSession {
     if (!this.#signers.some((one) => equalBytes(one, address))) throw refusal('RELAY_SIGNER_UNKNOWN');
   }
 
-  /** Takes the units out of the allowance; false where they are beyond it, because nobody would pay. */
+  /** Deducts units from the allowance. Returns false if they exceed it, because they would not be paid. */
   spend(units: bigint): boolean {
     const spent = this.#units + units;
     if (unitsValue(spent, this.#rules) > this.#cap) return false;
@@ -60,7 +60,7 @@ export class ServedSession {
     return true;
   }
 
-  /** Of relays that were not served after all. */
+  /** Returns the units of a relay that was not served to the allowance. */
   giveBack(units: bigint): void {
     this.#units -= units;
   }

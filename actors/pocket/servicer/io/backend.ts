@@ -12,19 +12,19 @@ import type { BackendConfig } from '../config.ts';
 
 const CODES: Readonly<Record<string, number>> = {
   HTTP_TIMEOUT: ANSWER.BACKEND_TIMEOUT,
-  // As after a timeout, nobody knows whether the call was carried out: a gateway must not repeat one that writes.
+  // As with a timeout, the request may have been executed, so a gateway must not retry a write.
   HTTP_BROKEN: ANSWER.BACKEND_TIMEOUT,
   HTTP_TOO_LARGE: ANSWER.ANSWER_TOO_LARGE,
 };
 const NOTHING = new Uint8Array();
 
-/** What became of a relay: its code, and the canonical response where it was served. */
+/** The result of a relay: its code and, if it was served, the canonical response. */
 export interface Outcome {
   readonly code: number;
   readonly payload: Uint8Array;
 }
 
-/** One service behind the servicer. Nothing that it does reaches further than its own relays. */
+/** The backend of one service. Its failures affect only its own relays. */
 export class Backend {
   readonly #config: BackendConfig;
   readonly #origin: HttpOrigin;
@@ -40,7 +40,7 @@ export class Backend {
     this.#configuredNames = new Set(Object.keys(config.headers).map(normalizeHeaderName));
   }
 
-  /** In work or waiting. */
+  /** The number of requests in progress or queued. */
   get calls(): number {
     return this.#calls;
   }
@@ -72,7 +72,7 @@ export class Backend {
     return this.#origin.close();
   }
 
-  /** Names and values by turns. */
+  /** The headers to send, as alternating names and values. */
   #forwarded(headers: readonly HttpHeader[]): string[] {
     const list: string[] = [];
     for (const { name, value } of filterRequestHeaders(headers)) {
