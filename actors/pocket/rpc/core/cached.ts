@@ -1,8 +1,8 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 
 /**
- * Answers many callers with one question: the value is kept for a short time, and who comes while it is being
- * fetched waits for the same fetch. So clients cannot make another actor work more than once per `keep_ms`.
+ * Caches a value briefly. Concurrent callers share one fetch, so clients cannot make another actor work more than
+ * once per `keep_ms`.
  */
 export function cached<T>(clock: Clock, keep_ms: number, fetch: () => Promise<T>): () => Promise<T> {
   let value: Promise<T> | null = null;

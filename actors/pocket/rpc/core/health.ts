@@ -3,13 +3,13 @@ import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { HealthAnswer } from './answers.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
-/** Without one of these the node does not follow the chain or cannot answer about it; without the others it can. */
+/** Actors that the node needs to follow the chain and to serve queries. */
 const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence', 'p2p', 'utility', 'consensus']);
 
-/** The actor that asks: it answers, whatever the supervisor thinks of it at the moment. */
+/** This actor. It is evidently running, whatever the supervisor last reported. */
 const ASKER = 'rpc';
 
-/** What a part of the node answered, or the code of the error that came instead. */
+/** The response of a probe, or its error code. */
 export type Finding<T> = { readonly answer: T } | { readonly code: string };
 
 export interface LatestBlock {
@@ -44,13 +44,13 @@ const SILENT = {
   alone_s: 0,
 } as const;
 
-/** State of the node from what its parts say of themselves and the supervisor of all of them. */
+/** Computes node health from the probes and the supervisor's status. */
 export function healthOf({ validator, ...findings }: Findings): HealthAnswer {
   const causes = new Map<string, string>();
-  // The first cause of each part counts: it is the nearest to what is to be done.
+  // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
   const consensus = answered(findings.consensus) ?? SILENT;
-  // Of an actor that is down, the supervisor knows why; the error that was met when asking it says less.
+  // The supervisor knows why an actor is down, which is more useful than the probe's error.
   for (const actor of answered(findings.supervisor)?.actors ?? []) {
     if (actor.phase !== 'running' && actor.name !== ASKER) add(actor.name, causeOf(actor));
   }
@@ -60,12 +60,12 @@ export function healthOf({ validator, ...findings }: Findings): HealthAnswer {
   if (findings.persistence.fault !== '') add('persistence', findings.persistence.fault);
   const { syncing, sync, stalled_s, alone_s } = consensus;
   if (alone_s > 0) add('p2p', `NO_PEERS_FOR ${alone_s} s`);
-  // While blocks or a snapshot are being fetched, that is said already.
+  // Syncing is already reported as its own reason.
   if (stalled_s > 0 && !(syncing && sync.state === 'sync_mode')) add('consensus', `NO_BLOCK_FOR ${stalled_s} s`);
   const works = ![...causes.keys()].some((part) => NEEDED.has(part));
-  // It answers, and takes transactions; nothing is decided until others are back.
+  // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
   if (!consensus.quorum) add('validators', 'NO_QUORUM');
-  // It follows the chain and answers; but a validator that signs nothing is paid nothing, and missed.
+  // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
   if (consensus.signer !== '') add('signer', consensus.signer);
   // While the node syncs, its state is history: a pause in it may have ended long ago.
   const problem = validator === null || syncing ? null : validatorProblem(validator);
@@ -89,7 +89,7 @@ function answered<T>(finding: Finding<T>): T | undefined {
   return 'answer' in finding ? finding.answer : undefined;
 }
 
-/** What an actor that does not run is doing, and the code of its last death if it had one. */
+/** The state of an actor that is not running, with the code of its last crash. */
 function causeOf({ phase, reason, restarts }: ActorHealth): string {
   const hasLived = restarts > 0 || reason !== '';
   const state = phase === 'resting' || phase === 'ended' ? phase.toUpperCase() : hasLived ? 'RESTARTING' : 'STARTING';

@@ -5,7 +5,7 @@ export interface Page {
   readonly total_pages: number;
 }
 
-/** Where a page begins. No items at all is one empty page. @throws PAGE_NOT_FOUND */
+/** The offset of a page. An empty list has one empty page. @throws PAGE_NOT_FOUND */
 export function pageOf(page: number, perPage: number, total: number): Page {
   const total_pages = Math.max(1, Math.ceil(total / perPage));
   if (page > total_pages) {

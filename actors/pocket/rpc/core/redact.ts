@@ -1,8 +1,8 @@
 import { withoutPassword } from '../../../../runtime/secrets.ts';
 
-/** What stands where a secret may have stood. */
+/** Replaces a possible secret. */
 const HIDDEN = '***';
-/** Digits of a hash or key that stay: enough to find a block by. */
+/** Leading digits of a hash or key that are kept: enough to find a block. */
 const SHOWN_DIGITS = 8;
 
 const URL_LIKE = /\b(?!file:)[a-z][a-z0-9+.-]*:\/\/[^\s"'`<>]+/gi;
@@ -18,7 +18,7 @@ const LONG_HEX = /\b(?:0x)?[0-9a-f]{64,}\b/gi;
 /** 32 bytes in base 64 or 58, or more; paths, which every stack has, are as long, and come first to be left alone. */
 const LONG_TEXT = /(?<![\w+/=-])((?:file:\/\/)?\/(?:[a-z]+|Users)\/[^\s:)]+)|[A-Za-z0-9+/_-]{43,}={0,2}/g;
 
-/** A text about something that went wrong, without what could be a password or a key. */
+/** Removes possible passwords and keys from an error text. */
 export function withoutSecrets(text: string): string {
   return text
     .replace(URL_LIKE, (url) => withoutPassword(url).replace(KEY_IN_URL, HIDDEN))
@@ -34,7 +34,7 @@ function isKeyLike(text: string): boolean {
   return /[A-Z]/.test(text) && /[a-z]/.test(text) && /\d/.test(text);
 }
 
-/** The same for all texts in a value; what has the name of a secret is hidden, whatever it is. */
+/** Redacts every string in a value. A field with the name of a secret is hidden entirely. */
 export function redacted(value: unknown): unknown {
   if (typeof value === 'string') return withoutSecrets(value);
   if (Array.isArray(value)) return value.map(redacted);

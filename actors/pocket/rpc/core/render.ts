@@ -24,7 +24,7 @@ export interface IndexedTransaction {
   readonly messageType: string;
 }
 
-/** uPOKT that messages cost, by the name of the parameter. */
+/** Message fees in uPOKT, by parameter name. */
 export type Fees = ReadonlyMap<string, bigint>;
 
 export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {
@@ -72,7 +72,7 @@ export function renderBlock(header: Header, transactions: Uint8Array[], commitQc
   };
 }
 
-/** A message with the names that V1 gives its fields; those of messages that V1 had not are ours. */
+/** Renders a message with V1's field names, or with our own for message types that V1 lacks. */
 function renderMessage(message: Message): MessageAnswer {
   switch (message.type) {
     case 'utility.MessageSend':

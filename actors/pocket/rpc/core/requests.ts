@@ -6,7 +6,7 @@ import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 const MAX_BATCH = 1_000;
 /** Items on a page, as in V1. */
 const MAX_PER_PAGE = 1_000;
-/** Blocks on a page: each comes with all who signed it, which of a thousand validators is 40 KB. */
+/** Blocks per page. Each lists its signers: 40 KB for a thousand validators. */
 const MAX_BLOCKS_PER_PAGE = 100;
 /** Heights of one tx_hashes request. */
 const MAX_HASH_BLOCKS = 200;
@@ -16,7 +16,7 @@ const MAX_SERVICERS = 1_000;
 
 const HEX = /^(?:[0-9a-fA-F]{2})+$/;
 
-/** Taken as people and other programs write it; from here on it is lower case without 0x. */
+/** Accepts any letter case and an optional 0x. The parsed value is lower case without the prefix. */
 export const hexOf = (bytes: number, what: string) =>
   z
     .string()

@@ -41,7 +41,7 @@ export interface ApiParts extends ServerParts {
   readonly supervisor: Peer<MainProtocol>;
 }
 
-/** The server with every route, not yet listening, and those who follow the node, to be told what happens. */
+/** Creates the server with all routes, not yet listening, and the hub that notifies subscribers. */
 export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub }> {
   const { config, clock, log, version, genesis, consensus, p2p, persistence, supervisor, utility, metrics } = parts;
   const app = await createServer(parts);

@@ -30,7 +30,7 @@ export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
 
   const submit = (transactions: Uint8Array[]): Promise<SubmitResult[]> =>
     gate.run(async () => {
-      // Not ready is also what a peer between two lives is: for the client both are the same.
+      // A restarting actor is also not ready. The client handles both the same way.
       if (!parts.utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
       const since_ns = parts.clock.monotonic_ns();
       const { results } = await parts.utility.ask('submit', { transactions });

@@ -22,12 +22,12 @@ interface DatabaseOptions {
 const GRACE_MS = 1_000;
 const IDLE_TIMEOUT_S = 60;
 const TYPES = { bigint: postgres.BigInt };
-/** For the server to take leave of the connections, in seconds. */
+/** Time for closing the connections gracefully, in seconds. */
 const CLOSE_TIMEOUT_S = 0.3;
 
 /**
- * The read-only pool. Every query has a place in the gate, a deadline at the server and one here; a server that
- * keeps neither loses its connections. A database that went away is found again by the next query.
+ * The read-only pool. Each query counts against a concurrency limit and has a timeout on the server and one here. If
+ * the server exceeds both, its connections are dropped. After an outage, the next query reconnects.
  */
 export class Database {
   readonly #pool: Pool<typeof TYPES>;
@@ -44,7 +44,7 @@ export class Database {
 
   /**
    * Runs one query.
-   * @param patience_ms after which the asker is told that the database is away, although it may answer yet
+   * @param patience_ms after this time the caller gets DATABASE_UNAVAILABLE, even if the query is still running
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
   async query<T>(name: string, run: (sql: Sql) => Promise<T>, patience_ms?: number): Promise<T> {
@@ -62,7 +62,7 @@ export class Database {
     }
   }
 
-  /** Called when no request is left: whatever query still runs has nobody to answer. */
+  /** Called after the last request, so running queries can be aborted. */
   async stop(): Promise<void> {
     await this.#pool.close(CLOSE_TIMEOUT_S);
   }

@@ -111,7 +111,7 @@ export function histories(database: Database, validatorLimit: number) {
       return row?.count ?? 0;
     },
 
-    /** What messages cost at each of these heights. */
+    /** Message fees at each of these heights. */
     async fees(heights: readonly bigint[]): Promise<ReadonlyMap<bigint, Fees>> {
       const fees = new Map(heights.map((height) => [height, new Map<string, bigint>()]));
       const rows = await database.query(

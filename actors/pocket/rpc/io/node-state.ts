@@ -12,11 +12,11 @@ import type { OwnValidator } from '../core/validator-status.ts';
 import { createValidatorReader } from './own-validator.ts';
 import type { Queries } from './queries.ts';
 
-/** Health is asked by probes and load balancers, many times a second: how long one answer serves all of them. */
+/** Probes and load balancers request health many times per second. They share one result for this long. */
 const HEALTH_CACHE_MS = 250;
 /** The round may change many times a second; this is as fresh as a client can use. */
 const STATE_CACHE_MS = 50;
-/** A part that does not answer a health question within this time is not well. */
+/** An actor that does not respond to a probe within this time is unhealthy. */
 export const HEALTH_TIMEOUT_MS = 1_000;
 
 export interface StateParts {
@@ -28,7 +28,7 @@ export interface StateParts {
   readonly queries: Queries;
 }
 
-/** What the parts of the node say of themselves, asked once for all who want to know. */
+/** The state that other actors report, cached for all callers. */
 export interface NodeState {
   health(): Promise<HealthAnswer>;
   consensus(): Promise<ConsensusState>;
@@ -68,7 +68,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
     database: finding(queries.latest()),
     consensus: finding(consensus.ask('state', {}, options)),
     p2p: finding(p2p.ask('peers', {}, options)),
-    // Busy with a large block it may be late, and the supervisor knows whether it lives: only its answer counts.
+    // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
     supervisor: finding(supervisor.ask('status', {}, options)),
   };
@@ -90,7 +90,7 @@ function finding<T>(asked: Promise<T>): Promise<Finding<T>> {
     (answer) => ({ answer }),
     (error: unknown) => {
       const { code, message } = toErrorRecord(error);
-      // It may last, and what it waits for is for the operator to mend.
+      // This state can last, and the message tells the operator what to fix.
       return { code: code === 'CONSENSUS_STARTING' ? `${code}: ${message}` : code };
     },
   );

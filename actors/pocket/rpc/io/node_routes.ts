@@ -9,7 +9,7 @@ import { consensusStateAnswer, errorAnswer, healthAnswer, peersAnswer } from '..
 import { cached } from '../core/cached.ts';
 import type { NodeState } from './node-state.ts';
 
-/** How long one answer serves all who ask. */
+/** How long a response is cached. */
 const PEERS_CACHE_MS = 250;
 
 const buildAnswer = z
@@ -114,7 +114,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
   );
 }
 
-/** One buffer for all who ask: slow readers of a large file cost no memory. */
+/** One shared buffer, so slow readers of a large file use no extra memory. */
 function genesisRoute(app: FastifyInstance, genesis: string): void {
   const bytes = Buffer.from(genesis);
   const etag = `"${createHash('sha256').update(bytes).digest('hex')}"`;

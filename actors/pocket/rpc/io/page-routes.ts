@@ -14,12 +14,12 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
   '.wasm': 'application/wasm',
 };
-/** A name without a folder; whatever else a path can say is not here. */
+/** A plain file name. Any other path is rejected. */
 const NAME = /^[\w-]+(?:\.[\w-]+)+$/;
 
 /**
- * Nothing comes from elsewhere, and no text can become a script. The light client, which has a thread of its own, compiles its
- * kernels: that is what `wasm-unsafe-eval` allows.
+ * Blocks external resources and inline scripts. The light client's worker compiles WebAssembly
+ * kernels, which requires `wasm-unsafe-eval`.
  */
 const POLICY = [
   "default-src 'none'",
@@ -40,7 +40,7 @@ const HEADERS = {
   vary: 'accept-encoding',
 };
 
-/** The web page. A browser asks for its files once: their names change with their contents. */
+/** Serves the web page. Asset names contain a content hash, so browsers can cache them indefinitely. */
 export function pageRoutes(app: FastifyInstance): void {
   const hidden = { schema: { hide: true } };
   app.get('/', hidden, (request, reply) => send(request, reply, 'index.html', 'no-cache'));

@@ -16,7 +16,7 @@ import type { Database, Sql } from './database.ts';
 
 /** Transactions after which a tx_hashes answer ends: about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
-/** Probes of health, who wait some seconds at most, ask for the latest block: it is one row of an index. */
+/** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
 const TIP_PATIENCE_MS = 2_000;
 
 export interface BlockRecord {
@@ -38,7 +38,7 @@ interface ActorRow extends Omit<ActorAnswer, 'chains' | 'output_addr' | 'gateway
   gateways: string;
 }
 
-/** A block as those see it who follow the chain. */
+/** A block as sent to subscribers. */
 interface CommittedBlock extends Omit<BlockEvent, 'event'> {
   readonly header: Header;
 }
@@ -75,7 +75,7 @@ export interface TransactionRow {
   bytes: Uint8Array;
 }
 
-/** Every answer is the database's. Consensus tells of a block a moment later: a height kept from its word would lag. */
+/** Every result comes from the database. Consensus reports a block slightly later, so a height cached from it would lag. */
 export function queries(database: Database) {
   const tip = async (): Promise<bigint> => {
     const [row] = await database.query(
@@ -107,7 +107,7 @@ export function queries(database: Database) {
   /** The height of the block that a request means; 0 is the tip. @throws BLOCK_NOT_FOUND */
   const resolveBlock = resolveFrom('blocks_from');
 
-  /** What messages cost at a height, by the name of the parameter. */
+  /** Message fees at a height, by parameter name. */
   const fees = async (height: bigint): Promise<Fees> => {
     const rows = await database.query(
       'fees',
@@ -251,7 +251,7 @@ export function queries(database: Database) {
       throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
     },
 
-    /** What a committed block says of itself, for those who follow the chain. @throws BLOCK_NOT_FOUND */
+    /** The summary of a committed block, for subscribers. @throws BLOCK_NOT_FOUND */
     async committed(height: bigint): Promise<CommittedBlock> {
       const [row] = await database.query(
         'committed',
@@ -265,7 +265,7 @@ export function queries(database: Database) {
       return {
         ...block,
         header: decodeHeader(header),
-        // Of a snapshot only the header is here.
+        // A block restored from a snapshot has only its header.
         transactions: transactions ?? 0,
         size_bytes: size_bytes ?? 0,
         round: qc?.round ?? 0,

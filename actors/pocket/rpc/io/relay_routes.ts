@@ -11,7 +11,7 @@ import type { Queries } from './queries.ts';
 
 const FAILURES = { 400: errorAnswer, 404: errorAnswer, 503: errorAnswer, 504: errorAnswer };
 
-/** Routes for those who relay: who serves whom, and what is claimed for it. */
+/** Routes for relay sessions and claims. */
 export function relayRoutes(app: FastifyInstance, queries: Queries, persistence: Peer<PersistenceProtocol>): void {
   app.post<{ Body: z.infer<typeof sessionRequest> }>(
     '/v1/client/get_session',

@@ -235,7 +235,7 @@ function clientError(error: unknown): { code: string; message: string } {
   const passing = PASSING_CODES[record.code];
   if (passing !== undefined) return { code: passing, message: RPC_ERRORS[passing] };
   const mapped = FASTIFY_CODES[record.code];
-  // Only of a bad URL does fastify say more than our own text, which tells what to send instead.
+  // Fastify's message is more specific than ours only for a bad URL.
   if (mapped !== undefined)
     return { code: mapped, message: mapped === 'BAD_HTTP' ? record.message : RPC_ERRORS[mapped] };
   // The JSON parser refuses `__proto__` keys with a plain error of status 400.
@@ -290,7 +290,7 @@ function jsonSchemas(schema: object): Record<string, unknown> {
   return out;
 }
 
-/** An answer that is not JSON says its type, and then what it holds. */
+/** Converts a response schema. Responses other than JSON list their schemas by content type. */
 function answerSchema(answer: unknown): unknown {
   if (answer instanceof z.ZodType) return schemaOf(answer);
   const { content = {}, ...rest } = answer as { content?: Record<string, { schema: unknown }> };

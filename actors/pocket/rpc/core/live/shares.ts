@@ -1,6 +1,6 @@
-/** Over how long a share is taken, ms: threads tell their processor time every two seconds. */
+/** Averaging window. Threads report their CPU time every two seconds. */
 const SPAN_ms = 10_000;
-/** Readings kept for one actor; more often than once a second nobody looks. */
+/** Readings kept per actor: enough for one window. */
 const MAX_READINGS = 16;
 
 interface Reading {
@@ -8,18 +8,18 @@ interface Reading {
   readonly cpu_s: number;
 }
 
-/** What an actor has used since its present life began. */
+/** CPU time that an actor has used since it last started. */
 interface Used extends Reading {
   readonly name: string;
   readonly incarnation: number;
   readonly uptime_ms: number;
 }
 
-/** Processor cores that each actor keeps busy, from what they have used altogether. */
+/** Derives each actor's CPU usage, in cores, from its cumulative CPU time. */
 export class Shares {
   readonly #actors = new Map<string, { incarnation: number; readings: Reading[] }>();
 
-  /** Notes a reading; the share is that since the oldest one of the span, at first since its life began. */
+  /** Records a reading. Returns the usage over the window, or since the actor started if that is shorter. */
   of({ name, incarnation, uptime_ms, at_ms, cpu_s }: Used): number {
     let actor = this.#actors.get(name);
     if (actor?.incarnation !== incarnation) {

@@ -1,9 +1,9 @@
 import type { EventName, TransactionEvent } from './events.ts';
 
-/** What one client wants to hear. */
+/** The events that one client subscribed to. */
 export interface Wish {
   readonly events: ReadonlySet<EventName>;
-  /** Of transactions; undefined: any. */
+  /** Applies to transactions. An undefined field matches any value. */
   readonly filter: TransactionFilter;
 }
 
@@ -14,7 +14,7 @@ export interface TransactionFilter {
   readonly type?: string | undefined;
 }
 
-/** True if it goes from height to height; all else is true now, and then gone. */
+/** True if the subscription has per-height events, which can be replayed. All others are transient. */
 export function isOfChain({ events }: Wish): boolean {
   return events.has('block') || events.has('transaction') || events.has('validators');
 }

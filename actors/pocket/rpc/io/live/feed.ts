@@ -4,20 +4,20 @@ import type { Staked, ValidatorsEvent } from '../../core/live/events.ts';
 import type { Queries } from '../queries.ts';
 import { HeightEvents } from './height-events.ts';
 
-/** Kept for those who are a little behind: so many heights, and so many bytes of blocks, whose events take some times that. */
+/** Cache limits for subscribers that lag slightly: heights, and block bytes. Events take several times that much. */
 const MAX_KEPT = 64;
 const MAX_KEPT_BYTES = 8 * 1024 * 1024;
 
 interface Kept {
   readonly events: Promise<HeightEvents>;
-  /** Of the block, once it is read. */
+  /** Size of the block, once it is loaded. */
   bytes: number;
 }
 
 /** Runs a query when it may. */
 type Pace = <T>(query: () => Promise<T>) => Promise<T>;
 
-/** The committed heights as subscribers see them, each read once for all who want it at about the same time. */
+/** Loads committed heights for subscribers. Those that need a height at about the same time share one read. */
 export class Feed {
   readonly #clock: Clock;
   readonly #queries: Queries;
@@ -41,7 +41,7 @@ export class Feed {
         kept.bytes = block.size_bytes;
         this.#forgetOldest();
       },
-      // What could not be read is tried again.
+      // A failed read is not cached.
       () => this.#kept.delete(height),
     );
     return kept.events;
@@ -52,7 +52,7 @@ export class Feed {
     this.#kept.clear();
   }
 
-  /** The past is read by one query after the other, however many want it: new blocks and the rest of the API do not wait for it. */
+  /** Past heights are read one query at a time, so they do not delay new blocks or other requests. */
   readonly #inTurn: Pace = (query) => {
     const answer = this.#turn.then(query);
     this.#turn = answer.catch(() => undefined);

@@ -13,7 +13,7 @@ import { withoutSecrets } from '../../core/redact.ts';
 import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
 import type { Queries } from '../queries.ts';
 
-/** One look serves all who ask: a little less than the second after which everybody does. */
+/** Slightly less than the one-second interval of `node` events. */
 const CACHE_MS = 900;
 
 export interface FigureParts {
@@ -25,7 +25,7 @@ export interface FigureParts {
   readonly supervisor: Peer<MainProtocol>;
 }
 
-/** What a dashboard shows of the node, looked at once for all who want to see it, and not at all without them. */
+/** Collects the node's statistics on demand. Concurrent callers share one result. */
 export class Figures {
   readonly actors: () => Promise<ActorFigures[]>;
   readonly node: () => Promise<NodeEvent>;

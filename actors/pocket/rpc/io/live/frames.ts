@@ -10,7 +10,7 @@ const WHOLE_TEXT = 0x81;
 const SHORT = 126;
 const MEDIUM = 127;
 
-/** An event in the bytes that are sent, made once for everybody: what leaves a server is masked for nobody. */
+/** Encodes an event. Server frames are not masked, so all clients can share the same bytes. */
 export function framed(transport: Transport, event: LiveEvent): Buffer {
   const json = toJson(event);
   if (transport === 'sse') {
@@ -21,7 +21,7 @@ export function framed(transport: Transport, event: LiveEvent): Buffer {
   return Buffer.concat([headOf(text.length), text]);
 }
 
-/** Has an EventSource remember a height, from which it goes on when it connects again. It shows no event. */
+/** Sets the height at which an EventSource resumes, without dispatching an event. */
 export function mark(height: bigint | number): Buffer {
   return Buffer.from(`${idLine(height)}\n`);
 }

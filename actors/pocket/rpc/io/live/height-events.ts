@@ -7,18 +7,18 @@ import { matches, type Wish } from '../../core/live/wish.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { framed, mark, type Transport } from './frames.ts';
 
-/** Events are put together into pieces of about this size: one is written, and more follows when it is on its way. */
+/** Events are written in chunks of about this size. The next chunk waits until the socket has drained. */
 const PIECE_BYTES = 64 * 1024;
 
-/** Reads what few want, when the first of them does. */
+/** Loads the parts that few subscribers need, on first use. */
 interface HeightSource {
   readonly block: BlockEvent;
   transactions(): Promise<IndexedTransaction[]>;
-  /** Null where the same validators go on. */
+  /** Null if the validator set is unchanged. */
   validators(): Promise<ValidatorsEvent | null>;
 }
 
-/** What a committed height means to subscribers. Each event is read and encoded once for all of them. */
+/** The events of one committed height. Each is loaded and encoded once for all subscribers. */
 export class HeightEvents {
   readonly #block: Encoded<BlockEvent>;
   readonly #transactions: () => Promise<Encoded<TransactionEvent>[]>;
@@ -39,7 +39,7 @@ export class HeightEvents {
     return this.#block.event;
   }
 
-  /** All that a wish has to do with, in bytes to be sent in this order. Each piece is made when it is its turn. */
+  /** The encoded events for a subscription, in order. Chunks are built lazily. */
   async pieces(wish: Wish, transport: Transport): Promise<Iterable<Buffer>> {
     const transactions = wish.events.has('transaction') ? await this.#transactions() : [];
     const validators = wish.events.has('validators') ? await this.#validators() : null;
@@ -58,7 +58,7 @@ export class HeightEvents {
   }
 }
 
-/** An event whose bytes are made for the first that wants it. */
+/** An event that is encoded on first use. */
 class Encoded<Event extends LiveEvent> {
   readonly event: Event;
   readonly #frames: Partial<Record<Transport, Buffer>> = {};

@@ -3,17 +3,17 @@ import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import type { Outlet } from './subscriber.ts';
 
-/** Codes with which a WebSocket is closed, by the reason; 4000 and above are ours to give. */
+/** WebSocket close codes, by reason. Codes from 4000 are application-defined. */
 const CLOSE_CODES: Readonly<Record<string, number>> = { SUBSCRIBER_TOO_SLOW: 4008, SERVER_STOPPING: 1001 };
 const CLOSE_OTHER = 1011;
 
-/** Pings of a client are answered unless so many bytes wait for it: it could send them for ever and read nothing. */
+/** Pings are ignored above this many unsent bytes. Otherwise a client that never reads could fill the buffer with pongs. */
 const MAX_WAITING_BYTES = 128 * 1024;
 
 /** A line that event sources skip. */
 const SIGN_OF_LIFE = Buffer.from(':\n\n');
 
-/** Frames are written past the library, which would make them anew for each client; they are whole, and nothing is compressed. */
+/** Writes frames directly to the socket, because the library would encode them again for each client. They are never fragmented or compressed. */
 export function webSocketOutlet(client: WebSocket, socket: Socket): Outlet {
   let isAlive = true;
   client.on('pong', () => {
@@ -22,7 +22,7 @@ export function webSocketOutlet(client: WebSocket, socket: Socket): Outlet {
   client.on('ping', (data) => {
     if (socket.writableLength < MAX_WAITING_BYTES) client.pong(data);
   });
-  // What a client sends is bounded by the library, and means nothing here.
+  // The library limits the size of client messages, and they are ignored.
   client.on('error', () => socket.destroy());
   return {
     transport: 'ws',

@@ -7,9 +7,9 @@ import { RPC_ERRORS } from '../../errors.ts';
 import type { Feed } from './feed.ts';
 import { framed, type Transport } from './frames.ts';
 
-/** Whoever has not read all that was sent for so long is cut off, ms. */
+/** A client with unread data for this long is disconnected. */
 const PATIENCE_ms = 10_000;
-/** For a client that is cut off to read why, ms. */
+/** Time for a disconnected client to read the `end` event. */
 const FAREWELL_ms = 10_000;
 
 /** The way to one client. */
@@ -17,9 +17,9 @@ export interface Outlet {
   readonly transport: Transport;
   readonly socket: Socket;
   write(bytes: Buffer): void;
-  /** Shows the client, and whatever is between, that the connection is in use. False: it has not answered the last time. */
+  /** Sends a heartbeat, which also keeps proxies from timing out. False if the previous one was not acknowledged. */
   beat(): boolean;
-  /** Ends it in order, after what was written. */
+  /** Closes gracefully after the pending data. */
   close(code: string): void;
 }
 
@@ -28,7 +28,7 @@ interface SubscriberParts {
   readonly outlet: Outlet;
   readonly feed: Feed;
   readonly clock: Clock;
-  /** What may wait for the client, bytes. */
+  /** Maximum unsent bytes. */
   readonly maxWaiting_bytes: number;
   /** First height that it gets. */
   readonly next: bigint;
@@ -37,8 +37,8 @@ interface SubscriberParts {
 }
 
 /**
- * One client. Of the chain it fetches a height when the one before is on its way: a slow one takes no memory. What is only true
- * now is sent at once, and whoever does not read it in time is cut off.
+ * One client. A height is loaded only after the previous one is flushed, so a slow client uses no extra memory. Transient
+ * events are sent immediately, and a client that does not read them in time is disconnected.
  */
 export class Subscriber {
   readonly wish: Wish;
@@ -47,11 +47,11 @@ export class Subscriber {
   readonly #isOfChain: boolean;
   #next: bigint;
   #tip = -1n;
-  /** It still fetches the past, at its own pace. */
+  /** True while the client is catching up on past heights. */
   #isBehind = true;
   #isSending = false;
   #isOver = false;
-  /** When the client had read everything, ms. */
+  /** When the client last had no unread data. */
   #read_ms: number;
 
   constructor(parts: SubscriberParts) {
@@ -72,13 +72,13 @@ export class Subscriber {
     return this.wish.events.has(event);
   }
 
-  /** This height is committed: it gets all that it lacks. */
+  /** Sends every height up to this one that the client has not received. */
   heard(tip: bigint): void {
     this.#tip = tip;
     if (this.#isOfChain && !this.#isSending) void this.#catchUp();
   }
 
-  /** Sends what is the same for all who want it. */
+  /** Sends a transient event. */
   send(bytes: Buffer): void {
     if (this.#isOver) return;
     const waiting = this.waiting_bytes;
@@ -86,7 +86,7 @@ export class Subscriber {
     else this.#parts.outlet.write(bytes);
   }
 
-  /** Looks whether the client reads. @param isBeat time to show it a sign of life */
+  /** Disconnects the client if it has stopped reading. @param isBeat true if a heartbeat is due */
   look(isBeat: boolean): void {
     const { clock, outlet } = this.#parts;
     const now_ms = clock.monotonic_ms();
@@ -94,7 +94,7 @@ export class Subscriber {
     if (now_ms - this.#read_ms > PATIENCE_ms || (isBeat && !outlet.beat())) this.#tooSlow();
   }
 
-  /** Tells the client why, and ends it. @param farewell_ms for it to read that */
+  /** Sends the `end` event and closes. @param farewell_ms time for the client to read it */
   end({ code, message }: CodedError, farewell_ms = FAREWELL_ms): void {
     if (this.#isOver) return;
     const { clock, outlet } = this.#parts;
@@ -123,13 +123,13 @@ export class Subscriber {
       this.#isBehind = false;
     } catch (error) {
       if (hasCode(error, 'BLOCK_NOT_FOUND')) this.end(error as CodedError);
-      // Anything else passes: the next block, or the next second, brings another try.
+      // Other errors are transient. The next block or tick retries.
     } finally {
       this.#isSending = false;
     }
   }
 
-  /** What can fail does so before the first byte: a height that is tried again is not sent twice. */
+  /** Loads everything before the first write, so a retry never sends an event twice. */
   async #sendHeight(): Promise<void> {
     const { clock, feed, outlet } = this.#parts;
     const events = await feed.at(this.#next, this.#tip);
@@ -137,13 +137,13 @@ export class Subscriber {
       if (this.#isOver) return;
       outlet.write(piece);
       if (outlet.socket.writableNeedDrain) await drained(outlet.socket);
-      // There is always more of the past on a slow line: it has to go on, not to come to an end.
+      // A client that is catching up always has unread data. It only has to make progress.
       if (this.#isBehind) this.#read_ms = clock.monotonic_ms();
     }
   }
 }
 
-/** Resolves when all is on its way, or never will be. */
+/** Resolves when the socket has drained or closed. */
 function drained(socket: Socket): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

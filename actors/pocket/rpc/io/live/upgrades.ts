@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 
-/** What a client may send at once; nothing that it says means anything. */
+/** Maximum size of a client message. Client messages are ignored. */
 const MAX_MESSAGE_BYTES = 4_096;
 
 /** Headers that offer another protocol. */
@@ -25,7 +25,7 @@ export class Upgrades {
     noServer: true,
     maxPayload: MAX_MESSAGE_BYTES,
     perMessageDeflate: false,
-    // The outlet does it, as long as the client reads.
+    // Pongs are sent by our own code, and only while the client reads.
     autoPong: false,
   });
 
@@ -42,7 +42,7 @@ export class Upgrades {
         // The handshake was pipelined behind a request whose response still owns the socket.
         return void socket.destroy();
       }
-      // What is answered as a page is refused: there is nothing more to come.
+      // An ordinary HTTP response means that the handshake was refused.
       response.on('finish', () => socket.destroySoon());
       app.routing(request, response);
     });
@@ -52,7 +52,7 @@ export class Upgrades {
     return this.#waiting.has(request);
   }
 
-  /** Resolves when the client is told; a request that is none is answered by the library, and this stays open. */
+  /** Completes the handshake. The library rejects a malformed one itself, and the promise then stays pending. */
   accept(request: IncomingMessage): Promise<WebSocket> {
     const head = this.#waiting.get(request)!;
     return new Promise((resolve) => this.#server.handleUpgrade(request, request.socket, head, resolve));
