@@ -61,9 +61,9 @@ export function exportValidatorMetrics(
   const refresh = async (): Promise<void> => {
     const validator = await read().catch(() => undefined);
     if (validator !== undefined) setMetrics(metrics, validator);
-    if (!isStopped) cancel = clock.after(REFRESH_MS, refresh);
+    if (!isStopped) cancel = clock.after(REFRESH_MS, () => void refresh());
   };
-  let cancel = clock.after(REFRESH_MS, refresh);
+  let cancel = clock.after(REFRESH_MS, () => void refresh());
   return () => {
     isStopped = true;
     cancel();

@@ -5,6 +5,7 @@ import { fromHex } from '../../chain/encoding/hex.ts';
 import type { ActorAnswer, HashesAnswer } from '../core/answers.ts';
 import type { LatestBlock } from '../core/health.ts';
 import type { BlockEvent, Staked } from '../core/live/events.ts';
+import type { PaceBlock } from '../core/live/pace.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import { claimQueries } from './claim-queries.ts';
 import type { Database, Sql } from './database.ts';
@@ -48,12 +49,6 @@ interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers' | 
   size_bytes: number | null;
   header: Uint8Array;
   commit_qc: Uint8Array | null;
-}
-
-export interface PaceRow {
-  readonly height: bigint;
-  readonly timestamp_ms: bigint;
-  readonly transactions: number;
 }
 
 /** Lowest heights of which the state and the whole block are in the database, and the last one. */
@@ -274,10 +269,10 @@ export function queries(database: Database) {
     },
 
     /** The last blocks, newest first: how quickly the chain moves. */
-    async pace(blocks: number): Promise<PaceRow[]> {
+    async pace(blocks: number): Promise<PaceBlock[]> {
       const rows = await database.query(
         'pace',
-        (sql) => sql<PaceRow[]>`
+        (sql) => sql<PaceBlock[]>`
         select height, timestamp_ms, coalesce(transactions, 0) as transactions from v_blocks
         order by height desc limit ${blocks}`,
         TIP_PATIENCE_MS,

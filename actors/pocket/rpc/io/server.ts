@@ -1,19 +1,18 @@
-import type { Socket } from 'node:net';
 import cors from '@fastify/cors';
-import swagger from '@fastify/swagger';
-import Fastify, { type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import Fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import type { Logger } from 'pino';
-import * as z from 'zod';
+import type * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/listen.ts';
 import type { RpcConfig } from '../config.ts';
 import { Gate } from '../core/gate.ts';
 import { toJson } from '../core/json.ts';
-import { RPC_ERRORS, statusOf } from '../errors.ts';
+import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
-import { isEventSource, sendRetryLater } from './live/event-stream.ts';
+import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
+import { registerOpenApi } from './openapi.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -21,11 +20,6 @@ const SMALL_BODY_BYTES = 64 * 1024;
 const HEADER_BYTES = 8 * 1024;
 /** Requests per connection. Closing it lets a load balancer rebalance. */
 const REQUESTS_PER_SOCKET = 10_000;
-/** Longest error text sent to a client. */
-const MESSAGE_LENGTH = 500;
-/** The Retry-After header, in seconds. */
-const RETRY_AFTER_S = '1';
-const JSON_TYPE = 'application/json; charset=utf-8';
 
 export interface ServerParts {
   readonly config: RpcConfig;
@@ -58,7 +52,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
       // Other upgrade offers are ignored (RFC 9110, 7.8). Spread, because the types of Node 20 lack the option.
       ...{ shouldUpgradeCallback: isWebSocketRequest },
     },
-    clientErrorHandler: answerNonHttp,
+    clientErrorHandler: sendMalformedHttpError,
     frameworkErrors: (error, _request, reply) => sendError(parts, reply, error),
   });
   app.server.maxConnections = config.max_connections;
@@ -80,7 +74,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins });
   // After CORS: a page of another origin can only read a refusal that has those headers.
   admitRequests(app, parts);
-  await describe(app, parts.version);
+  await registerOpenApi(app, parts.version);
   return app;
 }
 
@@ -179,130 +173,4 @@ function validator(schema: z.ZodType) {
     const code = issue?.message.startsWith('must be hex') ? 'HEX_INVALID' : 'INVALID_REQUEST';
     return { error: new CodedError(code, text) };
   };
-}
-
-/** Maps Fastify's client errors to API codes. */
-const FASTIFY_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
-  FST_ERR_CTP_INVALID_MEDIA_TYPE: 'UNSUPPORTED_MEDIA_TYPE',
-  FST_ERR_CTP_BODY_TOO_LARGE: 'BODY_TOO_LARGE',
-  FST_ERR_CTP_INVALID_CONTENT_LENGTH: 'BAD_HTTP',
-  FST_ERR_CTP_EMPTY_JSON_BODY: 'BODY_NOT_JSON',
-  FST_ERR_CTP_INVALID_JSON_BODY: 'BODY_NOT_JSON',
-  FST_ERR_BAD_URL: 'BAD_HTTP',
-  FST_ERR_MAX_PARAM_LENGTH: 'BAD_HTTP',
-  FST_ERR_ASYNC_CONSTRAINT: 'BAD_HTTP',
-};
-
-/** Maps transient error codes of other actors to API codes. */
-const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
-  INTAKE_FULL: 'BACKPRESSURE',
-  JOURNAL_FULL: 'BACKPRESSURE',
-  DATABASE_UNREACHABLE: 'DATABASE_UNAVAILABLE',
-};
-
-function sendError(parts: ServerParts, reply: FastifyReply, error: unknown): FastifyReply {
-  const { code, message } = clientError(error);
-  const status = statusOf(code);
-  parts.metrics.refused.inc({ code });
-  if (status === 500) parts.log.error({ err: error, route: reply.request.routeOptions.url }, 'request failed');
-  const isTransient = status === 503 || status === 504;
-  if (isTransient) reply.header('retry-after', RETRY_AFTER_S);
-  if (isTransient && reply.request.routeOptions.config.isLasting && isEventSource(reply.request.raw)) {
-    return sendRetryLater(reply, { code, message });
-  }
-  if (!reply.request.raw.complete) {
-    // Closing a connection while the client is still writing resets it, and the response is lost.
-    if (isWorthDraining(reply.request, parts.config)) reply.removeHeader('connection');
-    else reply.header('connection', 'close');
-  }
-  return reply
-    .code(status)
-    .type(JSON_TYPE)
-    .serializer(toJson)
-    .send({ code, message: message.slice(0, MESSAGE_LENGTH) });
-}
-
-/** True if what is left of a refused body is of a known size that costs little to read and throw away. */
-function isWorthDraining({ headers }: FastifyRequest, { max_buffered_bytes }: RpcConfig): boolean {
-  const declared = Number(headers['content-length']);
-  return declared <= max_buffered_bytes;
-}
-
-/** The part of an error that a client may see. Details of internal errors go only to the log. */
-function clientError(error: unknown): { code: string; message: string } {
-  const record = toErrorRecord(error);
-  if (Object.hasOwn(RPC_ERRORS, record.code) && record.code !== INTERNAL_ERROR) return record;
-  const passing = PASSING_CODES[record.code];
-  if (passing !== undefined) return { code: passing, message: RPC_ERRORS[passing] };
-  const mapped = FASTIFY_CODES[record.code];
-  // Fastify's message is more specific than ours only for a bad URL.
-  if (mapped !== undefined)
-    return { code: mapped, message: mapped === 'BAD_HTTP' ? record.message : RPC_ERRORS[mapped] };
-  // The JSON parser refuses `__proto__` keys with a plain error of status 400.
-  if ((error as FastifyError).statusCode === 400) return { code: 'BODY_NOT_JSON', message: RPC_ERRORS.BODY_NOT_JSON };
-  return { code: INTERNAL_ERROR, message: RPC_ERRORS.INTERNAL_ERROR };
-}
-
-/** Malformed HTTP never reaches a route, so the response is written directly to the socket. */
-function answerNonHttp(error: Error & { code?: string }, socket: Socket): void {
-  if (error.code === 'ECONNRESET' || !socket.writable) {
-    socket.destroy();
-    return;
-  }
-  const [status, code] =
-    error.code === 'ERR_HTTP_REQUEST_TIMEOUT'
-      ? (['408 Request Timeout', 'REQUEST_TIMEOUT'] as const)
-      : error.code === 'HPE_HEADER_OVERFLOW'
-        ? (['431 Request Header Fields Too Large', 'BAD_HTTP'] as const)
-        : (['400 Bad Request', 'BAD_HTTP'] as const);
-  const body = toJson({ code, message: RPC_ERRORS[code] });
-  socket.end(
-    `HTTP/1.1 ${status}\r\ncontent-type: ${JSON_TYPE}\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,
-    () => socket.destroySoon(),
-  );
-}
-
-/** The OpenAPI document, made from the schemas that check the requests. */
-async function describe(app: FastifyInstance, version: string): Promise<void> {
-  await app.register(swagger, {
-    openapi: {
-      openapi: '3.1.0',
-      info: {
-        title: 'Potoroo node API',
-        version,
-        description: 'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md.',
-      },
-    },
-    transform: ({ schema, url }) => ({ schema: jsonSchemas(schema ?? {}), url }),
-  });
-  app.get('/v1/openapi.json', { schema: { hide: true } }, (_request, reply) => reply.send(app.swagger()));
-}
-
-function jsonSchemas(schema: object): Record<string, unknown> {
-  const out: Record<string, unknown> = { ...schema };
-  for (const part of ['body', 'querystring'] as const) {
-    if (out[part] instanceof z.ZodType) out[part] = jsonSchema(out[part], 'input');
-  }
-  const answers = Object.entries((out.response ?? {}) as Record<string, unknown>);
-  if (answers.length > 0) {
-    out.response = Object.fromEntries(answers.map(([status, answer]) => [status, answerSchema(answer)]));
-  }
-  return out;
-}
-
-/** Converts a response schema. Responses other than JSON list their schemas by content type. */
-function answerSchema(answer: unknown): unknown {
-  if (answer instanceof z.ZodType) return schemaOf(answer);
-  const { content = {}, ...rest } = answer as { content?: Record<string, { schema: unknown }> };
-  const parts = Object.entries(content).map(([type, { schema }]) => [type, { schema: schemaOf(schema) }]);
-  return { ...rest, content: Object.fromEntries(parts) };
-}
-
-function schemaOf(schema: unknown): unknown {
-  return schema instanceof z.ZodType ? jsonSchema(schema, 'output') : schema;
-}
-
-function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): unknown {
-  const { $schema: _, ...rest } = z.toJSONSchema(schema, { io, unrepresentable: 'any' });
-  return rest;
 }
