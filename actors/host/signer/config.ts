@@ -2,7 +2,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import * as z from 'zod';
 import type { Validator } from '../../pocket/chain/consensus/validators.ts';
 
-/** Section `signer` of the node's configuration. */
+/** The `signer` section of the node configuration. */
 export const signerConfigSchema = z.strictObject({
   key_file: z.string().min(1).describe('Path of the validator key file. Its mode must be 0600 or 0400'),
   password_file: z
@@ -36,19 +36,19 @@ export const signerConfigSchema = z.strictObject({
 });
 type SignerConfig = z.infer<typeof signerConfigSchema>;
 
-/** What the actor is started with. */
+/** The startup configuration of the actor. */
 export interface SignerStart {
-  /** Paths are absolute here. */
+  /** Paths in it are absolute. */
   signer: SignerConfig;
   /** Network that the key signs for; the record is bound to it. */
   networkId: string;
-  /** Whose signatures make a QC of that network. */
+  /** The genesis validator set. */
   validators: readonly Validator[];
-  /** What may open the key file, where it is encrypted and no password_file is configured. */
+  /** Passwords to try if the key file is encrypted and no password_file is configured. */
   passwords?: readonly string[];
 }
 
-/** An address over TCP that ends with the peer id: without one anybody could answer as the signer. */
+/** A TCP address that ends with a peer id. Without the id, anyone could impersonate the signer. */
 function isRemote(text: string): boolean {
   try {
     const names = multiaddr(text)

@@ -6,7 +6,7 @@ import { RemoteClient } from './io/remote-client.ts';
 import { remoteSignerMetrics } from './metrics.ts';
 import type { SignerProtocol } from './protocol.ts';
 
-/** The actor of a node whose signer is another process: carries every question there. */
+/** The signer actor of a node with a remote signer. It forwards every request. */
 export async function startRemote(context: Context<SignerProtocol, SignerStart>): Promise<Behaviour<SignerProtocol>> {
   const { clock, random, log } = context;
   const { signer, networkId } = context.config;

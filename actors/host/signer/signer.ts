@@ -30,14 +30,14 @@ import { VotersFile } from './io/voters-file.ts';
 import type { SignerMetrics } from './metrics.ts';
 import type { SafetyRecord, ShownHeader, SignerProtocol, SignRequest } from './protocol.ts';
 
-/** A view has four; the rest are those of late repeats. */
+/** A view has four QCs. The remaining space is for late repeats. */
 const REMEMBERED_QCS = 64;
 
-/** Faults after which the state in memory and on disk may differ: the signer must be started again, or stay dead. */
+/** Errors after which memory and disk may disagree. The signer must not continue without a restart. */
 const FATAL = new Set(['SIGNER_RECORD_IO', 'SIGNER_RECORD_CHANGED']);
 
 type Questions = SignerProtocol['ask'];
-/** Answers to all that a signer is asked, whoever carries the questions. */
+/** The request handlers of a signer, shared by the local actor and the remote server. */
 export type SignerAnswers = {
   [K in keyof Questions]: (body: RequestOf<Questions[K]>) => ReplyOf<Questions[K]>;
 };
@@ -48,7 +48,7 @@ export interface SignerEnvironment {
   readonly metrics: SignerMetrics;
 }
 
-/** The only holder of the seed: it leaves this object as signatures. */
+/** The only holder of the private key. */
 export class Signer {
   readonly publicKey: Uint8Array;
   readonly address: Uint8Array;
@@ -60,7 +60,7 @@ export class Signer {
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #metrics: SignerMetrics;
-  /** Digests of QCs that were verified: a QC comes with a proposal, a vote, and their repeats. */
+  /** Digests of verified QCs. The same QC arrives with a proposal, a vote and their repeats. */
   readonly #verified = new LruMap<string, true>(REMEMBERED_QCS);
 
   private constructor(start: SignerStart, seed: Uint8Array, record: RecordFile, environment: SignerEnvironment) {
@@ -98,7 +98,7 @@ export class Signer {
     return new Signer(start, seed, file, environment);
   }
 
-  /** @param fatal is told of what the signer cannot go on after */
+  /** @param fatal called with an error after which the signer cannot continue */
   answers(fatal: (error: unknown) => void): SignerAnswers {
     const counted = <T>(action: () => T): T => {
       try {
@@ -135,7 +135,7 @@ export class Signer {
     return { height, round, step, prepareQc, lockedQc };
   }
 
-  /** The order is the safety: decide, sign, make durable, and only then let the signature out. */
+  /** Safety depends on this order: check the rules, sign, sync the record, and only then release the signature. */
   #sign(request: SignRequest): Uint8Array {
     const checked = checkRequest(request);
     this.#look(checked);
@@ -155,12 +155,12 @@ export class Signer {
   }
 
   #signBytes(request: CheckedRequest): Uint8Array {
-    // A vote is the same whichever set of signers made the QC that led to it.
+    // A vote does not cover its QC, so it is the same whichever validators signed that QC.
     const justify = request.type === MESSAGE_VOTE ? null : request.justify;
     return consensusSignBytes({ ...request, justify, networkId: this.#networkId });
   }
 
-  /** A QC can release a lock: whether it is one is not taken on trust. @throws QC_* */
+  /** A QC can release a lock, so the signer verifies it itself. @throws QC_* */
   #verify({ justify, justifyQc }: CheckedRequest): void {
     if (justify === null || justifyQc === null) return;
     const digest = toHex(sha256(justify));
@@ -170,9 +170,9 @@ export class Signer {
   }
 
   /**
-   * A view above the record is entered with a certificate: it is looked at before the record moves on, because a vote of
-   * this key in it, which the record does not hold, would then be below the last place and never be noticed. `witness` alone
-   * cannot ensure that: requests for signatures overtake it.
+   * Checks the certificate of a later view for an unknown vote by this key, before the record advances. Afterwards,
+   * such a vote would be below the last position and go unnoticed. `witness` is not enough, because `sign` requests can
+   * overtake it.
    * @throws QC_*
    */
   #look(request: CheckedRequest): void {
@@ -192,7 +192,7 @@ export class Signer {
     return this.#keep(checked, isUnknown ? latched(guard, checked) : guard);
   }
 
-  /** @returns whether it signs on with what it knows now */
+  /** @returns whether the signer can still sign */
   #keep(shown: Sighting, next: Guard): boolean {
     if (next !== this.#record.guard) {
       this.#record.write({ guard: next });
@@ -217,13 +217,13 @@ export class Signer {
     return this.#isUnknown({ type: MESSAGE_VOTE, height, round, step }, signed, own.signature);
   }
 
-  /** Only this key can have made such a signature, so nothing else of what it came in need be looked at. */
+  /** Only this key can have made the signature, so the rest of the message or certificate need not be verified. */
   #isUnknown(place: Omit<Shown, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
     const { guard, state } = this.#record;
     return isUnknown(guard, state, { ...place, digest: sha256(signed) }) && verify(this.publicKey, signed, signature);
   }
 
-  /** The floor keeps the signer silent for a while, so it is raised by what the validators signed only. */
+  /** Raising the floor delays signing, so only a verified certificate may raise it. */
   #oriented(guard: Guard, qc: QuorumCertificate): Guard {
     if (!guard.fresh) return guard;
     verifyQc(qc, votersOf(this.#voters, qc.height), this.#networkId);
@@ -241,7 +241,7 @@ export class Signer {
     return knownFrom(voters);
   }
 
-  /** The input is built here: with this key nothing is proven that somebody else made up. */
+  /** The signer builds the VRF input itself, so the key never proves an input that the caller chose freely. */
   #prove(place: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
     return vrfProve(this.#seed, electionInput({ ...place, networkId: this.#networkId }));
   }

@@ -2,26 +2,26 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash.ts';
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 
-/** The place that a record lives in. A copy of the file has another one. */
+/** The location of a record. A copy of the file has a different one. */
 export interface Binding {
-  /** Digest of the machine's id (32 bytes); null where it has none, as in most containers. */
+  /** The digest of the machine id (32 bytes), or null if there is none, as in most containers. */
   readonly machine: Uint8Array | null;
-  /** Inode number of the record file: stays through restarts and renames, changes with copies and restored backups. */
+  /** The inode number of the record file. It survives restarts and renames, but not copies or restored backups. */
   readonly inode: bigint;
 }
 
-/** Keeps the digest from being of use elsewhere: machine-id(5) asks that the id itself is not spread. */
+/** Makes the digest useless elsewhere, because machine-id(5) asks applications not to expose the id. */
 const DOMAIN = 'potoroo/signer/machine/v1';
 
-/** @param id text of /etc/machine-id @returns null for an empty one: an image that was never booted has that */
+/** @param id the contents of /etc/machine-id @returns null if it is empty, as in an image that was never booted */
 export function machineDigest(id: string): Uint8Array | null {
   const text = id.trim();
   return text === '' ? null : sha256(new TextEncoder().encode(`${DOMAIN}\n${text}`));
 }
 
 /**
- * Why a record that was bound to `bound` cannot be the original if it is found at `here`; null if it can. A machine
- * without an id tells nothing: there the file alone decides.
+ * Returns what shows that a record bound to `bound` and found at `here` is a copy, or null. Without a machine id, only
+ * the inode is compared.
  */
 export function copyEvidence(bound: Binding, here: Binding): 'machine' | 'file' | null {
   const machines = bound.machine !== null && here.machine !== null;

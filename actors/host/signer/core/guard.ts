@@ -2,35 +2,35 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 import { compareViews, type SafetyState } from './rules.ts';
 
-/** A view in which this key is seen to have signed. */
+/** A view in which a signature by this key was observed. */
 export interface Sighting {
   readonly height: bigint;
   readonly round: number;
 }
 
 /**
- * What the record knows about its own completeness. The rules of `rules.ts` are sound only for a record that holds all
- * that the key has signed; this is what is done where it may not.
+ * Tracks whether the record is complete. The rules in `rules.ts` are sound only if the record contains everything that
+ * the key has signed. The guard covers the cases where it may not.
  */
 export interface Guard {
-  /** Nothing is signed at this height or below: what was signed there may not be in the record. 0 for none. */
+  /** Nothing is signed at or below this height, because the record may be incomplete there. 0 means no floor. */
   readonly floor: bigint;
-  /** The record was made new, and has not been shown a chain yet. */
+  /** True for a new record that has not seen a certificate of the chain yet. */
   readonly fresh: boolean;
-  /** Latest view with a signature of this key that the record does not hold. While there is one nothing is signed at all. */
+  /** The latest view with a signature by this key that the record lacks. While it is set, nothing is signed. */
   readonly stale: Sighting | null;
 }
 
-/** Of a record that holds all that its key has signed. */
+/** The guard of a complete record. */
 export const COMPLETE: Guard = { floor: 0n, fresh: false, stale: null };
-/** Of a record that was just made: right by itself for a new key only. */
+/** The guard of a new record, which is complete only if the key is new too. */
 export const FRESH: Guard = { floor: 0n, fresh: true, stale: null };
 
-/** A message that somebody shows the signer as one of its key. */
+/** A message that is claimed to be signed by this key. */
 export interface Shown extends Sighting {
   readonly type: number;
   readonly step: number;
-  /** SHA-256 of what is signed. */
+  /** The SHA-256 of the signed bytes. */
   readonly digest: Uint8Array;
 }
 
@@ -52,9 +52,8 @@ export function guardRule({ stale, floor }: Guard, state: SafetyState, height: b
 }
 
 /**
- * True if the record may end before this message of its own key, or says that another one was signed at its place. All
- * messages of the view last signed in are in the record, and of earlier views no more are signed: only these two cases
- * are news.
+ * True if a message of this key is later than the record, or differs from the one recorded at its position. Earlier
+ * views do not matter, because nothing is signed in them again.
  */
 export function isUnknown(guard: Guard, state: SafetyState, message: Shown): boolean {
   if (message.height <= guard.floor) return false;
@@ -64,7 +63,7 @@ export function isUnknown(guard: Guard, state: SafetyState, message: Shown): boo
   return known === undefined || !equalBytes(known.digest, message.digest);
 }
 
-/** The guard after a message was seen that `isUnknown`: the latest one is kept, for people and for `accepted`. */
+/** Marks the record as stale. The latest unknown view is kept for the operator and for accepting the record. */
 export function latched(guard: Guard, { height, round }: Sighting): Guard {
   const { stale } = guard;
   if (stale !== null && compareViews(stale, { height, round }) >= 0) return guard;
@@ -72,10 +71,9 @@ export function latched(guard: Guard, { height, round }: Sighting): Guard {
 }
 
 /**
- * The guard of a fresh record that was shown the first certificate of a chain. Where the chain is ahead of what the
- * record has signed, the key may have signed before the record was made: the height shown is decided, and the next may
- * be in progress, so both are left out. A validator that takes part from the first block on has signed at the height
- * that it is shown, and leaves out none.
+ * Sets the floor of a new record from the first certificate that it sees. If the chain is ahead of the record, the key
+ * may have signed before the record was created. The certified height is decided and the next may be in progress, so
+ * both are skipped. A validator that has voted since the first block skips nothing.
  */
 export function oriented(guard: Guard, state: SafetyState, height: bigint): Guard {
   if (!guard.fresh) return guard;
@@ -83,9 +81,9 @@ export function oriented(guard: Guard, state: SafetyState, height: bigint): Guar
 }
 
 /**
- * The guard after an operator took the responsibility: nothing is signed up to the height after the one reached, which
- * may be in progress. Where that is not known, a fresh record still has to be shown a chain.
- * @param reached the network's height as the operator knows it; 0 for what was seen of it
+ * The guard after an operator accepts the record. Nothing is signed up to the height after `reached`, which may be in
+ * progress. If the height is unknown, a new record still waits for its first certificate.
+ * @param reached the network's height according to the operator, or 0 to use the observed one
  */
 export function accepted({ stale, floor, fresh }: Guard, reached: bigint): Guard {
   const known = maximum(stale?.height ?? 0n, reached);
@@ -94,9 +92,9 @@ export function accepted({ stale, floor, fresh }: Guard, reached: bigint): Guard
 }
 
 /**
- * The guard after an operator said from which height on the key has signed nothing at all. Without such a word a network
- * whose next height cannot be decided without this key would wait for ever: the floor is that height.
- * @throws CodedError SIGNER_RISK if the record has a signature at that height or above, or one was seen
+ * The guard after an operator confirms that the key has signed nothing from a given height on. Without this, a network
+ * that needs this key to decide its next height would stay halted.
+ * @throws CodedError SIGNER_RISK if a signature at or above that height is recorded or was observed
  */
 export function vouched({ stale }: Guard, state: SafetyState, from: bigint): Guard {
   const height = maximum(stale?.height ?? 0n, state.height);

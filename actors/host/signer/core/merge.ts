@@ -6,7 +6,7 @@ import type { RecordContent } from './record.ts';
 import { compareViews, type SafetyState, type SignedMessage } from './rules.ts';
 
 /**
- * What two records of one key know together: whatever one of them refuses, the result refuses.
+ * Merges two records of one key. The result refuses everything that either of them refuses.
  * @throws CodedError SIGNER_RECORDS_CONTRADICT
  */
 export function mergeRecords(a: RecordContent, b: RecordContent): RecordContent {
@@ -25,7 +25,7 @@ function mergeStates(a: SafetyState, b: SafetyState): SafetyState {
   return { ...later, ...locks, step: Math.max(later.step, earlier.step), signed };
 }
 
-/** Of one height both are, so the round decides. */
+/** Both QCs are of the same height, so the round decides. */
 function newest(a: Uint8Array | null, b: Uint8Array | null): Uint8Array | null {
   if (a === null || b === null) return a ?? b;
   return decodeQc(b).round > decodeQc(a).round ? b : a;

@@ -14,9 +14,9 @@ import type { SafetyState, SignedMessage } from './rules.ts';
  */
 const MAGIC = new TextEncoder().encode('POTSIGNR');
 const VERSION = 2;
-/** Without binding and guard: read, never written. */
+/** The format without binding and guard. It is read but never written. */
 const UNBOUND_VERSION = 1;
-/** What stands before the payload. */
+/** The size of the header before the payload. */
 export const PREFIX_BYTES = 22;
 export const CHECKSUM_BYTES = 32;
 const ADDRESS_BYTES = 20;
@@ -29,16 +29,16 @@ const TAIL_BYTES = MACHINE_BYTES + 8 + 8 + 1 + 1;
 const SIGHTING_BYTES = 12;
 const NONE = 0xffffffff;
 
-/** Room for one copy: two QCs of the largest validator set (1,000 signatures of about 115 bytes each). */
+/** The size of one slot: enough for two QCs of the largest validator set (1,000 signatures of about 115 bytes). */
 export const SLOT_BYTES = 262_144;
 
-/** What the record is bound to. */
+/** The validator and network that a record belongs to. */
 export interface RecordOwner {
   readonly address: Uint8Array;
   readonly networkId: string;
 }
 
-/** What of a record changes as the signer works. */
+/** The part of a record that changes with signing. */
 export interface RecordContent {
   readonly state: SafetyState;
   readonly guard: Guard;
@@ -47,7 +47,7 @@ export interface RecordContent {
 export interface StoredRecord extends RecordContent {
   readonly sequence: bigint;
   readonly owner: RecordOwner;
-  /** Where it lives; null in a record of version 1, which is bound when it is opened. */
+  /** Its location. Null in a version 1 record, which is bound when it is opened. */
   readonly binding: Binding | null;
 }
 
@@ -116,7 +116,7 @@ function readGuard(input: Reader): Guard {
   return { floor, fresh, stale };
 }
 
-/** What a slot's prefix claims, unproven: its sequence number, and where its checksum is; null if it is no prefix. */
+/** Reads the unverified sequence number and checksum offset from a slot's header. Null if the header is invalid. */
 export function claimOf(prefix: Uint8Array): { sequence: bigint; checksumAt: number } | null {
   const input = new Reader(prefix);
   if (prefix.length < PREFIX_BYTES || !equalBytes(input.bytes(MAGIC.length), MAGIC)) return null;
@@ -125,7 +125,7 @@ export function claimOf(prefix: Uint8Array): { sequence: bigint; checksumAt: num
 }
 
 function readSigned(input: Reader): SignedMessage[] {
-  // The checksum is right, so a wrong count is a bug of ours; it must not become an allocation.
+  // The checksum is valid, so a wrong count is a bug. Cap it to avoid a huge allocation.
   const count = Math.min(input.u8(), MAX_SIGNED);
   const signed: SignedMessage[] = [];
   for (let i = 0; i < count; i++) {

@@ -10,15 +10,15 @@ import {
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 import type { ShownHeader, Voter } from '../protocol.ts';
 
-/** Who decides the heights from one on, until the next set. */
+/** A validator set and the first height that it decides. */
 interface VoterSet {
   readonly from: bigint;
   readonly set: ValidatorSet;
 }
 
 /**
- * Who decides which height, as far as the signer has proof: from the genesis, header by header that changes the set. A
- * change that it was not shown makes certificates of the new set fail, never those of a made-up set pass.
+ * The validator sets that the signer has verified, starting from genesis. A missed change makes the new set's
+ * certificates fail. It never makes a forged set's certificates pass.
  */
 export interface Voters {
   /** By ascending `from`; the newest last. */
@@ -27,15 +27,15 @@ export interface Voters {
   readonly changedBy: Header | null;
 }
 
-/** Certificates are looked at of the present height and of the one before; the rest is for late repeats. */
+/** Only the current and the previous height need verifying. The remaining sets are for late repeats. */
 const MAX_SETS = 4;
 
-/** @param validators those of the genesis */
+/** @param validators the genesis validators */
 export function genesisVoters(validators: readonly Validator[]): Voters {
   return { sets: [{ from: 1n, set: validatorSet(validators) }], changedBy: null };
 }
 
-/** Who decides a height. @throws SIGNER_VOTERS_FORGOTTEN */
+/** The validator set of a height. @throws SIGNER_VOTERS_FORGOTTEN */
 export function votersOf({ sets }: Voters, height: bigint): ValidatorSet {
   const found = sets.findLast(({ from }) => from <= height);
   if (found !== undefined) return found.set;
@@ -46,18 +46,18 @@ export function votersOf({ sets }: Voters, height: bigint): ValidatorSet {
   );
 }
 
-/** First height that the newest known set decides: changes are shown from there on. */
+/** The first height of the newest known set. Changes must be sent from there on. */
 export function knownFrom({ sets }: Voters): bigint {
   return sets.at(-1)!.from;
 }
 
 /**
- * Follows one header. Those that change nothing, or were followed before, change nothing here.
- * @returns the same object where nothing is new
+ * Applies one header. A header without a change, or one that was already applied, has no effect.
+ * @returns the same object if nothing changed
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN
  */
 export function followed(voters: Voters, networkId: string, shown: ShownHeader): Voters {
-  // A copy: the header is kept, and would keep the whole message that it came in.
+  // Copy the bytes, so that the stored header does not keep the whole message in memory.
   const header = decodeHeader(Uint8Array.from(shown.header));
   if (header.height < knownFrom(voters)) return voters;
   if (equalBytes(header.valSetHash, header.nextValSetHash)) return voters;
@@ -68,7 +68,7 @@ export function followed(voters: Voters, networkId: string, shown: ShownHeader):
   return withSet(voters, header, nextSet(header, shown.validators));
 }
 
-/** The sets after a header that is believed. @throws SIGNER_VOTERS_FOREIGN */
+/** The sets after a verified header. @throws SIGNER_VOTERS_FOREIGN */
 function withSet({ sets }: Voters, header: Header, set: ValidatorSet): Voters {
   const next = { from: header.height + 1n, set };
   return { sets: [...sets.slice(-(MAX_SETS - 1)), next], changedBy: header };
@@ -92,8 +92,8 @@ function nextSet(header: Header, validators: readonly Voter[]): ValidatorSet {
 }
 
 /**
- * The genesis as a header to begin with. Its hash and state are not known here, and taken as the header of height 1 has
- * them: that one is believed for the signatures of the genesis validators.
+ * A trusted header that stands for genesis. The genesis hash and state are unknown here, so they are taken from the
+ * header of height 1, which is verified by the signatures of the genesis validators.
  */
 function genesisBefore(header: Header, networkId: string, set: ValidatorSet): TrustedHeader {
   const { parentHash, prevStateHash } = header;

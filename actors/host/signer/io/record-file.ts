@@ -31,32 +31,32 @@ import { takeLock } from './lock-file.ts';
 import { thisMachine } from './machine.ts';
 
 const SLOTS = 2n;
-/** What was signed is nobody else's business. */
+/** Only the owner may read the record. */
 const FOLDER_MODE = 0o700;
 
-/** What is done with a record that lives elsewhere than it was bound to: only an operator's command takes it. */
+/** What to do with a record that is not at its bound location. Only an operator's command accepts it. */
 export type CopyPolicy = 'refuse' | 'take';
 
 /** A record, opened for signing. */
 export interface OpenedRecord {
   readonly file: RecordFile;
-  /** There was none. */
+  /** True if the record did not exist. */
   readonly created: boolean;
-  /** It was of a version that is not bound to its place, and is now. */
+  /** True if it was a version 1 record and has just been bound to its location. */
   readonly adopted: boolean;
 }
 
-/** A record as it is found, without its lock: whoever signs may be writing to it. */
+/** A record that was read without its lock, while a signer may be writing to it. */
 export interface FoundRecord {
   readonly stored: StoredRecord;
-  /** What shows that it is a copy; null for an original, and for one that is not bound yet. */
+  /** What shows that it is a copy. Null for an original or an unbound record. */
   readonly copied: 'machine' | 'file' | null;
 }
 
 /**
- * The safety record on disk: one file, two slots written in turn, so that a torn write leaves the other one. It is
- * written in place, so its inode stays, and tells the original from a copy.
- * All calls are synchronous: this thread has nothing better to do while a signature waits for the disk.
+ * The safety record on disk: one file with two slots that are written alternately, so a torn write leaves the other
+ * intact. Writing in place keeps the inode, which distinguishes the original from a copy. All calls are synchronous,
+ * because this thread has nothing else to do while a signature waits for the disk.
  */
 export class RecordFile {
   readonly #fd: number;
@@ -64,7 +64,7 @@ export class RecordFile {
   readonly #binding: Binding;
   readonly #unlock: () => void;
   #sequence: bigint;
-  /** Of the slot that this object wrote last, or found. */
+  /** The checksum of the slot that this object last wrote or read. */
   #checksum: Uint8Array;
   #content: RecordContent;
   #failed = false;
@@ -80,10 +80,10 @@ export class RecordFile {
   }
 
   /**
-   * Opens the record, or creates it, and its folder, where there is none.
-   * @param copies what to do with a record that was copied; one that is taken is bound to its new place by the next write
+   * Opens the record, creating it and its directory if necessary.
+   * @param copies what to do with a copied record. An accepted one is bound to its new location by the next write.
    * @throws CodedError SIGNER_RECORD_LOCKED, SIGNER_RECORD_CORRUPT, SIGNER_RECORD_FOREIGN, SIGNER_RECORD_COPIED,
-   * SIGNER_RECORD_IO
+   *   SIGNER_RECORD_IO
    */
   static open(path: string, owner: RecordOwner, copies: CopyPolicy = 'refuse'): OpenedRecord {
     guarded(path, () => makeFolder(dirname(path)));
@@ -110,7 +110,10 @@ export class RecordFile {
     }
   }
 
-  /** Looks at a record that may be in use; null where there is none. @throws CodedError SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO */
+  /**
+   * Reads a record that may be in use. Returns null if there is none.
+   * @throws CodedError SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO
+   */
   static look(path: string): FoundRecord | null {
     if (!existsSync(path)) return null;
     return guarded(path, () => {
@@ -135,8 +138,8 @@ export class RecordFile {
   }
 
   /**
-   * Makes a state, a guard or both durable. After a failure nothing can be said about what is on the disk, so every
-   * later call fails too, until the record is opened again.
+   * Durably writes a state, a guard or both. After a failure the contents of the disk are unknown, so every later call
+   * fails until the record is reopened.
    * @throws CodedError SIGNER_RECORD_TOO_LARGE (harmless), SIGNER_RECORD_CHANGED, SIGNER_RECORD_IO
    */
   write(change: Partial<RecordContent>): void {
@@ -157,7 +160,7 @@ export class RecordFile {
     this.#content = { state, guard };
   }
 
-  /** Both slots: a version of this software that knows only the old format must find none, rather than an older one. */
+  /** Writes both slots, so that an older version of this software finds no valid slot instead of an outdated one. */
   #adopt(): void {
     for (let slot = 0n; slot < SLOTS; slot++) this.write({ guard: COMPLETE });
   }
@@ -169,14 +172,14 @@ export class RecordFile {
   }
 
   /**
-   * The lock file cannot see a process on another machine or in another container; what it wrote can be seen. Of two that
-   * wrote the same number at the same moment, one finds at its next write that the slot is not its own.
+   * Detects a writer on another machine or in another container, which the lock file cannot. If two processes write the
+   * same sequence number at once, one of them finds at its next write that the slot is not its own.
    */
   #checkAlone(): void {
     const { sequence: mine, checksum } = readSeal(this.#fd, slotOf(this.#sequence));
     const { sequence: other } = readSeal(this.#fd, slotOf(this.#sequence + 1n));
     const isMine = mine === this.#sequence && equalBytes(checksum, this.#checksum);
-    // A torn slot may bear any number: a larger one counts only with its checksum.
+    // A torn slot can hold any number, so a higher one counts only with a valid checksum.
     if (isMine && (other === null || other < mine || readNewest(this.#fd)?.sequence === mine)) return;
     throw new CodedError(
       'SIGNER_RECORD_CHANGED',
@@ -191,9 +194,9 @@ function slotOf(sequence: bigint): number {
 }
 
 /**
- * Makes durable what was read. A former life that was killed between a write and its sync, or whose sync failed, has left
- * it in the memory of the machine only, where a power failure would undo it after its signature was given again. The same
- * bytes are written once more, because after a sync that failed the system takes them for written; torn, they are the same.
+ * Syncs the slot that was just read. If the previous process died before its sync, or the sync failed, the slot exists
+ * only in the page cache, and a power failure could undo it after its signature was released again. The same bytes are
+ * rewritten first, because the kernel marks pages as clean after a failed sync. A torn rewrite changes nothing.
  */
 function secure(fd: number, sequence: bigint, path: string): void {
   const slot = slotOf(sequence);
@@ -202,7 +205,7 @@ function secure(fd: number, sequence: bigint, path: string): void {
   syncFolder(path);
 }
 
-/** Durable before anything is signed, as the name of the record is: with its folder the record would be gone. */
+/** The directory must be durable before anything is signed, or a power failure could remove the record with it. */
 function makeFolder(folder: string): void {
   const made = mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });
   if (made === undefined) return;
@@ -226,7 +229,7 @@ function createIfAbsent(path: string, owner: RecordOwner): boolean {
   return true;
 }
 
-/** Makes the name of a file or folder durable. */
+/** Makes a directory entry durable. */
 function syncFolder(path: string): void {
   const directory = openSync(dirname(path), 'r');
   try {
@@ -236,7 +239,7 @@ function syncFolder(path: string): void {
   }
 }
 
-/** Where an open record lives. A file keeps its inode when it is renamed. */
+/** The location of an open record. A renamed file keeps its inode. */
 function placeOf(fd: number): Binding {
   return { machine: thisMachine(), inode: fstatSync(fd, { bigint: true }).ino };
 }
@@ -247,7 +250,7 @@ function readNewest(fd: number): StoredRecord | null {
   return slots.reduce<StoredRecord | null>((a, b) => (a === null || b.sequence > a.sequence ? b : a), null);
 }
 
-/** The number and the checksum that a slot bears, unproven; null and nothing where none was written. */
+/** The unverified sequence number and checksum of a slot. Null and empty if the slot was never written. */
 function readSeal(fd: number, index: number): { sequence: bigint | null; checksum: Uint8Array } {
   const claim = claimOf(readAt(fd, index * SLOT_BYTES, PREFIX_BYTES));
   if (claim === null) return { sequence: null, checksum: new Uint8Array() };

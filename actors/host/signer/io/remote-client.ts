@@ -25,15 +25,15 @@ import { createLinkHost, LINK_TIMEOUT_ms } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 import type { RememberedSigner } from './remembered-signer.ts';
 
-/** Below the 5 s that consensus waits: it is to hear of the silence, not of its own deadline. */
+/** Shorter than the 5 s timeout of consensus, so that it sees SIGNER_UNREACHABLE instead of its own deadline. */
 const ANSWER_TIMEOUT_ms = 4_000;
-/** A validator that cannot sign is as good as down: its signer is looked for more often than a peer. */
+/** A validator cannot vote without its signer, so it reconnects more often than to a peer. */
 const LONGEST_WAIT_ms = 3_000;
-/** Another node took the signer over: whoever comes back at once takes it back, and so on for ever. */
+/** The delay after another node took over the signer. Without it, the two would displace each other constantly. */
 const REPLACED_WAIT_ms = 15_000;
-/** Stands for all reasons of not being connected that are not of ours. */
+/** The code for every connection failure that has no signer error code of its own. */
 const UNREACHED = 'SIGNER_UNREACHABLE';
-/** Consensus, its witness and the certificates ask one thing at a time each. */
+/** The most pending requests. Signing, witnessing and certifying each send one at a time. */
 const MAX_OPEN = 64;
 
 export interface RemoteClientOptions {
@@ -57,22 +57,21 @@ interface Open {
 type Identity = RemoteAsks['hello']['reply'];
 
 /**
- * The node's end of a remote signer: it asks, and connects again for ever. While the signer is away every ask fails
- * at once with SIGNER_UNREACHABLE; what was asked when the connection broke fails with it, too, and may be asked again:
- * the signer gives the same answer.
+ * The node's side of a remote signer connection. It reconnects indefinitely. While the signer is disconnected, new and
+ * pending requests fail with SIGNER_UNREACHABLE. They are safe to retry, because the signer returns the same result.
  */
 export class RemoteClient {
   readonly #options: RemoteClientOptions;
   readonly #host: Libp2p;
   readonly #open = new Map<number, Open>();
   #stream: LinkStream | undefined;
-  /** Who the signer is was told to others. */
+  /** True once the signer's identity has been given to other actors. */
   #told = false;
   #nextId = 0;
   #failures = 0;
-  /** What was said of the present absence. */
+  /** The error that was last logged for the current outage. */
   #said: string | undefined;
-  /** What is known of it besides. */
+  /** The cause of the current outage, if known. */
   #cause: string | undefined;
   #replaced = false;
   #stopped = false;
@@ -83,7 +82,7 @@ export class RemoteClient {
     this.#host = host;
   }
 
-  /** Resolves after the first attempt, whatever came of it. */
+  /** Resolves after the first connection attempt, whether or not it succeeded. */
   static async start(options: RemoteClientOptions): Promise<RemoteClient> {
     const host = await createLinkHost({ key: options.key, listen: [], gate: {} });
     await host.start();
@@ -92,7 +91,7 @@ export class RemoteClient {
     return client;
   }
 
-  /** What the signer said last that its key is; known from the very first connection on. @throws SIGNER_UNREACHABLE */
+  /** The last identity that the signer reported. @throws SIGNER_UNREACHABLE if it has never connected */
   identity(): Identity {
     const { identity } = this.#options.remembered;
     this.#told = identity !== undefined;
@@ -100,7 +99,7 @@ export class RemoteClient {
     throw this.#unreachable(this.#cause ?? 'this node has never reached it');
   }
 
-  /** While the signer is away, the last certificate has to do for as long as it lasts. @throws as `ask` */
+  /** While the signer is unreachable, returns the last certificate until it expires. @throws as `ask` */
   async certify(body: RemoteAsks['certify']['body']): Promise<RemoteAsks['certify']['reply']> {
     const { remembered, clock } = this.#options;
     try {
@@ -114,7 +113,7 @@ export class RemoteClient {
     }
   }
 
-  /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, and what the signer refuses with */
+  /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */
   async ask<K extends RemoteAsk>(ask: K, body: RemoteAsks[K]['body']): Promise<RemoteAsks[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
@@ -141,13 +140,13 @@ export class RemoteClient {
     if (this.#open.size >= MAX_OPEN) {
       throw new CodedError('MAILBOX_FULL', 'Too many pending requests to the remote signer. Retry shortly.', { ask });
     }
-    // 0 is for what the signer says unasked.
+    // Id 0 is reserved for unsolicited messages from the signer.
     const id = (this.#nextId++ % 0xffffffff) + 1;
-    // What cannot be encoded is the fault of who asks, not of the connection.
+    // An encoding error is the caller's fault and must not close the connection.
     const request = encodeRequest({ id, ask, body } as RemoteRequest);
     const answer = await new Promise<{ body: unknown } | { error: unknown }>((resolve) => {
       const cancel = this.#options.clock.after(ANSWER_TIMEOUT_ms, () => {
-        // Its machine or the line may be gone without a word: only a new connection shows.
+        // The machine or the link may have failed silently. Only reconnecting can tell.
         stream.close(`no answer within ${ANSWER_TIMEOUT_ms} ms`);
       });
       this.#open.set(id, {
@@ -164,7 +163,7 @@ export class RemoteClient {
     return replyOf(ask, answer.body);
   }
 
-  /** One attempt. Never throws: what fails is tried again after a while. */
+  /** Makes one connection attempt. Never throws: a failure schedules a retry. */
   async #connect(): Promise<void> {
     const { address, log, metrics, networkId } = this.#options;
     let stream: LinkStream | undefined;
@@ -209,7 +208,9 @@ export class RemoteClient {
     }
   }
 
-  /** Another key behind the same peer id: what runs on this node is of the old one, so it has to start anew. */
+  /**
+   * If the validator key behind the peer id has changed, the node must restart, because its state is for the old key.
+   */
   #checkIdentity(identity: Identity): void {
     const { remembered } = this.#options;
     const before = remembered.identity;
@@ -255,11 +256,11 @@ export class RemoteClient {
     }
   }
 
-  /** Once for each absence, and again when another reason for it is found. */
+  /** Logs once per outage, and again if the cause changes. */
   #complain(error: unknown): void {
     const { address, log } = this.#options;
     const { code, message } = toErrorRecord(error);
-    // Whatever the system or libp2p say: nobody answers there who lets us in.
+    // All system and libp2p errors mean the same thing: no signer at that address accepts this node.
     const kind = code in SIGNER_ERRORS ? code : UNREACHED;
     const level = kind === this.#said ? 'debug' : 'warn';
     this.#said = kind;
@@ -285,7 +286,7 @@ export class RemoteClient {
 
   #unreachable(reason: string): CodedError {
     const { address } = this.#options;
-    // Without the address: the health of a node says it to whoever asks.
+    // The address is omitted, because this message appears in the public health endpoint.
     return new CodedError(
       'SIGNER_UNREACHABLE',
       `The remote signer (signer.remote) is unreachable (${reason}). The node keeps reconnecting.`,

@@ -18,19 +18,19 @@ import type { SignerAnswers } from '../signer.ts';
 import { createLinkHost, MAX_STREAMS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 
-/** A validator asks some ten things a block; one that catches up shows a certificate for each block. */
+/** A validator sends about ten requests per block. A syncing node sends one certificate per block. */
 const REQUESTS = { perSecond: 2_000, burst: 4_000 };
-/** Lines of the log for what strangers do. */
+/** The rate limit for log lines about unknown peers. */
 const COMPLAINTS = { perSecond: 0.1, burst: 3 };
-/** Peers whose complaints are counted apart; beyond that the one quiet longest is forgotten. */
+/** The most peers that this rate limit tracks. The least recently seen is evicted. */
 const MAX_COMPLAINED = 64;
 
 export interface RemoteServerOptions {
   /** Multiaddr to listen on. */
   readonly listen: string;
-  /** This end's identity, which the node's configuration names. */
+  /** The signer's identity, whose peer id is in the node's configuration. */
   readonly key: PrivateKey;
-  /** Peer ids of nodes that may ask. */
+  /** The peer ids of the nodes that may connect. */
   readonly allowed: ReadonlySet<string>;
   readonly networkId: string;
   readonly answers: SignerAnswers;
@@ -45,9 +45,8 @@ interface Session {
 }
 
 /**
- * The signer's end: answers the node that came last. Whoever else is connected is told so and closed, so that a node
- * that was restarted need not wait until its former connection is noticed to be dead. What may be signed is decided by
- * the record alone, whoever asks.
+ * The signer's side of the connection. It serves the newest connection and closes the previous one, so a restarted node
+ * need not wait for its old connection to time out. The safety record alone decides what is signed, for any node.
  */
 export class RemoteServer {
   readonly #options: RemoteServerOptions;
@@ -78,7 +77,7 @@ export class RemoteServer {
     return server;
   }
 
-  /** Where it listens, with its peer id: what `signer.remote` of a node on this machine says. */
+  /** The listen addresses with the peer id, in the form that `signer.remote` expects. */
   get addresses(): string[] {
     return this.#host?.getMultiaddrs().map(String) ?? [];
   }
@@ -188,7 +187,7 @@ export class RemoteServer {
   }
 }
 
-/** Refuses everybody else before a byte of the protocol is read: Noise has proven by then who it is. */
+/** Refuses other peers after the Noise handshake has authenticated them, before any request is read. */
 function allowOnly({ allowed, clock, log }: RemoteServerOptions): ConnectionGater {
   const complaints = new RateLimiter(COMPLAINTS, MAX_COMPLAINED);
   return {
