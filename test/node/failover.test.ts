@@ -5,14 +5,16 @@ import { InProcessNetwork } from '../support/in-process-network.ts';
 
 test('after a failover to a lagging standby, a validator reloads, syncs the missing blocks and votes again', async (t) => {
   const pair = await startReplicaPair();
+  let stopNetwork = (): Promise<void> => Promise.resolve();
+  t.after(() => stopNetwork().finally(() => pair.stop()));
   let nodes = 0;
   // With two validators no block is decided without the first one, which uses the pair.
   const network = await InProcessNetwork.start(
     0,
     (config) => (nodes++ === 0 ? { ...config, database: { ...config.database, url: pair.url } } : config),
-    { validators: 2, genesis: { empty_block_interval_ms: 300 } },
+    { validators: 2, genesis: { empty_block_interval_ms: 500 } },
   );
-  t.after(() => network.stop().finally(() => pair.stop()));
+  stopNetwork = () => network.stop();
   await pair.detachStandby();
   await network.goesOn(4);
   await pair.failOver();

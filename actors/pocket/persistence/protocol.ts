@@ -17,13 +17,13 @@ export interface AccountRow {
 export interface ReceiptRow {
   /** SHA3-256 of the transaction's bytes, 32 bytes. */
   hash: Uint8Array;
-  /** SHA3-256 of its signed bytes, 32 bytes: what a replay is recognised by. */
+  /** SHA3-256 of the signed bytes (32 bytes). It identifies a replay. */
   replayKey: Uint8Array;
-  /** Last height at which it may be committed: the replay window forgets it after that. */
+  /** The last height at which it can be committed. It leaves the replay window after that. */
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** Empty at 0. */
+  /** Empty if `code` is 0. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -37,20 +37,20 @@ export interface ChangeSet {
   accounts: AccountRow[];
   /** By 20-byte pool address. */
   pools: AccountRow[];
-  /** Staked, or changed. */
+  /** Newly staked or changed actors. */
   actors: Actor[];
-  /** Paid out, and gone. */
+  /** Actors whose stake was returned. */
   removedActors: ActorKey[];
-  /** Sessions, claims and parameters: whatever has no list of its own here. */
+  /** Sessions, claims and parameters. */
   values: ValueChange[];
 }
 
-/** What a state trie holds from now on. */
+/** A new value in a state trie. */
 export interface ValueChange {
   tree: 'session' | 'claim' | 'params';
   /** In the trie. */
   key: Uint8Array;
-  /** Canonical bytes; null: nothing any more. */
+  /** Canonical bytes; null deletes the key. */
   value: Uint8Array | null;
 }
 
@@ -61,28 +61,28 @@ export interface ActorKey {
   address: Uint8Array;
 }
 
-/** What a block asks of the state for relays and for all staked actors but validators. */
+/** The relay state and non-validator actors that a block needs. */
 export interface RelayRequest {
-  /** Of the block: what is due then, or was before, is in the answer. */
+  /** The block's height. The reply includes everything that is due at or before it. */
   height: bigint;
-  /** Who is paused since this height or longer, by type of actor. */
+  /** Per actor type, selects actors that have been paused since this height or earlier. */
   pausedSince: { type: number; height: bigint }[];
   actors: ActorKey[];
   claims: ClaimPlace[];
 }
 
 export interface RelayAnswer {
-  /** Of those asked for, and those that the block has to do with: who leaves, is paused too long, or has claims that are due. */
+  /** The requested actors, plus those that finish unstaking, have been paused too long, or have claims due. */
   actors: Actor[];
-  /** How many there are, by type. */
+  /** The number of actors of each type. */
   staked: { type: number; count: number }[];
-  /** All that are not settled, ascending. */
+  /** All unsettled sessions, in ascending order. */
   sessions: SessionStart[];
-  /** Of those asked for the ones that are there, and all that are due. */
+  /** The requested claims that exist, plus all that are due. */
   claims: Claim[];
-  /** Hash of the block that this is the state of. */
+  /** The block whose state this is. */
   blockHash: Uint8Array;
-  /** For each claim that was asked for: how many servicers its session has, or 0 if its servicer is none of them. */
+  /** For each requested claim, the number of servicers in its session; 0 if its servicer is not one of them. */
   seats: number[];
 }
 
@@ -91,16 +91,16 @@ export interface SessionRequest {
   application: Uint8Array;
   /** Id of the relay chain. */
   service: string;
-  /** Any of the session; 0: that of the next block. */
+  /** Any height in the session; 0 for the next block. */
   height: bigint;
 }
 
-/** Who serves an application. Chains, stakes and gateways are those with which the session began. */
+/** The actors that serve an application. Chains, stakes and gateways are those at the start of the session. */
 export interface Session {
   /** 32 bytes. */
   id: Uint8Array;
   number: bigint;
-  /** Of its first block. */
+  /** The height of its first block. */
   height: bigint;
   blocks: bigint;
   application: Actor;
@@ -116,21 +116,21 @@ export interface Tip {
   /** Canonical bytes of the commit QC; null for genesis. */
   commitQc: Uint8Array | null;
   /**
-   * Who decided this block. Of genesis, which nobody decided, those that decide height 1. Without service URLs where the
-   * chain began with this block, from a snapshot.
+   * The validators that decided this block; for genesis, those of height 1. Service URLs are missing if the block came from a
+   * snapshot.
    */
   voters: Validator[];
-  /** Who decides the next height: a change that a block makes to the set counts from the block after it. */
+  /** The validators of the next height. A change to the set takes effect in the block after it. */
   validators: Validator[];
 }
 
-/** What is to be proven. */
+/** The key and height to prove. */
 export interface ProofRequest extends Pick<StateProof, 'tree' | 'key'> {
   /** 0: the tip. */
   height: bigint;
 }
 
-/** With the request, a StateProof. */
+/** Together with the request, these form a StateProof. */
 export interface ProofParts extends Omit<StateProof, 'tree' | 'key' | 'validators'> {
   validators: Validator[];
 }
@@ -145,17 +145,17 @@ export interface StoredHeader {
   /** Canonical bytes. */
   header: Uint8Array;
   commitQc: Uint8Array;
-  /** encodeValidatorSet of those who decide the next height, where the header names others than for its own; else empty. */
+  /** The encoded validator set of the next height if it differs from this height's; otherwise empty. */
   validators: Uint8Array;
 }
 
 /**
- * The truth. Reads and stages may be repeated freely; `commit` of a height that is already committed with the
- * same block answers as the first time. Nothing told is lost silently: everything that matters is an ask.
+ * Every request is safe to retry. Repeating a `commit` returns the same reply. There are no one-way messages, so nothing is lost
+ * silently.
  */
 export const persistenceProtocol = defineProtocol('persistence', {
   ask: {
-    /** What keeps the database from writing, as `CODE: what to do`; empty while it writes. */
+    /** Why the database cannot be written to, as `CODE: advice`; empty if it is healthy. */
     health: question<object, { fault: string }>('control', 1_000, [], ['fault']),
     tip: question<object, Tip>(
       'control',
@@ -164,9 +164,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators'],
     ),
     /**
-     * State at a committed or staged block: balances (absent ones are left out), pools, and which of the
-     * replay keys are in the window. `at` null means the tip. `stateHash` is that block's own.
-     * @throws PARENT_UNKNOWN
+     * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. Missing accounts
+     * are omitted.
+     * @throws PARENT_UNKNOWN, DATABASE_DIVERGED
      */
     read: question<
       { at: Uint8Array | null; accounts: Uint8Array[]; pools: Uint8Array[]; replayKeys: HashList },
@@ -185,8 +185,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'timestamp_ms', 'stateHash', 'accounts', 'pools', 'replayed'],
     ),
     /**
-     * The validators of the state of a committed or staged block, whatever their status, by ascending address, and the
-     * addresses of those that decide that block itself. `at` null means the tip.
+     * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that decide that block.
      * @throws PARENT_UNKNOWN
      */
     validators: question<{ at: Uint8Array | null }, { actors: Actor[]; voters: Uint8Array[] }>(
@@ -196,7 +195,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['actors', 'voters'],
     ),
     /**
-     * The state of a committed or staged block for relays. `at` null means the tip.
+     * The relay state at the tip (`at` is null) or a staged block.
      * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
      */
     relays: question<RelayRequest & { at: Uint8Array | null }, RelayAnswer>(
@@ -213,8 +212,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen'],
     ),
     /**
-     * Stages an executed block on its parent, durably unless it is decided already. `header` is canonical; where its state
-     * hash is empty (we propose), the hashes of the state are filled in, else they must come out equal.
+     * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is empty (this node
+     * proposes), the state hashes are filled in. Otherwise they are verified.
      * @throws PARENT_UNKNOWN, STATE_HASH_MISMATCH, SNAPSHOT_RESTORING
      */
     stage: question<
@@ -228,9 +227,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
       { header: Uint8Array; blockHash: Uint8Array }
     >('consensus', 10_000, ['header', 'transactions', 'changes', 'receipts', 'isDecided'], ['header', 'blockHash']),
     /**
-     * Commits a staged block with its QC, and those between the tip and it, in one database transaction; drops the other
-     * branches. Replies with those that decide the next height.
-     * @throws BLOCK_NOT_STAGED (execute it again first), COMMIT_CONFLICT (another block has this height), SNAPSHOT_RESTORING
+     * Commits a staged block and its staged ancestors in one database transaction, and drops the other branches. Replies with the
+     * validators of the next height.
+     * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
     commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, { height: bigint; validators: Validator[] }>(
       'consensus',
@@ -241,8 +240,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     /** A staged or committed block by hash; null if unknown. */
     block: question<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
     /**
-     * Committed blocks from a height on, at most `count` and about `maxBytes`; empty past the tip, and below the first
-     * block that is here (`snapshots` tells it). Genesis has no QC and is not served.
+     * At most `count` committed blocks, and about `maxBytes`, starting at `from`. Empty above the tip and below the first stored block
+     * (see `snapshots`). Genesis has no QC and is not served.
      */
     blocks: question<{ from: bigint; count: number; maxBytes: number }, { blocks: StoredBlock[] }>(
       'sync',
@@ -251,7 +250,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['blocks'],
     ),
     /**
-     * A value of a committed state, or its absence, with what it takes to check it elsewhere.
+     * A proof of a value, or of its absence, in a committed state.
      * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND
      */
     prove: question<ProofRequest, ProofParts>(
@@ -260,27 +259,21 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'tree', 'key'],
       ['header', 'commitQc', 'validators', 'value', 'proof'],
     ),
-    /**
-     * Committed headers from a height on, at most `count` and about 4 MB, for the light client: empty past the tip, and
-     * below the height that this chain begins with.
-     */
+    /** At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header. */
     headers: question<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
       'sync',
       10_000,
       ['from', 'count'],
       ['headers'],
     ),
-    /**
-     * Headers, in order, of the blocks from a height on that changed who decides, with those that they name; and where to
-     * go on asking, or null at the end.
-     */
+    /** The headers that change the validator set, in order and with the new sets. `next` is the height to continue from, or null. */
     changes: question<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null }>(
       'sync',
       10_000,
       ['from'],
       ['headers', 'next'],
     ),
-    /** Heights of the snapshots that are here, ascending, and of the first block that `blocks` serves. */
+    /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
     /** Canonical manifest (chain/snapshot.ts) of the snapshot of a height; null where there is none. */
     manifest: question<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
@@ -292,30 +285,29 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['chunk'],
     ),
     /**
-     * Begins to take over a snapshot, or goes on with it after a restart, and says which chunks are missing. The asker has
-     * verified header and QC of the manifest; what the chunks hold is judged by the state hash of that header.
-     * @throws SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK, and SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_* for a malformed one
+     * Starts or resumes a snapshot restore and lists the missing chunks. The caller has verified the manifest's header and QC. The
+     * chunks are checked later against that header's state hash.
+     * @throws SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_* for a malformed manifest
      */
     restoreBegin: question<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
-    /** Keeps one chunk, durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (ask another peer) */
+    /** Stores one chunk durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (try another peer) */
     restoreChunk: question<{ index: number; chunk: Uint8Array }, object>('sync', 60_000, ['index', 'chunk'], []),
     /**
-     * Puts the snapshot in the place of the chain, in one database transaction, and emits `committed` of its height. Until
-     * it is done, `stage` and `commit` fail with SNAPSHOT_RESTORING. An asker whose ask failed asks for the tip: if it is
-     * still the old one, it begins again.
-     * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE (begin again: it says what is missing), SNAPSHOT_INVALID and
-     * STATE_HASH_MISMATCH (the snapshot is a lie, and was dropped), SNAPSHOT_NOT_NEEDED, SNAPSHOT_RESTORING
+     * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and `commit` fail with
+     * SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
+     * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE (`restoreBegin` lists what is missing), SNAPSHOT_NOT_NEEDED, SNAPSHOT_RESTORING;
+     * SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is dropped
      */
     restoreEnd: question<object, Tip>(
       'sync',
-      // A million accounts take a minute; nobody waits for it but who asked.
+      // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
       ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators'],
     ),
-    /** Makes accepted transactions durable before their sender is answered. */
+    /** Stores accepted transactions durably before the client gets its response. */
     journal: question<{ transactions: Uint8Array[] }, object>('bulk', 10_000, ['transactions'], []),
-    /** The journaled transactions that are neither committed nor forgotten, oldest first, with their number. */
+    /** A page of journaled transactions, oldest first. Pass `last` as `after` for the next page. */
     journaled: question<{ after: bigint; limit: number }, { transactions: Uint8Array[]; last: bigint }>(
       'bulk',
       10_000,
@@ -327,9 +319,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
   },
   emit: {
     /**
-     * A block is durable; of the heights between it and the last event nothing is told (a snapshot was restored, or events
-     * were lost). Hashes and replay keys are those of its transactions, one after the other; accounts its changes; validators those
-     * that decide the next height, or null where they are the same as before.
+     * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys` list the block's
+     * transactions, and `accounts` its balance changes. `validators` is the set of the next height, or null if it is unchanged.
      */
     committed: message<{
       height: bigint;

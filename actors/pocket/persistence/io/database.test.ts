@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
@@ -44,6 +46,18 @@ describe('database', () => {
     await failing(server.url.replace('//potoroo@', '//nobody@'), 'DATABASE_REFUSED');
     const { message } = await failing(`${server.url}?schema=mine`, 'DATABASE_REFUSED');
     assert.match(message, /unrecognized configuration parameter "schema".*database\.url/);
+  });
+
+  it('tells a full server, and a service that is not PostgreSQL, from an outage', async (t) => {
+    const sql = connect(server.url);
+    await sql`create role limited login connection limit 0`.finally(() => sql.end());
+    const full = await failing(server.url.replace('//potoroo@', '//limited@'), 'DATABASE_REFUSED');
+    assert.match(full.message, /no free connection/);
+    const web = createServer((socket) => socket.on('error', () => undefined).resume().end('HTTP/1.1 400 Bad Request\r\n\r\n'));
+    t.after(() => web.close());
+    await once(web.listen(0, '127.0.0.1'), 'listening');
+    const url = `postgresql://me@127.0.0.1:${(web.address() as AddressInfo).port}/chain`;
+    assert.match((await failing(url, 'DATABASE_REFUSED')).message, /not a PostgreSQL server/);
   });
 
   it('refuses what is no URL of PostgreSQL', () => {

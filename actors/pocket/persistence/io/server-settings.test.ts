@@ -112,6 +112,18 @@ MEEwDwYDVR0TAQH/BAUwAwEB/zAPBgNVHREECDAGhwR/AAABMB0GA1UdDgQWBBSh
 CJSzjdNdQsYhAw4L2dE3eeZ3FzAFBgMrZXADQQBFW6LyH1eInGDEgImlv2OmjnQ5
 IIy7wNST8xQSAihcKJNKEMDghqAzHvDYnhf6HU7tTHa+QsAOGzSDtMNrR8IP
 -----END CERTIFICATE-----`;
+/** Revocation lists signed with KEY: an empty one, and one that revokes CERTIFICATE. */
+const EMPTY_CRL = `-----BEGIN X509 CRL-----
+MIGIMDwwBQYDK2VwMBMxETAPBgNVBAMMCGRhdGFiYXNlFw0yMDAxMDEwMDAwMDBa
+GA8yMTIwMDEyODAxMDE0N1owBQYDK2VwA0EAShns/p8wSeqYdIjKIkKYZ+KWhaYf
+B45TC9eKJ10G5qUmzTgFJX4uLCi86VtMOM4OmmmLCjc3mp7u+uKV72YDAg==
+-----END X509 CRL-----`;
+const REVOKING_CRL = `-----BEGIN X509 CRL-----
+MIGeMFIwBQYDK2VwMBMxETAPBgNVBAMMCGRhdGFiYXNlFw0yMDAxMDEwMDAwMDBa
+GA8yMTIwMDEyODAxMDE0N1owFDASAgEBFw0yNjEyMjYwMTAxNDdaMAUGAytlcANB
+AJPHxaib5m5t4QOWj6xsurm2nnPNQ+22kdIG1XkpbhQ0JRcbfyEIqtnCgTFgtwd2
+HXe8QkzMI1+b24rbLhiIEgc=
+-----END X509 CRL-----`;
 
 describe('a server over TCP that does not sync', () => {
   let server: TestServer;
@@ -162,6 +174,17 @@ describe('a server over TCP that does not sync', () => {
       `postgresql:///%70otoroo?user=potoroo&host=${encodeURIComponent(socketDirectory)}&port=${port}`,
     ];
     for (const url of urls) assert.equal(await reach(url), false, url);
+  });
+
+  it('is refused if its certificate is revoked or for another host', async () => {
+    const crl = join(folder, 'crl.pem');
+    const query = `sslmode=verify-full&sslrootcert=${certificateFile}&sslcrl=${crl}`;
+    const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo?${query}`;
+    writeFileSync(crl, EMPTY_CRL);
+    assert.equal(await reach(url), true);
+    await assert.rejects(reach(`${url}&host=other.test&hostaddr=127.0.0.1`), { code: 'DATABASE_CERTIFICATE' });
+    writeFileSync(crl, REVOKING_CRL);
+    await assert.rejects(reach(url), { code: 'DATABASE_CERTIFICATE', message: /revoked/ });
   });
 
   it('is spoken to by TLS where the URL says so, and believed by its certificate', async () => {
