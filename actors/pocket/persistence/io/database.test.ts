@@ -53,7 +53,12 @@ describe('database', () => {
     await sql`create role limited login connection limit 0`.finally(() => sql.end());
     const full = await failing(server.url.replace('//potoroo@', '//limited@'), 'DATABASE_REFUSED');
     assert.match(full.message, /no free connection/);
-    const web = createServer((socket) => socket.on('error', () => undefined).resume().end('HTTP/1.1 400 Bad Request\r\n\r\n'));
+    const web = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .resume()
+        .end('HTTP/1.1 400 Bad Request\r\n\r\n'),
+    );
     t.after(() => web.close());
     await once(web.listen(0, '127.0.0.1'), 'listening');
     const url = `postgresql://me@127.0.0.1:${(web.address() as AddressInfo).port}/chain`;
