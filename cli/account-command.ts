@@ -6,17 +6,17 @@ import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 
 export function accountCommand(): Command {
   return new Command('account')
-    .description('Use accounts')
+    .description('Transfer funds between accounts')
     .addHelpText('after', '\nExample:\n  $ potoroo account send alice 00c7… 1000 --wait\n')
     .addCommand(sendCommand());
 }
 
 function sendCommand(): Command {
   return withSubmit(new Command('send'))
-    .description('Send uPOKT from an account; says the hash once a node has accepted it durably')
-    .argument('<from>', 'address or name of a key in the key directory, or path of a key file')
-    .argument('<to>', 'address of the recipient, 40 hex digits')
-    .argument('<amount>', 'uPOKT, a whole number')
+    .description('Transfer uPOKT. Prints the transaction hash once the node has stored the transaction')
+    .argument('<from>', 'key name, address, or path of a key file')
+    .argument('<to>', 'recipient address, 40 hex digits')
+    .argument('<amount>', 'amount in uPOKT, a whole number')
     .addHelpText(
       'after',
       `

@@ -79,7 +79,10 @@ export class AdminClient {
   async status(): Promise<ActorStatus[]> {
     const answer = statusesSchema.safeParse(await this.#give({ action: 'status' }, ANSWER_TIMEOUT_ms));
     if (answer.success) return answer.data;
-    throw new CodedError('NODE_ANSWER', `the node on ${this.#home} answered in another shape: use its own version`);
+    throw new CodedError(
+      'NODE_ANSWER',
+      `the node on ${this.#home} returned an unexpected response. Use the same version as the node`,
+    );
   }
 
   /** Orders a death; the actor is replaced afterwards. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
@@ -112,7 +115,7 @@ function socketOf(home: string): string {
 function notRunning(home: string): CodedError {
   return new CodedError(
     'NODE_NOT_RUNNING',
-    `no node that takes orders runs on ${home}: start it with \`potoroo start --home ${home}\`, or see its log`,
+    `no node accepts admin commands in ${home}. Start it with \`potoroo start --home ${home}\`, or check its log`,
     { home },
   );
 }

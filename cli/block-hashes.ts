@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { CodedError } from '../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 
-/** Heights that a node answers at once. */
+/** The most heights that a node returns per request. */
 export const MAX_HASH_BLOCKS = 200;
 
 const rowSchema = z.object({
@@ -23,7 +23,7 @@ export async function blockHashes(client: NodeClient, from: number, to: number):
   const last = Math.min(to, from + MAX_HASH_BLOCKS - 1);
   const answer = rowsSchema.safeParse(await client.getJson(`/v1/query/tx_hashes?from=${from}&to=${last}`));
   if (answer.success) return answer.data;
-  throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/tx_hashes answered in another shape`);
+  throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/tx_hashes returned an unexpected response`);
 }
 
 /** All committed heights of the range in order, page by page. Ends early where the node has no more. */
@@ -42,5 +42,5 @@ const heightSchema = z.object({ height: z.int().min(0) });
 export async function latestHeight(client: NodeClient): Promise<number> {
   const answer = heightSchema.safeParse(await client.getJson('/v1/query/height'));
   if (answer.success) return answer.data.height;
-  throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/height answered in another shape`);
+  throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/height returned an unexpected response`);
 }

@@ -1,8 +1,8 @@
 import { printable } from '../runtime/printable.ts';
 
 /**
- * Lines of a table: words to the left, numbers to the right, two blanks between columns.
- * @param words indices of the columns that hold words
+ * Formats a table. Text is left-aligned, numbers are right-aligned, and two spaces separate columns.
+ * @param words indices of the text columns
  */
 export function columnLines(cells: readonly (readonly string[])[], words: readonly number[]): string[] {
   // Escaped before they are measured, so that the columns stay aligned.

@@ -19,18 +19,19 @@ interface Flags {
 
 export function genesisCommand(): Command {
   return new Command('genesis')
-    .description('Write the genesis file of a new network: who its first validators are, and who has money')
-    .argument('<file>', 'where to write it; a file that is there stays as it is')
-    .requiredOption('--chain-id <id>', 'name of the network, of which there must be no other')
-    .requiredOption('--validator <key@host:port>', 'public key and address of a validator; once for each', collect)
-    .requiredOption('--account <address=amount>', 'account and its uPOKT; once for each', collect)
-    .option('--stake <amount>', 'uPOKT that each validator has staked', RECOMMENDED_STAKE.toString())
-    .option('--json', 'answer in JSON', false)
+    .description('Create the genesis file of a new network, with its first validators and funded accounts')
+    .argument('<file>', 'output file; must not exist')
+    .requiredOption('--chain-id <id>', 'unique ID of the network')
+    .requiredOption('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable', collect)
+    .requiredOption('--account <address=amount>', 'account and its balance in uPOKT; repeatable', collect)
+    .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-\`potoroo keys create\` shows public key and address. All nodes of a network get the same file, by \`potoroo init --genesis\`.
-Block interval, election of leaders and parameters can be changed in it before the first node starts.
+\`potoroo keys create\` prints a public key and its address. Give every node the same file with \`potoroo init --genesis\`.
+The parameters suit a real network: see docs/operate/home.md. You can edit them, the block interval and the leader
+election in the file before the first node starts.
 
 Example:
   $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 \\
@@ -53,24 +54,25 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
-        throw usageError(`--account is address=amount, with the amount in uPOKT, not "${text}"`);
+        throw usageError(`--account must be address=amount, with the amount in uPOKT, not "${text}"`);
       return { address, amount };
     }),
     validators: validator.map((text) => {
       const [, key = '', serviceUrl] = /^([^@]+)@(.+)$/.exec(text) ?? [];
       if (!/^[0-9a-f]{64}$/.test(plainHex(key)) || serviceUrl === undefined) {
-        throw usageError(`--validator is a public key of 64 hex digits, @ and host:port, not "${text}"`);
+        throw usageError(`--validator must be a public key of 64 hex digits, @ and host:port, not "${text}"`);
       }
       return genesisValidator(plainHex(key), serviceUrl, stake);
     }),
   };
-  // Parsed and written again: checked, and with every default spelt out.
+  // Parsing validates the entries, and serializing writes out every default.
   const genesis = parseGenesisOf(JSON.stringify(entries), file);
   const text = genesisJson(genesis);
   try {
     writeFileSync(file, text, { flag: 'wx' });
   } catch (error) {
-    if (hasCode(error, 'EEXIST')) throw usageError(`${file} is there already: a network keeps its genesis`);
+    if (hasCode(error, 'EEXIST'))
+      throw usageError(`${file} already exists. The genesis file of a network must not change`);
     throw error;
   }
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);

@@ -1,6 +1,6 @@
 /**
- * What a process that serves does on SIGHUP: it never ends. Whoever rotates logs sends it, and so does a terminal that is
- * closed, after which nothing can be written to it.
+ * Handles SIGHUP in a server process without exiting. Log rotation sends the signal. So does a terminal that is
+ * closed, after which writes to it fail and are ignored.
  */
 export function onHangup(renew: () => void): void {
   const ignore = (): void => undefined;

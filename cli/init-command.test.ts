@@ -153,10 +153,10 @@ describe('potoroo genesis', () => {
       '203.0.113.7:42069',
       'node1.example.org:42069',
     ]);
-    assert.match(run(file, ...flags).stderr, /^error USAGE: .* is there already/);
+    assert.match(run(file, ...flags).stderr, /^error USAGE: .* already exists/);
     assert.match(
       run(join(directory, 'other'), ...flags, '--validator', 'abc@here:1').stderr,
-      /^error USAGE: --validator is/,
+      /^error USAGE: --validator must be/,
     );
   });
 });

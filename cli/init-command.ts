@@ -31,33 +31,25 @@ interface InitFlags {
 
 export function initCommand(): Command {
   return withHome(new Command('init'))
-    .description('Make the home of a new node: genesis, peers, keys and free ports')
-    .option('--join <url>', 'join the network of this node: URL of its RPC, or its number in a local network')
-    .option('--dir <directory>', 'where that local network is (default: localnet)')
-    .option('--genesis <file>', 'or: genesis file of the network')
-    .option('--genesis-hash <hash>', 'SHA-256 that the genesis must have, from somebody you trust')
-    .option(
-      '--peer <address>',
-      'host:port or multiaddr of a node to connect to; may be given several times',
-      collect,
-      [],
-    )
-    .option(
-      '--announce <host>',
-      'host, or host:port, at which other machines reach this node; it then listens on all interfaces',
-    )
+    .description('Create the home directory of a new node: genesis, peers, keys and ports')
+    .option('--join <url>', 'join the network of a running node: its RPC URL, or its number in a local network')
+    .option('--dir <directory>', 'directory of that local network (default: localnet)')
+    .option('--genesis <file>', 'genesis file of the network, instead of --join')
+    .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file, from a source you trust')
+    .option('--peer <address>', 'host:port or multiaddr of a peer; repeatable', collect, [])
+    .option('--announce <host>', 'public host or host:port of this node; also makes it listen on all interfaces')
     .option('--password-file <file>', 'file with the password of the validator key; the node reads it at each start')
-    .option('--unencrypted', 'write the validator key in clear', false)
-    .option('--json', 'answer in JSON', false)
+    .option('--unencrypted', 'store the validator key unencrypted', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-A directory that is a home already is left as it is. A validator key that is there, keys/validator.json, is used.
+An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key.
 
 Examples:
   $ potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret
   $ potoroo init --genesis ./genesis.json --peer 203.0.113.7:42069 --home ./node --unencrypted
-  $ potoroo init --join 1 --unencrypted            a node of the local network in ./localnet
+  $ potoroo init --join 1 --unencrypted            join the local network in ./localnet
 `,
     )
     .action(init);
@@ -74,8 +66,11 @@ async function init(flags: InitFlags): Promise<void> {
   const { text, genesis, hash, peers, relaysFrom } = await networkOf(flags);
   if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
   if (flags.join !== undefined && given.length + peers.length === 0) {
-    const fix = 'give the address of one with --peer host:port';
-    throw new CodedError('PEERS_UNKNOWN', `no node of the network tells where this machine could reach it: ${fix}`);
+    const fix = 'Add one with --peer host:port';
+    throw new CodedError(
+      'PEERS_UNKNOWN',
+      `no node of the network announces an address that this machine can reach. ${fix}`,
+    );
   }
   const key = await makeHome(layout, {
     genesis: text,
@@ -98,12 +93,9 @@ async function init(flags: InitFlags): Promise<void> {
   if (flags.json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
   if (flags.genesisHash === undefined) {
-    note(
-      'Compare genesis_sha256 with what somebody you trust has: whoever made the genesis decides who the validators are.',
-    );
+    note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
   }
-  if (made.peers === 0)
-    note('This node knows no other one: name some with --peer, or in p2p.peers of its config.json.');
+  if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
   note(`Next: ${thisProgram()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
 }
 
@@ -112,16 +104,16 @@ interface Network extends Found {
   readonly relaysFrom: number | null;
 }
 
-/** The genesis, and where the nodes of its network are. @throws USAGE, GENESIS_*, those of nodes */
+/** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, those of nodes */
 async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Network> {
   if ((join === undefined) === (file === undefined)) {
-    throw usageError('say which network: --join <url of a running node>, or --genesis <file>');
+    throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
   }
   if (join === undefined) return { ...genesisOfFile(file!), peers: [], relaysFrom: null };
   const url = nodeUrl({ node: join, dir });
   const client = new NodeClient(url, { timeout_ms: GENESIS_TIMEOUT_ms, maxBytes: MAX_GENESIS_BYTES });
   try {
-    note(`asking ${client.url} for the genesis and the addresses of its peers`);
+    note(`Fetching the genesis file and peer addresses from ${client.url}`);
     const found = await genesisOfNode(client);
     return { ...found, peers: await peersOf(client), relaysFrom: await relaysFromOf(client, found.genesis) };
   } finally {

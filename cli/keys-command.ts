@@ -17,7 +17,7 @@ interface CreateFlags extends Flags {
 
 export function keysCommand(): Command {
   return new Command('keys')
-    .description('Create, list, move and delete keys, and change their passwords')
+    .description('Create and manage keys')
     .addHelpText(
       'after',
       `
@@ -39,15 +39,15 @@ Examples:
 
 function createCommand(): Command {
   return withKeys(new Command('create'))
-    .description('Create a key; asks for a password that encrypts it')
+    .description('Create a key. Prompts for a password to encrypt it')
     .option('--name <name>', 'name of the key file (default: its address)')
-    .option('--password-file <file>', 'file whose first line is the password')
-    .option('--unencrypted', 'write the key in clear: for networks that are thrown away', false)
-    .option('--json', 'answer in JSON', false)
+    .option('--password-file <file>', 'file with the password on its first line')
+    .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys create --name alice --password-file ./secret\n')
     .action(async (flags: CreateFlags) => {
       if (flags.unencrypted && flags.passwordFile !== undefined) {
-        throw usageError('--unencrypted and --password-file exclude each other');
+        throw usageError('--unencrypted and --password-file cannot be used together');
       }
       const protection = await protectionOf(flags);
       const named = flags.name === undefined ? {} : { name: flags.name };
@@ -57,9 +57,9 @@ function createCommand(): Command {
 
 function listCommand(): Command {
   return withKeys(new Command('list'))
-    .description('List the keys of a directory')
-    .option('--dir <directory>', 'a local network: the keys of its accounts')
-    .option('--json', 'answer in JSON', false)
+    .description('List the keys in the key directory')
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys list --dir ./localnet\n')
     .action(async (flags: Flags) => {
       const { keys, broken } = await listKeys(keysDirectory(flags));
@@ -71,10 +71,10 @@ function listCommand(): Command {
 
 function showCommand(): Command {
   return withKeys(new Command('show'))
-    .description('Show the public part of a key')
+    .description('Show the address and public key of a key')
     .argument('<key>', 'address or name')
-    .option('--dir <directory>', 'a local network: the keys of its accounts')
-    .option('--json', 'answer in JSON', false)
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys show alice\n')
     .action(async (wanted: string, flags: Flags) => showKey(await findKey(wanted, flags), flags.json));
 }

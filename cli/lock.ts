@@ -20,8 +20,8 @@ export function takeLock(path: string, what: string): () => void {
 }
 
 /**
- * Takes a home, with its safety record and its embedded database, for this process; returns how to release it. Where
- * another process takes it over, because this one stood still for too long, this one is killed: it must not sign again.
+ * Locks a home, with its safety record and embedded database, and returns the release function. If
+ * this process stalls for so long that another takes over, it kills itself: it must not sign again.
  * @throws HOME_IN_USE
  */
 export async function takeHome({ home, lock }: HomeLayout): Promise<() => void> {
@@ -29,10 +29,10 @@ export async function takeHome({ home, lock }: HomeLayout): Promise<() => void> 
   const attempt = await takeLease(lock, {
     onWait: (holder) =>
       note(
-        `${home} was last used by ${processName(holder.pid, otherHost(holder))}: waiting some seconds for a sign of life`,
+        `${home} was last used by ${processName(holder.pid, otherHost(holder))}. Waiting a few seconds to see whether it is still running`,
       ),
     onLost: () => {
-      report(new CodedError('HOME_LOST', `another process has taken over ${home}, because this one stood still`));
+      report(new CodedError('HOME_LOST', `another process has taken over ${home}, because this one was unresponsive`));
       process.kill(process.pid, 'SIGKILL');
       // The first process of a container cannot kill itself.
       process.exit(EXIT_FAILED);
@@ -64,7 +64,7 @@ export function otherHost(holder: ProcessIdentity): string | null {
   return isInSight(holder) ? null : holder.host;
 }
 
-/** For people. @param host of `otherHost` */
+/** Describes a process in a message. @param host of `otherHost` */
 export function processName(pid: number, host: string | null): string {
   return host === null ? `process ${pid}` : `process ${pid} of another container, machine or boot (${host})`;
 }

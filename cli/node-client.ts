@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
 import { withoutPassword } from '../runtime/secrets.ts';
 
-/** Larger answers are not of a node: the largest is a block of 8 MB in hex. */
+/** The largest valid response is an 8 MB block in hex. */
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const DEFAULT_TIMEOUT_ms = 10_000;
 /**
@@ -18,7 +18,7 @@ const IDLE_ms = 4_000;
  * are kept, errors are coded.
  */
 export class NodeClient {
-  /** For people: a password in it is of a proxy before the node. */
+  /** For display: without the password of a proxy. */
   readonly url: string;
   readonly #base: string;
   readonly #timeout_ms: number;
@@ -56,7 +56,7 @@ export class NodeClient {
   async ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
     const answer = shape.safeParse(await (body === null ? this.getJson(path) : this.postJson(path, body)));
     if (answer.success) return answer.data;
-    throw new CodedError('NODE_ANSWER', `${this.url}${path} answered in another shape`);
+    throw new CodedError('NODE_ANSWER', `${this.url}${path} returned an unexpected response`);
   }
 
   /** Closes kept connections. */
@@ -76,10 +76,10 @@ export class NodeClient {
       const headers =
         body === null ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
       const outgoing = this.#scheme.request(target, { method, headers, agent: this.#agent });
-      // Of the whole exchange, not of a silence: a node that dribbles is as good as none.
+      // Covers the whole request, so that a trickling response also times out.
       const timer = setTimeout(() => {
         outgoing.destroy(
-          new CodedError('NODE_TIMEOUT', `${this.url} did not answer ${path} within ${this.#timeout_ms} ms`),
+          new CodedError('NODE_TIMEOUT', `${this.url} did not respond to ${path} within ${this.#timeout_ms} ms`),
         );
       }, this.#timeout_ms);
       const fail = (error: unknown): void => {
@@ -103,7 +103,7 @@ async function readAll(incoming: http.IncomingMessage, maxBytes: number): Promis
   let bytes = 0;
   for await (const chunk of incoming as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > maxBytes) throw new CodedError('NODE_ANSWER', `an answer exceeds ${maxBytes} bytes`);
+    if (bytes > maxBytes) throw new CodedError('NODE_ANSWER', `the response exceeds ${maxBytes} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');
@@ -114,22 +114,22 @@ export function parseAnswer(url: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new CodedError('NODE_ANSWER', `${url} answered what is not JSON: is it the RPC of a node?`);
+    throw new CodedError('NODE_ANSWER', `${url} did not return JSON. Is this the RPC URL of a node?`);
   }
 }
 
 function unreachable(url: string, error: unknown): CodedError {
   return new CodedError(
     'NODE_UNREACHABLE',
-    `no node answers at ${url} (${toErrorRecord(error).message}): is it running (potoroo start), and is --node or --home right?`,
+    `cannot connect to ${url} (${toErrorRecord(error).message}). Check that the node is running (potoroo start), and check --node or --home`,
     { url },
   );
 }
 
-/** The body of an answer that is an error. */
+/** The body of an error response. */
 export const nodeErrorSchema = z.object({ code: z.string(), message: z.string() });
 
-/** What a node says is passed on. */
+/** Keeps the code and message of the node's error. */
 function answerError(url: string, status: number, text: string): CodedError {
   try {
     const said = nodeErrorSchema.safeParse(JSON.parse(text));
@@ -137,5 +137,5 @@ function answerError(url: string, status: number, text: string): CodedError {
   } catch {
     // Not a node's error body: reported as such.
   }
-  return new CodedError('NODE_ANSWER', `${url} answered with HTTP status ${status}: ${text.slice(0, 200)}`, { status });
+  return new CodedError('NODE_ANSWER', `${url} returned HTTP status ${status}: ${text.slice(0, 200)}`, { status });
 }

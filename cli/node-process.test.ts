@@ -43,7 +43,7 @@ describe('the process of a node', () => {
     const { node, said, says, ended } = startNode(network.nodes[0]!.home);
     await says(/the database does not answer/);
     node.kill('SIGHUP');
-    await says(/the log is opened anew/);
+    await says(/reopened the log/);
     node.kill('SIGINT');
     assert.deepEqual(await ended, [0, null], said.output);
     assert.match(said.output, /stopped while it was starting/);

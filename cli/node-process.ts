@@ -176,14 +176,16 @@ function reloader<Config extends Logged>(
     try {
       current = load();
     } catch (error) {
-      log.error({ error: toErrorRecord(error) }, 'config.json is not followed: what it said before stays in force');
+      log.error({ error: toErrorRecord(error) }, 'could not reload config.json; keeping the previous configuration');
     }
     renew(current.log.level);
-    log.info({ level: current.log.level }, 'the log is opened anew, its level and the peers are read again');
+    log.info({ level: current.log.level }, 'reopened the log and reloaded the log level and peers');
     await (await up)?.reload(current);
   };
   return () => {
-    reload().catch((error: unknown) => log.error({ error: toErrorRecord(error) }, 'the configuration is not followed'));
+    reload().catch((error: unknown) =>
+      log.error({ error: toErrorRecord(error) }, 'could not apply the reloaded configuration'),
+    );
   };
 }
 
@@ -205,7 +207,10 @@ async function openAdmin(layout: HomeLayout, node: Administered, log: Logger): P
   try {
     return await serveAdmin(layout.adminSocket, node);
   } catch (error) {
-    log.warn({ error: toErrorRecord(error), path: layout.adminSocket }, 'no admin socket: `potoroo actor` cannot work');
+    log.warn(
+      { error: toErrorRecord(error), path: layout.adminSocket },
+      'could not open the admin socket; `potoroo actor` is unavailable',
+    );
     return undefined;
   }
 }
@@ -216,7 +221,7 @@ function removeRunFiles({ nodeFile, rpcAddress, metricsAddress, adminSocket }: H
 }
 
 function overdue(log: Logger): CodedError {
-  const message = `the node did not stop within ${STOP_DEADLINE_ms} ms: it is killed, and recovers at its next start`;
+  const message = `the node did not stop within ${STOP_DEADLINE_ms} ms and is being killed. It recovers at the next start`;
   log.error({ limit_ms: STOP_DEADLINE_ms }, message);
   return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_ms });
 }

@@ -99,7 +99,7 @@ function shortFolder(wanted: string): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const found = lstatSync(folder);
   if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return folder;
-  throw new CodedError('FILE_UNUSABLE', `${folder} is not a directory of this user alone: remove it`, { folder });
+  throw new CodedError('FILE_UNUSABLE', `${folder} is not a private directory of this user. Remove it`, { folder });
 }
 
 /** @throws the code */
@@ -107,7 +107,7 @@ function parseLine<T>(schema: z.ZodType<T>, line: string, code: string): T {
   try {
     return schema.parse(JSON.parse(line));
   } catch (cause) {
-    throw new CodedError(code, 'the line is of another kind: use the same version on both sides', {}, { cause });
+    throw new CodedError(code, 'unexpected message format. Use the same version on both sides', {}, { cause });
   }
 }
 
@@ -146,10 +146,10 @@ function readLine(socket: Socket, max_characters: number, timeout_ms: number): P
       else if (text.length > max_characters) fail('ORDER_MALFORMED', `more than ${max_characters} characters`);
     };
     // Of the whole line, not of a silence: a client that dribbles is as good as none.
-    timer = setTimeout(() => fail('ORDER_TIMEOUT', `nothing came within ${timeout_ms} ms`), timeout_ms);
+    timer = setTimeout(() => fail('ORDER_TIMEOUT', `no response within ${timeout_ms} ms`), timeout_ms);
     socket.setEncoding('utf8');
     socket.on('data', onData);
-    socket.on('close', () => fail('ORDER_UNANSWERED', 'the process ended, or has too many clients: ask again'));
+    socket.on('close', () => fail('ORDER_UNANSWERED', 'the process exited or has too many clients. Try again'));
   });
 }
 
@@ -183,7 +183,7 @@ function connected(path: string, { absent }: OrderOptions): Promise<Socket> {
     // Stays for the errors of an open connection: `close` follows them.
     socket.on('error', (error) => {
       const forbidden = hasCode(error, 'EACCES') || hasCode(error, 'EPERM');
-      const message = `${path} is of another user: give the order as the user that runs the process`;
+      const message = `${path} belongs to another user. Run the command as the user that runs the process`;
       reject(forbidden ? new CodedError('FILE_UNUSABLE', message, { path }) : absent());
     });
   });

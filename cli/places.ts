@@ -14,17 +14,17 @@ import { localnetLayout, type NodeStatus, readStatus } from './localnet/files.ts
 import { type Opened, opened } from './password.ts';
 import { usageError } from './terminal.ts';
 
-/** Where a node answers whose configuration does not say otherwise. */
+/** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
 const DEFAULT_LOCALNET = 'localnet';
 
 /**
- * Which node a command means, the same for all of them:
+ * The options that select a node. They mean the same in every command:
  * - `--home H`: the node of this home. Without any option it is that of `POTOROO_HOME`, else of `~/.potoroo`.
  * - `--node URL`: the node that answers there; `--node 2`: the second node of the local network in `--dir`.
  * - `--dir D` alone: the first running node of that local network.
  *
- * A command that asks a node finds its address by the home; one that needs the files of a node finds its home by the address.
+ * A home is resolved to a URL for commands that query a node, and a URL to a home for commands that need its files.
  * Keys are those of the home, or the accounts of the local network that was named; `--keys-dir` names others.
  */
 export interface PlaceFlags {
@@ -35,22 +35,22 @@ export interface PlaceFlags {
   passwordFile?: string;
 }
 
-/** Adds the options that say which node is meant. */
+/** Adds the options that select a node. */
 export function withNode(command: Command): Command {
   return withHome(command)
-    .option('--node <url>', 'or the node itself: URL of its RPC, or its number in a local network')
+    .option('--node <url>', 'RPC URL of the node, or its number in a local network')
     .option(
       '--dir <directory>',
-      `where that local network is (default: ${DEFAULT_LOCALNET}); alone: a running node of it`,
+      `local network directory (default: ${DEFAULT_LOCALNET}); without --node, selects any running node in it`,
     );
 }
 
 /** Adds the option that names a home, for a command that needs nothing else of a node. */
 export function withHome(command: Command): Command {
-  return command.option('--home <directory>', 'home of the node (default: $POTOROO_HOME, else ~/.potoroo)');
+  return command.option('--home <directory>', 'home directory of the node (default: $POTOROO_HOME, else ~/.potoroo)');
 }
 
-/** The home that is meant where none is named. */
+/** The home that is used without --home. */
 export function defaultHome(): string {
   return process.env.POTOROO_HOME || join(userHome(), '.potoroo');
 }
@@ -64,29 +64,29 @@ function userHome(): string {
   }
 }
 
-/** True if there is a home that is meant where none is named. */
+/** True if the default home exists. */
 export function hasDefaultHome(): boolean {
   return isHome(homeLayout(defaultHome()));
 }
 
-/** Fails for the home of another user: it is not missing. */
+/** Throws for a home that cannot be read, so that it is not reported as missing. */
 function isHome({ config }: HomeLayout): boolean {
   return statSync(config, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** The home that the flags mean. @throws USAGE, HOME_MISSING, LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER */
+/** The home that the flags select. @throws USAGE, HOME_MISSING, LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER */
 export function homeOf(flags: PlaceFlags): HomeLayout {
   const layout = homeLayout(directoryOf(flags));
   if (isHome(layout)) return layout;
   throw new CodedError(
     'HOME_MISSING',
-    `${layout.home} has no config.json: name a node with --home, or with --node 1 if it is of a local network, or make one with \`potoroo init\` (docs/operate/home.md)`,
+    `${layout.home} has no config.json. Select a node with --home (or --node 1 in a local network), or create a home with \`potoroo init\` (docs/operate/home.md)`,
     { home: layout.home },
   );
 }
 
 function directoryOf({ home, node, dir }: PlaceFlags): string {
-  if (home !== undefined && node !== undefined) throw usageError('--home and --node each say which node: give one');
+  if (home !== undefined && node !== undefined) throw usageError('--home and --node cannot be used together');
   if (home !== undefined) return home;
   if (node !== undefined) return isNumber(node) ? nodeInNetwork(node, dir).home : homeAt(checkedUrl(node), dir);
   return dir === undefined ? defaultHome() : runningNode(dir).home;
@@ -101,11 +101,11 @@ function homeAt(url: string, dir = DEFAULT_LOCALNET): string {
   if (home !== undefined) return home;
   throw new CodedError(
     'HOME_MISSING',
-    `this command needs the files of the node at ${withoutPassword(url)}, and no home that is known here runs it: give --home`,
+    `this command needs the files of the node at ${withoutPassword(url)}, but its home directory is not known. Pass --home`,
   );
 }
 
-/** The node that the flags mean. @throws as homeOf, NODE_NOT_RUNNING */
+/** The URL of the node that the flags select. @throws as homeOf, NODE_NOT_RUNNING */
 export function nodeUrl(flags: PlaceFlags): string {
   return nodeOf(flags).url;
 }
@@ -116,7 +116,7 @@ export function nodeOf({ home, node, dir }: PlaceFlags): { url: string; home: Ho
     return { url: isNumber(node) ? nodeInNetwork(node, dir).rpc_url : checkedUrl(node), home: null };
   }
   if (home === undefined && dir !== undefined) return { url: runningNode(dir).rpc_url, home: null };
-  // Who has no home at all asks a node that somebody else runs on this machine.
+  // A user without a home talks to a node that someone else runs on this machine.
   if (home === undefined && !hasDefaultHome()) return { url: DEFAULT_NODE, home: null };
   const layout = homeOf({ home });
   return { url: urlOfHome(layout), home: layout };
@@ -132,12 +132,16 @@ function urlOfHome(layout: HomeLayout): string {
 }
 
 export function notRunning({ home }: HomeLayout): CodedError {
-  return new CodedError('NODE_NOT_RUNNING', `no node runs on ${home}: start it with \`potoroo start --home ${home}\``, {
-    home,
-  });
+  return new CodedError(
+    'NODE_NOT_RUNNING',
+    `no node is running in ${home}. Start it with \`potoroo start --home ${home}\``,
+    {
+      home,
+    },
+  );
 }
 
-/** What the running node of a home has written down, or one that was killed. */
+/** The URL that the node wrote at startup. It is stale if the node was killed. */
 function publishedUrl({ rpcAddress }: HomeLayout): string | null {
   try {
     return readFileSync(rpcAddress, 'utf8').trim() || null;
@@ -157,7 +161,7 @@ function nodeInNetwork(number: string, dir = DEFAULT_LOCALNET): Pick<NodeStatus,
   const found = nodes.find((one) => one.number === Number(number));
   // The directory may have been moved since its status was written.
   if (found !== undefined) return { home: layout.home(found.number), rpc_url: found.rpc_url };
-  throw new CodedError('NODE_NUMBER', `there is no node ${number}: give a number from 1 to ${nodes.length}`);
+  throw new CodedError('NODE_NUMBER', `there is no node ${number}. Use a number from 1 to ${nodes.length}`);
 }
 
 /** @throws LOCALNET_MISSING, LOCALNET_NOT_RUNNING */
@@ -166,7 +170,7 @@ function runningNode(dir: string): NodeStatus {
   if (running !== undefined) return running;
   throw new CodedError(
     'LOCALNET_NOT_RUNNING',
-    `no node of the local network in ${dir} runs: start it with \`potoroo localnet --dir ${dir}\``,
+    `the local network in ${dir} is not running. Start it with \`potoroo localnet --dir ${dir}\``,
     {
       directory: dir,
     },
@@ -177,23 +181,23 @@ function runningNode(dir: string): NodeStatus {
 function checkedUrl(node: string): string {
   if (URL.canParse(node) && ['http:', 'https:'].includes(new URL(node).protocol)) return node;
   throw usageError(
-    `a node is a URL like ${DEFAULT_NODE}, or the number of one in a local network, not "${withoutPassword(node)}"`,
+    `expected a URL like ${DEFAULT_NODE} or the number of a node in a local network, not "${withoutPassword(node)}"`,
   );
 }
 
-/** An address as people write it: in any letter case, and with 0x. @throws ADDRESS_INVALID */
+/** Parses an address in any letter case, with or without 0x. @throws ADDRESS_INVALID */
 export function addressIn(text: string): Uint8Array {
   return parseAddress(plainHex(text));
 }
 
-/** Adds the option that says of which state a node is asked. */
+/** Adds --height. */
 export function withHeight(command: Command): Command {
-  return command.option('--height <height>', 'state after this block (default: the latest)');
+  return command.option('--height <height>', 'query the state after this block (default: the latest)');
 }
 
 /** @param text of the option; without it 0, the latest. @throws USAGE */
 export function heightOf(text = '0'): number {
-  if (!/^\d{1,15}$/.test(text)) throw usageError('a height is a whole number; 0 is the latest');
+  if (!/^\d{1,15}$/.test(text)) throw usageError('the height must be a whole number; 0 means the latest');
   return Number(text);
 }
 
@@ -222,7 +226,7 @@ export async function findKey(wanted: string, flags: PlaceFlags): Promise<KeyInf
   if (damaged !== undefined) throw fromErrorRecord(damaged.error);
   throw new CodedError(
     'KEY_UNKNOWN',
-    `${directory} has no key ${wanted}: see \`potoroo keys list\`, or give another --keys-dir`,
+    `${directory} has no key ${wanted}. Run \`potoroo keys list\`, or pass another --keys-dir`,
     { directory, wanted },
   );
 }
@@ -243,5 +247,5 @@ export async function unlockKey(wanted: string, flags: PlaceFlags): Promise<Open
 export function hashIn(text: string): string {
   const hash = plainHex(text);
   if (/^[0-9a-f]{64}$/.test(hash)) return hash;
-  throw usageError('the hash of a transaction is 64 hex digits');
+  throw usageError('a transaction hash must be 64 hex digits');
 }

@@ -36,7 +36,7 @@ function warnIfExposed({ home, config, log }: NodeOptions): void {
   const fd = openSync(file, 'r');
   try {
     if (protectSecret(fd, file) === null) return;
-    log.warn({ file }, 'database.url has a password, and other users can read the file: chmod 600 it');
+    log.warn({ file }, 'database.url contains a password and other users can read the file; run chmod 600 on it');
   } finally {
     closeSync(fd);
   }

@@ -2,10 +2,10 @@ import { Command, Option } from 'commander';
 import { setOutputField, usageText } from './terminal.ts';
 import { versionWithCommit } from './version.ts';
 
-/** What asks for no command. */
+/** Flags that need no command to be loaded. */
 const VERSION = ['-V', '--version'];
 
-/** In the order of the help. */
+/** In the order of the help text. */
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   init: async () => (await import('./init-command.ts')).initCommand(),
   genesis: async () => (await import('./genesis-command.ts')).genesisCommand(),
@@ -32,8 +32,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 };
 
 /**
- * The command line as data: it is run from here, and documented from here.
- * @param asked the first word that was typed: if it is a command, only that one is loaded
+ * Builds the command tree. It is used both to run commands and to generate the CLI reference.
+ * @param asked the first argument; if it names a command, only that command is loaded
  */
 export async function program(asked = ''): Promise<Command> {
   const potoroo = new Command('potoroo')
@@ -41,16 +41,16 @@ export async function program(asked = ''): Promise<Command> {
     .version(versionWithCommit())
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(usageText(text)) })
-    .showHelpAfterError('(--help shows what is possible)')
+    .showHelpAfterError('(run with --help for usage)')
     .addHelpText(
       'after',
       `
 Examples:
-  $ potoroo localnet                                     four validators on this machine
-  $ potoroo init --join https://rpc.example.org …        the home of a new node; then: potoroo start
-  $ potoroo query height                                 of that node; --node and --home name another
+  $ potoroo localnet                                     run four validators on this machine
+  $ potoroo init --join https://rpc.example.org …        create a node home, then: potoroo start
+  $ potoroo query height                                 query it; --node or --home selects another node
 
-Exit codes: 0 done, 1 failed, 2 wrong usage. Errors begin with a stable code.
+Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with a stable code.
 `,
     );
   const names = Object.hasOwn(COMMANDS, asked) ? [asked] : VERSION.includes(asked) ? [] : Object.keys(COMMANDS);
@@ -71,7 +71,7 @@ function addFieldOptions(command: Command): void {
   command.commands.forEach(addFieldOptions);
 }
 
-/** Sub-commands made apart do not take over how errors end the program. */
+/** Subcommands that are built separately do not inherit the error handling by themselves. */
 function inheritAll(command: Command): void {
   for (const inner of command.commands) {
     inner.copyInheritedSettings(command);

@@ -11,7 +11,7 @@ interface Flags extends PlaceFlags {
   json: boolean;
 }
 
-/** One question to a node: where it is asked, and how the answer is shown to people. */
+/** A query subcommand: its route, and how its response is displayed. */
 interface Query {
   readonly name: string;
   readonly description: string;
@@ -36,14 +36,14 @@ const account = z.object({ address: z.string(), coins: z.array(z.object({ amount
 const QUERIES: readonly Query[] = [
   {
     name: 'height',
-    description: 'Latest committed height',
+    description: 'Show the latest committed height',
     example: 'height',
     path: '/v1/query/height',
     show: (answer) => [['height', String(z.object({ height: z.int() }).parse(answer).height)]],
   },
   {
     name: 'block',
-    description: 'A block, the latest by default',
+    description: 'Show a block (default: the latest)',
     argument: {
       name: 'height',
       description: 'height of the block',
@@ -57,7 +57,7 @@ const QUERIES: readonly Query[] = [
   },
   {
     name: 'tx',
-    description: 'A committed transaction',
+    description: 'Show a committed transaction',
     argument: { name: 'hash', description: '64 hex digits', read: hashIn },
     example: 'tx 6f1d0c8a5a8f4c6f0d5e8f0b7d1c2a3948576a6b5c4d3e2f10a9b8c7d6e5f401',
     path: '/v1/query/tx',
@@ -66,7 +66,7 @@ const QUERIES: readonly Query[] = [
   },
   {
     name: 'account',
-    description: 'An account and what it holds',
+    description: 'Show an account and its balance',
     argument: address,
     atHeight: true,
     example: 'account 0554f492a74730076d738a63bf7a4a8e581dbc15 --height 12',
@@ -79,11 +79,11 @@ const QUERIES: readonly Query[] = [
   },
   {
     name: 'balance',
-    description: 'Balance of an account, in uPOKT',
+    description: 'Show the balance of an account in uPOKT',
     argument: address,
     atHeight: true,
     example: 'balance 0554f492a74730076d738a63bf7a4a8e581dbc15',
-    // Balances exceed what a JSON parser keeps exactly: for people the account's text is read.
+    // A balance can exceed the precision of JSON.parse, so the text output uses the account route, which returns a string.
     path: '/v1/query/account',
     jsonPath: '/v1/query/balance',
     body: (text, height) => ({ address: text, height }),
@@ -91,7 +91,7 @@ const QUERIES: readonly Query[] = [
   },
   {
     name: 'supply',
-    description: 'Pools, and the sum of all accounts',
+    description: 'Show the pool balances and the total of all accounts',
     atHeight: true,
     example: 'supply',
     path: '/v1/query/supply',
@@ -102,7 +102,7 @@ const QUERIES: readonly Query[] = [
 
 export function queryCommand(): Command {
   const command = new Command('query')
-    .description('Ask a node about the chain')
+    .description('Query the chain')
     .addHelpText('after', '\nExample:\n  $ potoroo query height --node http://127.0.0.1:50832\n');
   for (const query of QUERIES) command.addCommand(commandOf(query));
   return command;
@@ -114,7 +114,7 @@ function commandOf(query: Query): Command {
   if (argument) command.argument(argument.optional ? `[${argument.name}]` : `<${argument.name}>`, argument.description);
   if (query.atHeight) withHeight(command);
   return command
-    .option('--json', "print the node's answer, one line of JSON", false)
+    .option('--json', "print the node's JSON response", false)
     .addHelpText('after', `\nExample:\n  $ potoroo query ${query.example}\n`)
     .action(async (...given: unknown[]) => {
       const flags = given.at(-2) as Flags;
@@ -130,7 +130,7 @@ async function run(query: Query, argument: string, flags: Flags): Promise<void> 
   try {
     const text = body === undefined ? await client.get(path) : await client.post(path, body);
     const answer = parseAnswer(client.url, text);
-    // The node's own text: parsed and written again it would lose digits of large numbers.
+    // Print the original text, because parsing would round large numbers.
     if (flags.json) printJsonText(text);
     else for (const [name, value] of shown(query, answer, client.url)) print(`${name.padEnd(14)}  ${value}`);
   } finally {
@@ -142,7 +142,7 @@ function shown(query: Query, answer: unknown, url: string): [string, string][] {
   try {
     return query.show(answer);
   } catch (cause) {
-    throw new CodedError('NODE_ANSWER', `${url} answered in another shape`, {}, { cause });
+    throw new CodedError('NODE_ANSWER', `${url} returned an unexpected response`, {}, { cause });
   }
 }
 

@@ -16,15 +16,20 @@ import { actorSchema, listCommand, statusCommand } from './staking/show-commands
 import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 import { usageError } from './terminal.ts';
 
-const KEY = 'key that pays: address or name in the key directory, or path of a key file';
-const CHAINS = 'relay chains, four letters or digits each, with commas between';
+const KEY = 'key that signs and pays: name, address, or path of a key file';
+const CHAINS = 'comma-separated service IDs of four letters or digits each';
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 const EXAMPLE_KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 
 export function applicationCommand(): Command {
   return stakingCommand(APPLICATION)
-    .addCommand(gatewayCommand('delegate', 'Let a gateway sign relays for an application, from the next session on'))
-    .addCommand(gatewayCommand('undelegate', 'Let it sign no longer, from the next session on'));
+    .addCommand(
+      gatewayCommand(
+        'delegate',
+        'Authorize a gateway to sign relays for an application, starting with the next session',
+      ),
+    )
+    .addCommand(gatewayCommand('undelegate', 'Revoke the authorization of a gateway, starting with the next session'));
 }
 
 export function servicerCommand(): Command {
@@ -35,17 +40,17 @@ export function validatorCommand(): Command {
   return stakingCommand(VALIDATOR);
 }
 
-/** All that an operator does with actors of one type. */
+/** The staking commands for one actor type. */
 function stakingCommand(kind: Kind): Command {
-  const { name, does } = kind;
+  const { name, param } = kind;
   const [chains, url] = examplesOf(kind);
-  const when = name === VALIDATOR.name ? 'from the height after its block' : 'from the next session on';
+  const when = name === VALIDATOR.name ? 'at the height after its block' : 'with the next session';
   return new Command(name)
     .description(kind.description)
     .addHelpText(
       'after',
       `
-Whoever operates ${a(kind)}, or gets its stake back, may give it orders. A change counts ${when}.
+The operator key and the output key of ${a(kind)} can both manage it. A change takes effect ${when}.
 
 Examples:
   $ potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait
@@ -54,20 +59,28 @@ Examples:
     )
     .addCommand(stakeCommand(kind))
     .addCommand(editCommand(kind))
-    .addCommand(orderCommand(kind, 'unstake', 'Leave: the stake is paid to the output after the unstaking blocks'))
-    .addCommand(orderCommand(kind, 'pause', `Stop to ${does} for a while; who pauses too long leaves`))
     .addCommand(
       orderCommand(
         kind,
-        'unpause',
-        `${does[0]!.toUpperCase()}${does.slice(1)} again, some blocks after the pause at the earliest`,
+        'unstake',
+        `Unstake ${a(kind)}. The stake is returned to its output address after ${param}_unstaking_blocks`,
       ),
+    )
+    .addCommand(
+      orderCommand(
+        kind,
+        'pause',
+        `Pause ${a(kind)}. It is unstaked if it stays paused longer than ${param}_max_pause_blocks`,
+      ),
+    )
+    .addCommand(
+      orderCommand(kind, 'unpause', `Resume a paused ${name}, at least ${param}_minimum_pause_blocks after the pause`),
     )
     .addCommand(listCommand(kind))
     .addCommand(statusCommand(kind));
 }
 
-/** Arguments as they stand in examples, each with a space before it. */
+/** Example arguments, each with a leading space. */
 function examplesOf({ hasChains, reached, name }: Kind): [string, string] {
   const url = name === VALIDATOR.name ? ' node.example.org:42069' : ' https://relays.example.org:443';
   return [hasChains ? ' 0001,0021' : '', reached === null ? '' : url];
@@ -86,16 +99,17 @@ function stakeCommand(kind: Kind): Command {
   const { name, hasChains, reached } = kind;
   const isOfHome = name === VALIDATOR.name;
   const command = withSubmit(new Command('stake'))
-    .description(`Make ${a(kind)}`)
+    .description(`Stake ${a(kind)}`)
     .argument('<key>', KEY)
     .argument('<amount>', 'uPOKT to stake, a whole number');
   if (hasChains) command.argument('<chains>', CHAINS);
-  if (isOfHome) command.argument('[service-url]', `where ${reached}, host:port (default: what the home announces)`);
-  else if (reached !== null) command.argument('<service-url>', `where ${reached}, http(s)://host:port`);
-  const standard = isOfHome ? 'that of the home' : '<key>';
+  if (isOfHome)
+    command.argument('[service-url]', `${reached}, host:port (default: the address that the home announces)`);
+  else if (reached !== null) command.argument('<service-url>', `${reached}, http(s)://host:port`);
+  const standard = isOfHome ? 'the validator key of the home' : '<key>';
   return command
-    .option('--operator <public-key>', `key of the ${name}, 64 hex digits (default: ${standard})`)
-    .option('--output <address>', 'who gets the stake back (default: <key>)')
+    .option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`)
+    .option('--output <address>', 'address that receives the stake after unstaking (default: <key>)')
     .addHelpText('after', isOfHome ? VALIDATOR_HELP : helpOf(kind))
     .action((...given: unknown[]) => {
       const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
@@ -105,8 +119,9 @@ function stakeCommand(kind: Kind): Command {
 }
 
 const VALIDATOR_HELP = `
-The key pays the stake and gets it back; the validator is the one of the home, which needs no money. With a service URL, and
-without --home or --operator, the key itself is the validator.
+<key> pays the stake and receives it back. The validator is the key of the home, which needs no funds. If you pass a service
+URL without --home or --operator, <key> itself becomes the validator.
+Stake well above validator_minimum_stake: a validator that is slashed below it is unstaked.
 
 Examples:
   $ potoroo validator stake alice 20000000000 --wait
@@ -118,7 +133,7 @@ Examples:
 function helpOf(kind: Kind): string {
   const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
   return `
-The key pays the stake and gets it back; it is the ${kind.name} itself unless --operator names another.
+<key> pays the stake and receives it back. It also becomes the ${kind.name}, unless --operator names another key.
 
 Examples:
   ${stake} --wait
@@ -137,7 +152,7 @@ async function stake(
   const output = flags.output === undefined ? null : addressIn(flags.output);
   const operator = flags.operator === undefined ? null : plainHex(flags.operator);
   if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
-    throw usageError('--operator is a public key: 64 hex digits');
+    throw usageError('--operator must be a public key of 64 hex digits');
   }
   const serviceUrl = reached === null ? '' : (url ?? serviceUrlOf(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
@@ -158,11 +173,11 @@ async function stake(
 type OrderFlags = SubmitFlags & Partial<Record<Kind['name'], string>>;
 
 function withActor({ name }: Kind, command: Command): Command {
-  const standard = name === VALIDATOR.name ? '<key>, or that of the home' : '<key>';
-  return withSubmit(command).option(`--${name} <address>`, `the ${name} (default: ${standard})`);
+  const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
+  return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
 }
 
-/** Whom an order is about: the key itself if it is one, else the validator of the home, which it has paid for. */
+/** The actor that a transaction applies to: the named one, else the key itself, else the validator of the home. */
 async function actorMeant({ name }: Kind, flags: OrderFlags, key: KeyInfo, client: NodeClient): Promise<Uint8Array> {
   const named = flags[name];
   if (named !== undefined) return addressIn(named);
@@ -186,11 +201,11 @@ function editCommand(kind: Kind): Command {
   const [chains, url] = examplesOf(kind);
   const replaced = [...(hasChains ? ['chains'] : []), ...(reached === null ? [] : ['URL'])].join(' and ');
   const command = withActor(kind, new Command('edit'))
-    .description(`Raise the stake of ${a(kind)}, and replace its ${replaced}`)
+    .description(`Increase the stake of ${a(kind)} and replace its ${replaced}`)
     .argument('<key>', KEY)
-    .argument('<amount>', 'uPOKT, the whole stake from now on: at least what it is');
+    .argument('<amount>', 'new total stake in uPOKT; cannot be less than the current stake');
   if (hasChains) command.argument('<chains>', CHAINS);
-  if (reached !== null) command.argument('<service-url>', `where ${reached} from now on: host:port`);
+  if (reached !== null) command.argument('<service-url>', `new ${reached}`);
   return command
     .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 25000000000${chains}${url} --wait\n`)
     .action(async (...given: unknown[]) => {
@@ -262,10 +277,10 @@ async function order(
 function chainsIn(text: string): string[] {
   const chains = text.split(',');
   if (chains.every((id) => /^[0-9A-Za-z]{4}$/.test(id))) return chains;
-  throw usageError(`<chains> are ${CHAINS}, such as 0001,0021`);
+  throw usageError(`<chains> must be ${CHAINS}, such as 0001,0021`);
 }
 
 /** @throws USAGE */
 function checkUrl(text: string): void {
-  if (!isServiceUrl(text)) throw usageError(`the service URL is wrong: ${SERVICE_URL_FIX}`);
+  if (!isServiceUrl(text)) throw usageError(`invalid service URL: ${SERVICE_URL_FIX}`);
 }

@@ -13,9 +13,9 @@ interface Flags extends PlaceFlags {
 
 export function statusCommand(): Command {
   return withNode(new Command('status'))
-    .description('How a node is, what is wrong with it, and what to do')
-    .option('--watch', 'go on looking, each second, until Ctrl-C', false)
-    .option('--json', 'answer in JSON', false)
+    .description('Show node health and suggested fixes')
+    .option('--watch', 'refresh every second until Ctrl-C', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
@@ -24,8 +24,8 @@ Examples:
   $ potoroo status --node 1 --watch
   $ potoroo status --home ./node --json || alert
 
-Exit codes: 0 it votes or follows the chain, and nothing is wrong; 1 it does not run, or something is wrong;
-3 it starts or fetches blocks, and nothing is wrong.
+Exit codes: 0 the node is healthy and in sync; 1 it is not running or has a problem;
+3 it is starting or syncing and has no problem.
 `,
     )
     .action(async (flags: Flags) => {

@@ -21,16 +21,16 @@ import { untilSynced } from './readiness.ts';
 import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
-/** A transaction is valid for so many blocks: a minute, within every sensible window. */
+/** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 const VALID_BLOCKS = 100;
-/** Without an answer the same bytes are sent again; the node recognises them. */
+/** Retries send the same bytes, so the node recognises duplicates. */
 const SUBMIT_TRIES = 5;
 const SUBMIT_PAUSE_ms = 500;
-/** The node of a home may just have been started: time until its first answer, on a busy machine. */
+/** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_ms = 60_000;
-/** A node that is a few blocks behind has them by then. */
+/** Enough for a node that is a few blocks behind. */
 const CATCH_UP_ms = 10_000;
-/** A node that is far behind, and gets no further for so long, will not get there. */
+/** With --wait, give up on a syncing node that makes no progress for this long. */
 const STANDSTILL_ms = 60_000;
 
 export interface SubmitFlags extends PlaceFlags {
@@ -43,23 +43,23 @@ export interface SubmitFlags extends PlaceFlags {
 /** Adds the options of a command that submits a transaction. */
 export function withSubmit(command: Command): Command {
   return withKeysDirectory(withNode(command))
-    .option('--password-file <file>', 'file whose first line is the password of the key')
-    .option('--wait', 'wait until it is in a block', false)
-    .option('--valid-for <blocks>', 'blocks after which it can no longer be committed', String(VALID_BLOCKS))
-    .option('--network-id <id>', 'network to sign for (default: what the node says)')
-    .option('--json', 'answer in JSON', false);
+    .option('--password-file <file>', 'file with the key password on its first line')
+    .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
+    .option('--valid-for <blocks>', 'number of blocks until the transaction expires', String(VALID_BLOCKS))
+    .option('--network-id <id>', 'network ID to sign for (default: the network of the node)')
+    .option('--json', 'print JSON', false);
 }
 
-/** What is sent, and what is shown of it. */
+/** A message, and the fields to print for it. */
 interface Made {
   readonly message: Message;
   readonly shown: object;
 }
 
 /**
- * Signs a message with a key, submits it, and says what became of it and what it cost.
+ * Signs and submits a message, then prints its hash, state and fee.
  * @param wanted the key, as for openKey
- * @param make the message and what is shown of it, from the key
+ * @param make builds the message for the key
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and those of keys and nodes
  */
 export async function submitMessage(
@@ -107,7 +107,7 @@ function stakesValidator(message: Message): message is MessageStake | MessageEdi
 
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string().min(1) }) }) });
 
-/** A transaction is bound to its network: the node's latest block names it. */
+/** Reads the network ID, which every signature covers, from the latest block. */
 async function networkId(client: NodeClient): Promise<string> {
   const answer = blockSchema.safeParse(
     await client.postJson('/v1/query/block', {}).catch((error: unknown) => {
@@ -116,7 +116,10 @@ async function networkId(client: NodeClient): Promise<string> {
     }),
   );
   if (answer.success) return answer.data.block.block_header.network_id;
-  throw new CodedError('NETWORK_UNKNOWN', `${client.url} does not tell its network id yet: give --network-id`);
+  throw new CodedError(
+    'NETWORK_UNKNOWN',
+    `${client.url} has no block to read the network ID from yet. Pass --network-id`,
+  );
 }
 
 const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
@@ -137,7 +140,7 @@ async function submit(client: NodeClient, raw_hex_bytes: string): Promise<void> 
   for (let tries = 1; ; tries++) {
     try {
       const answer = await client.ask('/v1/client/broadcast_tx_sync', { raw_hex_bytes }, submitSchema);
-      // 35 and 95: a former try got through, although its answer did not.
+      // 35 and 95: an earlier attempt succeeded, but its response was lost.
       if (answer.code === 0 || answer.code === 35 || answer.code === 95) return;
       // After a retry, an earlier attempt may have been committed.
       const hint = answer.code === EXPIRED && tries === 1 ? ' It expired, and is safe to send again.' : '';
@@ -158,6 +161,6 @@ function show(sent: { hash: string; fee: bigint; node: string }, committed: Comm
   }
   if (committed !== null && committed.result_code !== 0) {
     const why = `code ${committed.result_code}: ${committed.error ?? 'no reason given'}`;
-    throw new CodedError('TX_REFUSED', `the transaction failed in the block, its fee is paid (${why})`);
+    throw new CodedError('TX_REFUSED', `the transaction failed in the block, and its fee was charged (${why})`);
   }
 }

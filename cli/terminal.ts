@@ -5,27 +5,27 @@ import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts'
 import { printable } from '../runtime/printable.ts';
 import { selectField, toJson } from './json-text.ts';
 
-/** Exit codes of every command. */
+/** Exit codes shared by all commands. */
 export const EXIT_OK = 0;
 export const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
-/** The folder in which the user stands: npm runs its scripts in that of the package. */
+/** The user's working directory. npm runs scripts in the package directory instead. */
 function userFolder(): string {
   return process.env.INIT_CWD ?? process.cwd();
 }
 
-/** How this program is called from there: in commands that are printed to be copied. */
+/** How the user invokes this program, for commands that are printed to be pasted. */
 export function thisProgram(): string {
   const script = process.argv[1] ?? 'potoroo';
-  // It puts the program into the path of this process only.
+  // npx adds the program to the PATH of this process only.
   if (process.env.npm_lifecycle_event === 'npx') return `npx ${basename(script)}`;
   if ((process.env.PATH ?? '').split(delimiter).includes(dirname(script))) return basename(script);
   const here = fromHere(script);
   return here.includes('/') ? here : `./${here}`;
 }
 
-/** A path as the user would write it: short where it lies below the folder in which he stands. */
+/** A path for display: relative if it is below the user's working directory. */
 export function fromHere(path: string): string {
   const here = relative(userFolder(), path) || '.';
   return here.startsWith('..') ? path : here;
@@ -65,15 +65,15 @@ export function printJsonText(json: string): void {
   print(outputField === undefined ? line : selectField(line, outputField));
 }
 
-/** Codes of what a command was given: they end it with 2. */
+/** Errors in the arguments, which exit with code 2. */
 const USAGE_CODES = new Set(['USAGE', 'ADDRESS_INVALID', 'AMOUNT_INVALID', 'TX_AMOUNT_INVALID', 'KEY_NAME_INVALID']);
 
-/** What commander says of a wrong command line: on one line, with the code that every error begins with. */
+/** Formats a commander error like all other errors: one line that begins with a code. */
 export function usageText(text: string): string {
   return text.replace(/^error: /, 'error USAGE: ').replace(/\n\(Did/, ' (Did');
 }
 
-/** Tells the user what went wrong; returns the exit code. */
+/** Prints an error and returns the exit code. */
 export function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
   const { code, message } = toErrorRecord(fileError(error));
@@ -88,16 +88,17 @@ function stackFrames({ stack = '', message }: Error): string[] {
   return stack.replace(message, '').split('\n').slice(1);
 }
 
-/** The system's refusal of a path, with a code of ours; other errors pass. */
+/** Wraps a file system error as FILE_UNUSABLE. Other errors are returned unchanged. */
 function fileError(error: unknown): unknown {
   const { path, syscall, message } = (error ?? {}) as NodeJS.ErrnoException;
   if (!(error instanceof Error) || path === undefined || syscall === undefined) return error;
   return new CodedError('FILE_UNUSABLE', `${message}: check the path and its permissions`, { path }, { cause: error });
 }
 
-/** Asks a question that only `yes` answers. @throws USAGE where there is no terminal */
+/** Asks for confirmation; only `yes` confirms. @throws USAGE without a terminal */
 export async function confirm(question: string): Promise<boolean> {
-  if (!process.stdin.isTTY) throw usageError(`there is no terminal to ask on: ${question} Give --yes if so`);
+  if (!process.stdin.isTTY)
+    throw usageError(`there is no terminal to ask for confirmation. ${question} To confirm, pass --yes`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return (await terminal.question(`${printable(question)} Type yes: `)).trim() === 'yes';

@@ -8,11 +8,11 @@ import { CodedError } from '../../runtime/errors.ts';
 import type { NodeClient } from '../node-client.ts';
 import { usageError } from '../terminal.ts';
 
-/** A genesis, checked as a node does. */
+/** A validated genesis file. */
 export interface Found {
   readonly text: string;
   readonly genesis: Genesis;
-  /** SHA-256 of the text, hex: what sha256sum says of the file. */
+  /** SHA-256 of the text, in hex, as `sha256sum` prints it. */
   readonly hash: string;
 }
 
@@ -31,25 +31,24 @@ export async function genesisOfNode(client: NodeClient): Promise<Found> {
 /** @throws USAGE, GENESIS_HASH */
 export function requireHash(found: string, wanted: string): void {
   const hash = plainHex(wanted);
-  if (!/^[0-9a-f]{64}$/.test(hash))
-    throw usageError('--genesis-hash takes 64 hex digits: what sha256sum says of the file');
+  if (!/^[0-9a-f]{64}$/.test(hash)) throw usageError('--genesis-hash must be 64 hex digits, as sha256sum prints them');
   if (hash === found) return;
   throw new CodedError(
     'GENESIS_HASH',
-    `the genesis has the SHA-256 ${found}, not ${hash}: it is of another network, or somebody changed it. Nothing was made`,
+    `the SHA-256 of the genesis file is ${found}, not ${hash}. It belongs to another network or was modified. No home was created`,
     { found, wanted: hash },
   );
 }
 
-/** As `sha256sum` has it of the file. */
+/** The hash that `sha256sum` prints for the file. */
 export function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** The smallest stake of a validator by the default parameters. */
+/** The default minimum stake of a validator. */
 export const LEAST_STAKE_uPOKT = 15_000_000_000n;
 
-/** A validator of a new genesis file, which gets its stake back itself. @param publicKey 64 hex digits */
+/** A genesis entry for a validator that is its own output address. @param publicKey 64 hex digits */
 export function genesisValidator(publicKey: string, serviceUrl: string, stake: string): object {
   const address = toHex(addressOf(fromHex(publicKey)));
   return { address, public_key: publicKey, service_url: serviceUrl, staked_amount: stake, output: address };

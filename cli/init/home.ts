@@ -8,7 +8,7 @@ import { usageError } from '../terminal.ts';
 import { isOwn, multiaddrOf } from './peers.ts';
 import { type KeyProtection, validatorKey } from './validator-key.ts';
 
-/** What configurations leave out. Known to firewalls, so taken wherever they are free. */
+/** The documented ports. Firewall rules refer to them, so they are used whenever they are free. */
 const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
 
 export interface HomeParts {
@@ -22,15 +22,15 @@ export interface HomeParts {
   readonly protection: KeyProtection;
 }
 
-/** Makes the home; returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
+/** Creates the home and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
 export async function makeHome(layout: HomeLayout, parts: HomeParts): Promise<KeyInfo> {
   requireNoHome(layout, parts.genesis);
-  // Where the whole network is on this machine, others like this one will come: each with ports of its own.
+  // More nodes may join a network that runs on one machine, so each gets its own ports.
   const isLocal = parts.peers.length > 0 && parts.peers.every(isOwn);
   const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);
   const config = configOf(ports!, parts);
   parseConfig(JSON.stringify(config));
-  // Before its folder of keys, which would make it as closed as itself: the embedded database may run as another user.
+  // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
   mkdirSync(layout.home, { recursive: true });
   const key = await validatorKey(layout, parts.protection);
   createHome(layout.home, { config, genesis: parts.genesis });
@@ -59,6 +59,7 @@ function announced(host: string, port: number): string {
   const address = multiaddrOf(
     hasPort ? host : `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`,
   );
-  if (isOwn(address)) throw usageError(`--announce is where other machines reach this one: ${host} leads nowhere else`);
+  if (isOwn(address))
+    throw usageError(`--announce must be an address that other machines can reach, but ${host} is local`);
   return address;
 }

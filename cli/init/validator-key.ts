@@ -12,14 +12,14 @@ export function protectionOf(flags: { passwordFile?: string; unencrypted: boolea
   const { passwordFile, unencrypted } = flags;
   if (unencrypted === (passwordFile !== undefined)) {
     throw usageError(
-      'say how the validator key is kept: --password-file <file>, of mode 0600, which the node reads at each start, or --unencrypted',
+      'choose how to store the validator key: either --password-file <file> (mode 0600, read at each start) or --unencrypted',
     );
   }
   return passwordFile === undefined ? { unencrypted: true } : { passwordFile: resolve(passwordFile) };
 }
 
 /**
- * The validator key of a home that is being made: a new one, or the one that was put there.
+ * Creates the validator key of a new home, or checks the one that is already there.
  * @throws KEY_FILE_*, KEY_PASSWORD_*
  */
 export async function validatorKey(
@@ -31,7 +31,7 @@ export async function validatorKey(
     const kept = 'passwordFile' in protection ? { password: passwords[0]! } : protection;
     return createKey(keys, { name: 'validator', ...kept });
   }
-  // Found out now, and not at the first start.
+  // Detect a wrong password now, not at the first start.
   await loadKey(path, ...passwords);
   return readKeyInfo(path);
 }

@@ -17,16 +17,16 @@ interface DeleteFlags extends Flags {
 
 export function passwdCommand(): Command {
   return withKeys(new Command('passwd'))
-    .description('Give a key another password')
-    .argument('<key>', 'address or name of a key in the key directory, or path of a key file')
-    .option('--password-file <file>', 'file whose first line is the present password (default: asks for it)')
-    .option('--new-password-file <file>', 'file whose first line is the new password (default: asks for it)')
-    .option('--unencrypted', 'write the key in clear: for networks that are thrown away', false)
-    .option('--json', 'answer in JSON', false)
+    .description('Change the password of a key')
+    .argument('<key>', 'key name, address, or path of a key file')
+    .option('--password-file <file>', 'file with the current password on its first line (default: prompt)')
+    .option('--new-password-file <file>', 'file with the new password on its first line (default: prompt)')
+    .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-Copies of the key file, backups for example, keep the password that they have.
+Backups and other copies of the key file keep their old password.
 
 Examples:
   $ potoroo keys passwd alice
@@ -40,23 +40,23 @@ Examples:
       showKey(await protectKey(key, await protectionOf(given)), flags.json);
       await noteOfHome(key, ({ home, passwordFile }) => {
         const where = passwordFile === '' ? 'a file that signer.password_file names' : passwordFile;
-        return `${home} signs with it: before its next start, write the new password to ${where}.`;
+        return `This is the validator key of ${home}. Before the node restarts, write the new password to ${where}.`;
       });
     });
 }
 
 export function renameCommand(): Command {
   return withKeys(new Command('rename'))
-    .description('Give a key another name')
-    .argument('<key>', 'address or name of a key in the key directory')
-    .argument('<name>', 'its new name')
-    .option('--json', 'answer in JSON', false)
+    .description('Rename a key')
+    .argument('<key>', 'key name or address')
+    .argument('<name>', 'new name')
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys rename alice treasury\n')
     .action(async (wanted: string, name: string, flags: Flags) => {
       const key = await findKey(wanted, flags);
       const validator = await validatorHome(key);
       if (validator !== null) {
-        const message = `${validator.home} signs with ${key.path}, and would not find it: rename a copy, or leave it`;
+        const message = `${validator.home} signs with ${key.path}, and would not find it under another name. Rename a copy instead`;
         throw new CodedError('KEY_OF_VALIDATOR', message, { home: validator.home });
       }
       showKey(await renameKey(key, name), flags.json);
@@ -65,15 +65,15 @@ export function renameCommand(): Command {
 
 export function deleteCommand(): Command {
   return withKeys(new Command('delete'))
-    .description('Delete a key; without another copy of it, whatever it owns is lost')
-    .argument('<key>', 'address or name of a key in the key directory')
-    .option('--yes', 'do not ask', false)
-    .option('--validator', 'even though the home that the key lies in signs with it', false)
-    .option('--json', 'answer in JSON', false)
+    .description('Delete a key. Its funds are lost unless you have a backup')
+    .argument('<key>', 'key name or address')
+    .option('--yes', 'skip the confirmation', false)
+    .option('--validator', 'allow deleting the validator key of a home', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-The key of a validator is deleted only with --validator, and never while a node or \`potoroo signer serve\` uses it.
+A validator key is deleted only with --validator, and never while a node or \`potoroo signer serve\` uses it.
 
 Examples:
   $ potoroo keys delete alice
@@ -88,11 +88,11 @@ Examples:
         const signed = validator.height === null ? '' : `, and has signed up to height ${validator.height}`;
         throw new CodedError(
           'KEY_OF_VALIDATOR',
-          `${key.name} is the key that ${validator.home} signs with${signed}. Without it the validator cannot sign, and only its output, if that is another key, can get the stake back. If another copy is safe, or the validator is gone, give --validator`,
+          `${key.name} is the key that ${validator.home} signs with${signed}. Without it the validator cannot sign, and only a separate output key can recover the stake. If you have a backup or the validator is retired, pass --validator`,
           { home: validator.home },
         );
       }
-      const question = `Delete ${key.path}, the key of ${key.address}? Without another copy, what it owns is lost.`;
+      const question = `Delete ${key.path}, the key of ${key.address}? Its funds are lost unless you have a backup.`;
       if (!flags.yes && !(await confirm(question))) throw usageError('nothing was deleted');
       await deleteKey(key);
       if (flags.json) printJson({ name: key.name, address: key.address, deleted: true });

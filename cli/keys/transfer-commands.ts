@@ -25,17 +25,17 @@ interface ExportFlags extends Flags {
 
 export function importCommand(): Command {
   return withKeys(new Command('import'))
-    .description('Add a key from a file: of Potoroo, of an earlier Pocket client (JSON), or 128 hex digits')
+    .description('Import a Potoroo key file, the JSON file of an earlier Pocket client, or a file of 128 hex digits')
     .argument('<file>', 'file with the private key')
     .option('--name <name>', 'name of the key (default: its address)')
-    .option('--password-file <file>', 'file whose first line is the password, of the file and of the new key')
-    .option('--new-password-file <file>', 'another password for the new key')
-    .option('--unencrypted', 'write the key in clear: for networks that are thrown away', false)
-    .option('--json', 'answer in JSON', false)
+    .option('--password-file <file>', 'password file for both the imported file and the new key')
+    .option('--new-password-file <file>', 'separate password file for the new key')
+    .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-A private key is never an argument, which other users of the machine could see and the shell remembers.
+A private key cannot be passed as an argument, because process lists and the shell history would expose it.
 
 Examples:
   $ potoroo keys import ./keyfile.json --name alice
@@ -48,28 +48,28 @@ Examples:
         readPortableKey(text, file, passwords),
       );
       await addKey(seed, flags, typed);
-      note(`${file} still holds the key: delete it, or keep it as a backup where nobody else can read it.`);
+      note(`${file} still contains the key. Delete it, or keep it as a backup that only you can read.`);
     });
 }
 
 export function exportCommand(): Command {
   return withKeys(new Command('export'))
-    .description('Write a private key to a file of mode 0600 that other Pocket clients import')
-    .argument('<key>', 'address or name of a key in the key directory, or path of a key file')
+    .description('Export a private key to a file (mode 0600) for other Pocket clients')
+    .argument('<key>', 'key name, address, or path of a key file')
     .requiredOption('--out <file>', 'file to write; must not exist')
     .addOption(
-      new Option('--format <format>', 'json: encrypted; raw: in clear, 128 hex digits')
+      new Option('--format <format>', 'json: encrypted; raw: unencrypted, 128 hex digits')
         .choices(PORTABLE_FORMATS)
         .default('json'),
     )
-    .option('--dir <directory>', 'a local network: the keys of its accounts')
-    .option('--password-file <file>', 'file whose first line is the password, of the key and of the exported file')
-    .option('--new-password-file <file>', 'another password for the exported file')
-    .option('--json', 'answer in JSON', false)
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--password-file <file>', 'password file for both the key and the exported file')
+    .option('--new-password-file <file>', 'separate password file for the exported file')
+    .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
-For a backup, copy the key file itself: its password is harder to guess than that of the exported one.
+For a backup, copy the key file itself: it resists password guessing better than the export format.
 
 Examples:
   $ potoroo keys export alice --out ./alice.json
@@ -82,10 +82,11 @@ Examples:
       const { value: key, typed } = await unlockKey(wanted, flags);
       await writeSecretFile(out, await exportedText(key.seed, flags, typed));
       if (flags.json) printJson({ out, format, address: key.address });
-      else print(`${out}: the private key of ${key.address}${format === 'raw' ? ', in clear' : ''}`);
+      else print(`${out}: the private key of ${key.address}${format === 'raw' ? ', unencrypted' : ''}`);
       await noteOfHome(
         key,
-        ({ home }) => `${home} signs with it: two that do can fork the chain. See docs/operate/signer.md.`,
+        ({ home }) =>
+          `This is the validator key of ${home}. Two signers with one key can fork the chain. See docs/operate/signer.md.`,
       );
     });
 }
@@ -98,18 +99,18 @@ async function exportedText(seed: Uint8Array, flags: ExportFlags, typed: string 
 
 export function deriveCommand(): Command {
   return withKeys(new Command('derive'))
-    .description("Add a child of a key, by SLIP-0010 at m/44'/635'/index', as earlier Pocket clients derive it")
-    .argument('<key>', 'address or name of a key in the key directory, or path of a key file')
-    .argument('<index>', `number of the child, from 0 to ${MAX_CHILD_INDEX}`)
+    .description("Derive a child key with SLIP-0010 at m/44'/635'/index', as earlier Pocket clients do")
+    .argument('<key>', 'key name, address, or path of a key file')
+    .argument('<index>', `index of the child key, from 0 to ${MAX_CHILD_INDEX}`)
     .option('--name <name>', 'name of the child (default: its address)')
-    .option('--password-file <file>', 'file whose first line is the password, of the key and of its child')
-    .option('--new-password-file <file>', 'another password for the child')
-    .option('--unencrypted', 'write the child in clear: for networks that are thrown away', false)
-    .option('--json', 'answer in JSON', false)
+    .option('--password-file <file>', 'password file for both the key and the child key')
+    .option('--new-password-file <file>', 'separate password file for the child key')
+    .option('--unencrypted', 'store the child key unencrypted (for test networks)', false)
+    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys derive alice 1 --name alice-1\n')
     .action(async (wanted: string, text: string, flags: NewKeyFlags) => {
       const index = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-      if (!(index <= MAX_CHILD_INDEX)) throw usageError(`<index> is a whole number from 0 to ${MAX_CHILD_INDEX}`);
+      if (!(index <= MAX_CHILD_INDEX)) throw usageError(`<index> must be a whole number from 0 to ${MAX_CHILD_INDEX}`);
       const { value: key, typed } = await unlockKey(wanted, flags);
       await addKey(childSeed(key.seed, index), flags, typed);
     });

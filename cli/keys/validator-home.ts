@@ -10,7 +10,7 @@ import type { ProcessIdentity } from '../../runtime/process-identity.ts';
 import { otherHost, processName, recordUser } from '../lock.ts';
 import { note } from '../terminal.ts';
 
-/** The home that signs with a key which lies in its folder of keys. */
+/** A home that uses a key as its validator key. */
 export interface ValidatorHome {
   readonly home: string;
   /** Last height that the key has signed at; null where it has signed nothing. */
@@ -39,13 +39,13 @@ export async function validatorHome({ path, address }: KeyInfo): Promise<Validat
   };
 }
 
-/** What to add to an answer about a key where a home signs with it. A damaged home is no reason to keep a key from its owner. */
+/** Prints a note if the key is a validator key. A damaged home must not block access to the key, so errors are only noted. */
 export async function noteOfHome(key: KeyInfo, text: (validator: ValidatorHome) => string): Promise<void> {
   try {
     const validator = await validatorHome(key);
     if (validator !== null) note(text(validator));
   } catch (error) {
-    note(`the home of ${key.path} cannot be looked at: ${toErrorRecord(error).message}`);
+    note(`warning: cannot inspect the home of ${key.path}: ${toErrorRecord(error).message}`);
   }
 }
 

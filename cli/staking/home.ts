@@ -10,12 +10,12 @@ export function validatorOfHome(home: string | undefined): Promise<KeyInfo> {
   if (remote === '') return readKeyInfo(key_file);
   throw new CodedError(
     'SIGNER_ELSEWHERE',
-    `the validator key of this node is with its signer, at ${remote}: say which validator is meant`,
+    `this node uses a remote signer at ${remote}, so its validator key is not here. Name the validator explicitly`,
     { remote },
   );
 }
 
-/** Where the other validators reach the node of a home, as host:port. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
+/** The public P2P address of the home's node, as host:port. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
 export function serviceUrlOf(home: string | undefined): string {
   const layout = homeOf({ home });
   const { listen, announce, peers } = loadConfig(layout.home).p2p;
@@ -28,7 +28,7 @@ export function serviceUrlOf(home: string | undefined): string {
   const example = '"listen": ["/ip4/0.0.0.0/tcp/42069"], "announce": ["/dns/node.example.org/tcp/42069"]';
   throw new CodedError(
     'SERVICE_URL_UNKNOWN',
-    `p2p.listen and p2p.announce in ${layout.config} name no address at which other machines reach this node: write for example ${example}, and start it again`,
+    `p2p.listen and p2p.announce in ${layout.config} contain no address that other machines can reach. Set for example ${example}, and restart the node`,
     { address },
   );
 }

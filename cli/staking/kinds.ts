@@ -1,18 +1,18 @@
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 
-/** A type of staked actor, as its command names it. */
+/** A type of staked actor, as the CLI presents it. */
 export interface Kind {
-  /** Of the command, and of the option that says which one is meant. */
+  /** Name of the command, and of the option that selects an actor. */
   readonly name: 'application' | 'servicer' | 'validator';
   readonly type: number;
   /** `/v1/query/<one>` and `/v1/query/<many>`. */
   readonly route: { readonly one: string; readonly many: string };
   readonly description: string;
-  /** What takes part, in the help of the orders. */
-  readonly does: string;
-  /** Relay chains that it serves or uses. */
+  /** Prefix of its chain parameters. */
+  readonly param: string;
+  /** True if it stakes for a list of services. */
   readonly hasChains: boolean;
-  /** What is reached at its service URL; null: nobody calls it. */
+  /** Help text for its service URL; null if it has none. */
   readonly reached: string | null;
 }
 
@@ -20,8 +20,8 @@ export const APPLICATION: Kind = {
   name: 'application',
   type: ACTOR_APP,
   route: { one: 'app', many: 'apps' },
-  description: 'Stake applications, which pay for relays, and name their gateways',
-  does: 'be served',
+  description: 'Stake and manage applications, which pay for relays',
+  param: 'app',
   hasChains: true,
   reached: null,
 };
@@ -30,18 +30,18 @@ export const SERVICER: Kind = {
   name: 'servicer',
   type: ACTOR_SERVICER,
   route: { one: 'servicer', many: 'servicers' },
-  description: 'Stake servicers, which answer relays, and look after them',
-  does: 'serve',
+  description: 'Stake, manage and run servicers, which serve relays',
+  param: 'servicer',
   hasChains: true,
-  reached: 'its relays are taken',
+  reached: 'URL of the relay endpoint',
 };
 
 export const VALIDATOR: Kind = {
   name: 'validator',
   type: ACTOR_VALIDATOR,
   route: { one: 'validator', many: 'validators' },
-  description: 'Stake validators, and look after them',
-  does: 'decide',
+  description: 'Stake and manage validators',
+  param: 'validator',
   hasChains: false,
-  reached: 'its consensus is reached',
+  reached: 'P2P address of the node',
 };

@@ -8,7 +8,7 @@ import { print, printJson } from '../terminal.ts';
 import { validatorOfHome } from './home.ts';
 import { type Kind, VALIDATOR } from './kinds.ts';
 
-/** Actors of one question to a node: its largest page. */
+/** The largest page size that a node allows. */
 const PAGE = 1_000;
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
@@ -31,14 +31,14 @@ export const actorSchema = z.object({
   gateways: z.array(z.string()).optional(),
 });
 type Shown = z.infer<typeof actorSchema>;
-/** The list stands under a name of its own for each type. */
+/** The field that holds the list is named after the actor type. */
 const pageSchema = (many: string) =>
   z
     .looseObject({ total_pages: z.int() })
     .transform((page) => ({ ...page, actors: z.array(actorSchema).parse(page[many]) }));
 
 function asking(command: Command): Command {
-  return withHeight(withNode(command)).option('--json', 'answer in JSON, one line', false);
+  return withHeight(withNode(command)).option('--json', 'print JSON', false);
 }
 
 export function listCommand(kind: Kind): Command {
@@ -71,7 +71,7 @@ function rowOf({ hasChains, reached }: Kind, one: Shown): string[] {
   return [one.address, statusOf(one), one.staked_amount, does, where];
 }
 
-/** What a person wants to know first. */
+/** A one-line status. Its wording is also part of the JSON output. */
 function statusOf({ paused_height, unstaking_height }: Shown): string {
   if (unstaking_height >= 0) return `leaving at ${unstaking_height}`;
   return paused_height >= 0 ? `paused at ${paused_height}` : 'active';

@@ -1,9 +1,9 @@
-/** A node tells how it is once a second: one that says nothing for so long is asked instead. */
+/** A node sends an event every second. After this much silence the caller falls back to polling. */
 const SILENCE_ms = 5_000;
 
 /**
- * What a node sends to those who subscribe, event by event. Ends when the node does, is silent, or takes no subscribers: older
- * versions, and those that show strangers nothing of themselves.
+ * Yields the events of a subscription. Ends when the node stops, goes silent or refuses the subscription, as older
+ * versions and nodes with restricted events do.
  * @param url of its HTTP API
  * @param events names, by commas
  */
@@ -22,7 +22,7 @@ export async function* follow(url: string, events: string): AsyncGenerator<unkno
       for (const line of lines) if (line.startsWith('data: ')) yield JSON.parse(line.slice('data: '.length));
     }
   } catch {
-    // Whoever looks next finds out why.
+    // The next probe reports the cause.
   } finally {
     clearTimeout(timer);
     leaving.abort();

@@ -9,7 +9,7 @@ import { sumOf } from '../localnet/observe.ts';
 import { otherHost } from '../lock.ts';
 import { NodeClient } from '../node-client.ts';
 
-/** A part that does not answer within this time is told as such. */
+/** Timeout of each request to the node. */
 const LOOK_TIMEOUT_ms = 3_000;
 
 const nodeFileSchema = z.object({
@@ -34,12 +34,12 @@ export const syncSchema = z.object({
 export type Health = z.infer<typeof healthSchema>;
 type Sync = z.infer<typeof syncSchema>['sync'];
 
-/** What of an actor tells how the node is. */
+/** The fields of an actor that `status` shows. */
 export interface SeenActor extends Pick<ActorStatus, 'name' | 'restarts'> {
   readonly lastDeath: Pick<LastDeath, 'at_ms' | 'code'> | null;
 }
 
-/** What a node was seen to do, from outside. */
+/** The raw observations that a status is built from. */
 export interface View {
   /** Of the process that holds the home; null: none runs. */
   readonly pid: number | null;
@@ -55,7 +55,7 @@ export interface View {
   readonly rss_bytes: number | null;
 }
 
-/** Looks at the node of a home: its files, its HTTP API, its supervisor. What does not answer is left out. */
+/** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
 export async function look(layout: HomeLayout): Promise<View> {
   const holder = await leaseHolder(layout.lock);
   const [pid, host] = holder === null ? [null, null] : [holder.pid, otherHost(holder)];
@@ -86,7 +86,7 @@ export function readNodeFile({ nodeFile }: HomeLayout): z.infer<typeof nodeFileS
   try {
     return nodeFileSchema.parse(JSON.parse(readFileSync(nodeFile, 'utf8')));
   } catch {
-    // It comes once the node is up.
+    // The file is written once the node is up.
     return null;
   }
 }

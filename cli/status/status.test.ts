@@ -50,7 +50,7 @@ test('what is wrong is told with what to do', () => {
   const death = { at_ms: NOW_ms - 5_000, code: 'ACTOR_STALLED', message: '', selfInflicted: true, report: null };
   const actors = [{ name: 'rpc', restarts: 2, lastDeath: death } as ActorStatus];
   assert.deepEqual(lines({ ...sick('persistence: 53100: its disk is full'), actors }), [
-    'state    standing still at height 812; the last block is 1.0 s old',
+    'state    stalled at height 812; the last block is 1.0 s old',
     'peers    3',
     'process  4711, up for 2.0 h, 302 MB; 2 restarts of actors, the last 5.0 s ago: rpc (ACTOR_STALLED)',
     'problem  persistence: 53100: its disk is full',
@@ -92,5 +92,5 @@ test('advice leads to sections that the manual has, and every reason gets some',
       .replaceAll(' ', '-'),
   );
   for (const section of SECTIONS) assert.ok(headings.includes(section), section);
-  assert.match(adviceOf('utility: MAILBOX_FULL').page, /#a-part-does-not-answer$/);
+  assert.match(adviceOf('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
 });

@@ -22,7 +22,7 @@ interface Problem extends Advice {
   readonly reason: string;
 }
 
-/** How a node is. Names are an interface: `--json` prints it. */
+/** The status of a node. `--json` prints it, so the field names are stable. */
 export interface Verdict {
   readonly state: NodeState;
   readonly exit: number;
@@ -90,7 +90,7 @@ function lastDeath(actors: readonly SeenActor[], now_ms: number): Verdict['last_
   return { actor: latest.actor, code: latest.code, ago_s: Math.round((now_ms - latest.at_ms) / 1_000) };
 }
 
-/** Nodes answer -1 for what they do not know at the moment. */
+/** The API returns -1 for values that are currently unknown. */
 function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value;
 }
@@ -98,34 +98,34 @@ function known(value: number | undefined): number | null {
 const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
   stopped: 'stopped',
   starting: 'starting',
-  silent: 'runs, but its HTTP API does not answer',
+  silent: 'running, but the HTTP API does not respond',
   syncing: 'syncing',
-  standing_still: 'standing still',
-  signing_nothing: 'follows the chain, but signs nothing',
+  standing_still: 'stalled',
+  signing_nothing: 'following the chain, but not signing',
   voting: 'voting',
   following: 'following the chain',
 };
 
-/** The same for people: four lines, and two for each further problem. */
+/** The text output: four lines, and two for each further problem. */
 export function verdictLines(verdict: Verdict): string[] {
   const { state, height, problems } = verdict;
   const at = height === null ? '' : ` at height ${height}${targetText(verdict)}`;
   const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
   if (state !== 'stopped') {
-    lines.push(`peers    ${verdict.peers ?? 'not known'}`, `process  ${processText(verdict)}`);
+    lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
   }
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;
 }
 
-/** A node that lacks no more has them before anybody could measure how quickly they come. */
+/** A node this close to the target catches up before a rate can be measured. */
 const NEARLY_blocks = 5;
 
 function targetText({ state, height, sync_target, sync_eta_s }: Verdict): string {
   if (state !== 'syncing' || sync_target === null) return '';
   if (sync_eta_s !== null) return ` of ${sync_target}, ${duration(sync_eta_s * 1_000)} to go`;
-  return sync_target - (height ?? 0) > NEARLY_blocks ? ` of ${sync_target}, no end in sight` : ` of ${sync_target}`;
+  return sync_target - (height ?? 0) > NEARLY_blocks ? ` of ${sync_target}, no progress` : ` of ${sync_target}`;
 }
 
 function agoText(age_s: number | null): string {

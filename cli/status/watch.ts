@@ -4,7 +4,7 @@ import type { HomeLayout } from '../../config/home.ts';
 import { follow } from './follow.ts';
 import { healthSchema, look, readNodeFile, syncSchema, type View } from './look.ts';
 
-/** How often a node is asked that does not tell by itself. */
+/** Polling interval when no subscription is available. */
 const WATCH_ms = 2_000;
 
 const nodeEventSchema = z.object({
@@ -22,7 +22,7 @@ const nodeEventSchema = z.object({
 });
 type NodeEvent = z.infer<typeof nodeEventSchema>;
 
-/** Looks at the node of a home for ever: each second as long as it tells how it is, else by asking it. */
+/** Yields the state of the node forever: from its event stream if possible, else by polling. */
 export async function* watch(layout: HomeLayout): AsyncGenerator<View> {
   for (;;) {
     let view = await look(layout);

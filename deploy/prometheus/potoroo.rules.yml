@@ -8,7 +8,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is unreachable"
-          page: docs/operate/troubleshooting.md#it-does-not-run
+          page: docs/operate/troubleshooting.md#the-node-is-not-running
 
       - alert: PotorooNoNewBlocks
         expr: changes(potoroo_persistence_height[5m]) == 0
@@ -26,7 +26,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} blocks behind and is not catching up"
-          page: docs/operate/troubleshooting.md#it-is-behind
+          page: docs/operate/troubleshooting.md#the-node-is-behind
 
       - alert: PotorooNoPeers
         expr: potoroo_p2p_peers_connected == 0
@@ -42,7 +42,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The validator of {{ $labels.instance }} is not signing"
-          page: docs/operate/troubleshooting.md#it-signs-nothing
+          page: docs/operate/troubleshooting.md#the-validator-is-not-signing
 
       # A node that is syncing replays old states, so the next three alerts wait until it has caught up.
       - alert: PotorooValidatorMissingBlocks
@@ -93,7 +93,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.actor }} of {{ $labels.instance }} is restarting repeatedly"
-          page: docs/operate/troubleshooting.md#a-part-restarts-again-and-again
+          page: docs/operate/troubleshooting.md#an-actor-keeps-restarting
 
       - alert: PotorooPartRests
         expr: max by (instance, group) (potoroo_supervisor_resting) == 1
@@ -109,14 +109,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.actor }} of {{ $labels.instance }} has an event loop lag above 0.5 s, which delays votes"
-          page: docs/operate/troubleshooting.md#a-part-does-not-answer
+          page: docs/operate/troubleshooting.md#an-actor-does-not-respond
 
       - alert: PotorooDatabaseUnsteady
         expr: increase(potoroo_persistence_retries_total[10m]) > 5
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps losing its database connection"
-          page: docs/operate/troubleshooting.md#the-database-is-away
+          page: docs/operate/troubleshooting.md#the-database-is-unavailable
 
       - alert: PotorooSlowDisk
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(potoroo_persistence_commit_seconds_bucket[5m]))) > 1

@@ -38,7 +38,7 @@ tests:
           - exp_labels: { severity: critical, job: potoroo, instance: a }
             exp_annotations:
               summary: a is unreachable
-              page: docs/operate/troubleshooting.md#it-does-not-run
+              page: docs/operate/troubleshooting.md#the-node-is-not-running
 
   - name: an isolated node stalls and falls behind
     interval: 1m
@@ -71,7 +71,7 @@ tests:
           - exp_labels: { severity: warning, instance: a, actor: rpc }
             exp_annotations:
               summary: rpc of a is restarting repeatedly
-              page: docs/operate/troubleshooting.md#a-part-restarts-again-and-again
+              page: docs/operate/troubleshooting.md#an-actor-keeps-restarting
       - { eval_time: 15m, alertname: PotorooPartRests }
       - eval_time: 25m
         alertname: PotorooPartRests

@@ -37,11 +37,13 @@ describe('who pastes what the pages say', () => {
     const lines = [...shellBlocks('README.md').slice(0, 1), ...page]
       .flatMap((block) => block.trimEnd().split('\n'))
       .map((line) => line.replace(/ +#.*/, ''));
+    // A validator can be staked only once, whichever amount each page shows.
+    const commands = new Map(lines.map((line) => [line.replace(/ \d+ --wait$/, ''), line]));
     // What was started in the background ends with the shell. `status` ends with 3 while a block is missing.
     const script = `set -uxE
 trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT
-${[...new Set(lines)].join('\n')}`;
+${[...commands.values()].join('\n')}`;
     const options = { cwd: folder, env: { ...process.env, HOME: home }, timeout: LIMIT_ms };
     const { stdout } = await promisify(execFile)('bash', ['-c', script], options);
     assert.match(stdout, /active/);

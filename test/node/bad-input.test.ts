@@ -483,7 +483,11 @@ describe('a command line that is wrong', { timeout: 120_000 }, () => {
       potoroo('account', 'send', 'a', to, '1', ...at, '--keys-dir', keys, ...more);
     failed(await send('--password-file', password), 'KEY_PASSWORD_WRONG', /password/i);
     failed(await send(), 'KEY_PASSWORD_MISSING', /password/i);
-    failed(await potoroo('query', 'height', '--node', 'http://127.0.0.1:1'), 'NODE_UNREACHABLE', /is it running/);
+    failed(
+      await potoroo('query', 'height', '--node', 'http://127.0.0.1:1'),
+      'NODE_UNREACHABLE',
+      /Check that the node is running/,
+    );
     failed(await potoroo('query', 'block', '99999999', ...at), 'BLOCK_NOT_FOUND', /the latest is/);
     failed(await potoroo('start', '--home', join(directory, 'absent')), 'HOME_MISSING', /config\.json/);
     failed(
