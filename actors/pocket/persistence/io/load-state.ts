@@ -150,14 +150,18 @@ async function actorsAt(sql: Sql, height: bigint, type: number | null = null): P
 
 /** Everyone staked at a height, or those of one type, by type and address; at once or by a cursor. */
 export function actorRowsAt(sql: Sql, height: bigint, type: number | null) {
+  const keys =
+    type === null
+      ? sql`actor_key`
+      : sql`(select ${type}::smallint as actor_type, address from actor_addresses(${type}::smallint, false))`;
   return sql<ActorRow[]>`
     select l.actor_type, l.address, l.public_key, to_json(l.chains)::text as chains, l.service_url, l.staked_amount,
       l.paused_height, l.unstaking_height, l.output_address, l.missed_blocks, l.punished_height, l.terms,
       to_json(l.gateways)::text as gateways
-    from actor_key k cross join lateral (
+    from ${keys} k cross join lateral (
       select * from actor a where a.actor_type = k.actor_type and a.address = k.address and a.height <= ${height}
       order by a.height desc limit 1) l
-    where not l.removed ${type === null ? sql`` : sql`and k.actor_type = ${type}`}
+    where not l.removed
     order by k.actor_type, k.address`;
 }
 
