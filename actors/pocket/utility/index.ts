@@ -2,6 +2,7 @@ import { defineActor, listen } from '../../../runtime/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
+import { BatchAdmitter } from './batch-admitter.ts';
 import { Blocks } from './blocks.ts';
 import type { UtilityStart } from './config.ts';
 import { ledgerRules } from './core/rules.ts';
@@ -28,8 +29,9 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const verifier = new Verifier(context.clock, metrics, context.config.utility.verify_threads);
     const keeper = new MempoolKeeper(context, rules, metrics);
     const blocks = new Blocks(context, rules, keeper, verifier, metrics);
-    const intake = new Intake(context, rules, keeper, verifier, metrics, blocks);
-    const regossip = new Regossip(context.clock, keeper.mempool, intake);
+    const admitter = new BatchAdmitter(context, rules, keeper, verifier, metrics);
+    const intake = new Intake(context, keeper, admitter, metrics, blocks);
+    const regossip = new Regossip(context.clock, keeper.mempool, admitter);
     return {
       tell: {},
       ask: {

@@ -1,18 +1,13 @@
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { transactionTrace } from '../chain/transactions/trace.ts';
 import { MAX_TRANSACTION_BYTES, transactionHash } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
-import { admit, checkDuplicate, checkPolicy, type TipView } from './core/admission.ts';
-import { isForGood, isWorthless, RESULT_DUPLICATE, RESULT_OK, resultOf } from './core/codes.ts';
-import { checkTerms, evidenceIn, type Prepared, prepare } from './core/prepared.ts';
-import type { LedgerRules } from './core/rules.ts';
+import type { BatchAdmitter } from './batch-admitter.ts';
+import { isForGood, isWorthless, RESULT_DUPLICATE, RESULT_OK } from './core/codes.ts';
 import type { MempoolKeeper, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
-import { readTip } from './read-tip.ts';
-import type { Verifier } from './verifier.ts';
 
 /** The most transactions in one request. */
 const MAX_SUBMITTED = 1_000;
@@ -24,8 +19,6 @@ const MAX_GOSSIP_WAITING = 20_000;
 const BATCH = 256;
 /** The delay before a failed request to persistence is retried. */
 const RETRY_MS = 500;
-
-type Source = 'submit' | 'gossip' | 'journal';
 
 interface Gossiped {
   readonly bytes: Uint8Array;
@@ -40,14 +33,13 @@ interface Submission {
 }
 
 /**
- * Admits transactions to the mempool, one batch at a time. The journal goes first, then submissions, then gossip, so
+ * Queues transactions for admission, one batch at a time. The journal goes first, then submissions, then gossip, so
  * that transactions accepted before a restart are not crowded out by later ones.
  */
 export class Intake {
   readonly #context: UtilityContext;
-  readonly #rules: LedgerRules;
   readonly #keeper: MempoolKeeper;
-  readonly #verifier: Verifier;
+  readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   readonly #blocks: { idle(): Promise<void> };
   readonly #submissions: Submission[] = [];
@@ -61,18 +53,16 @@ export class Intake {
 
   constructor(
     context: UtilityContext,
-    rules: LedgerRules,
     keeper: MempoolKeeper,
-    verifier: Verifier,
+    admitter: BatchAdmitter,
     metrics: UtilityMetrics,
-    /** They go first. */
+    /** Blocks have priority. */
     blocks: { idle(): Promise<void> },
   ) {
     this.#blocks = blocks;
     this.#context = context;
-    this.#rules = rules;
     this.#keeper = keeper;
-    this.#verifier = verifier;
+    this.#admitter = admitter;
     this.#metrics = metrics;
   }
 
@@ -116,14 +106,6 @@ export class Intake {
     this.#wake();
   }
 
-  /** Sends transactions to p2p for gossip. */
-  spread(transactions: Uint8Array[]): void {
-    if (transactions.length === 0) return;
-    const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions });
-    if (sent) this.#metrics.gossipOut.inc(transactions.length);
-    else this.#metrics.gossipDropped.inc({ reason: 'out_busy' }, transactions.length);
-  }
-
   stop(): void {
     this.#stopped = true;
   }
@@ -160,11 +142,11 @@ export class Intake {
   async #takeGossip(): Promise<void> {
     const batch = this.#gossip.splice(0, BATCH);
     try {
-      const results = await this.#judge(
+      const results = await this.#admitter.admit(
         batch.map(({ bytes }) => bytes),
         'gossip',
       );
-      this.#answerFor(batch, results);
+      this.#forwardOrReport(batch, results);
     } catch (error) {
       this.#metrics.gossipDropped.inc({ reason: 'in_failed' }, batch.length);
       this.#context.log.warn(
@@ -174,10 +156,12 @@ export class Intake {
     }
   }
 
-  #answerFor(batch: readonly Gossiped[], results: readonly SubmitResult[]): void {
-    const strange = batch.map(({ bytes, peerId }, i) => ({ bytes, peerId, code: results[i]!.code }));
-    this.spread(strange.filter(({ peerId, code }) => peerId !== null && code === RESULT_OK).map(({ bytes }) => bytes));
-    const worthless = strange.filter(({ peerId, code }) => peerId !== null && isWorthless(code));
+  #forwardOrReport(batch: readonly Gossiped[], results: readonly SubmitResult[]): void {
+    const outcomes = batch.map(({ bytes, peerId }, i) => ({ bytes, peerId, code: results[i]!.code }));
+    this.#admitter.gossip(
+      outcomes.filter(({ peerId, code }) => peerId !== null && code === RESULT_OK).map(({ bytes }) => bytes),
+    );
+    const worthless = outcomes.filter(({ peerId, code }) => peerId !== null && isWorthless(code));
     for (const peerId of new Set(worthless.map((one) => one.peerId!)))
       this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
@@ -206,7 +190,7 @@ export class Intake {
       this.#context.log.info({ transactions: this.#keeper.mempool.size }, 'mempool restored from the journal');
       return;
     }
-    const results = await this.#judge(transactions, 'journal');
+    const results = await this.#admitter.admit(transactions, 'journal');
     const hopeless = transactions.filter((bytes, i) => {
       const { code, hash } = results[i]!;
       // Signed twice: the mempool keeps one of them.
@@ -226,7 +210,7 @@ export class Intake {
     }
     try {
       const all = taken.flatMap(({ transactions }) => transactions);
-      const results = await this.#judge(all, 'submit');
+      const results = await this.#admitter.admit(all, 'submit');
       let at = 0;
       for (const { transactions, resolve } of taken) {
         resolve(results.slice(at, at + transactions.length));
@@ -239,138 +223,4 @@ export class Intake {
       this.#waiting -= count;
     }
   }
-
-  async #judge(transactions: readonly Uint8Array[], source: Source): Promise<SubmitResult[]> {
-    const results: SubmitResult[] = transactions.map(() => ({ code: RESULT_OK, hash: '', message: '' }));
-    const since_ns = this.#context.clock.monotonic_ns();
-    const prepared = await this.#examine(transactions, results, source);
-    const { nextHeight } = this.#keeper;
-    const wellFormed = prepared.filter((one) => one !== null);
-    const tip = await readTip(this.#context.peer(persistenceProtocol), wellFormed, this.#rules, nextHeight);
-    await this.#verifier.prove(prepared, tip.validators, (error, i) => {
-      prepared[i] = null;
-      Object.assign(results[i]!, resultOf(error));
-    });
-    if (tip.relays !== null) await this.#verifier.records(prepared, tip.relays);
-    const accepted: Prepared[] = [];
-    for (const [i, one] of prepared.entries()) {
-      if (one !== null && this.#admit(one, tip, results[i]!, source)) accepted.push(this.#noted(one));
-    }
-    // A block that was committed during the checks may have filled a slot.
-    if (this.#keeper.nextHeight !== nextHeight) this.#keeper.recheck(accepted);
-    // The next batch is read at this height or later.
-    this.#keeper.recent.forgetUpTo(tip.height);
-    this.#keeper.announce();
-    if (source === 'submit') this.spread(await this.#journal(results));
-    if (source === 'journal') this.spread(accepted.map(({ bytes }) => bytes));
-    this.#count(results, source);
-    this.#note(results, source, since_ns);
-    return results;
-  }
-
-  #count(results: readonly SubmitResult[], source: Source): void {
-    const counts = new Map<number, number>();
-    for (const { code } of results) counts.set(code, (counts.get(code) ?? 0) + 1);
-    for (const [code, count] of counts) this.#metrics.admissions.inc({ source, code: String(code) }, count);
-  }
-
-  /**
-   * Records a span for each transaction if tracing is enabled. It is the root span unless a client submitted the
-   * transaction here.
-   */
-  #note(results: readonly SubmitResult[], source: Source, since_ns: bigint): void {
-    const work = { name: 'judged', since_ns, isRoot: source !== 'submit' };
-    for (const { hash, code } of results) {
-      this.#context.tracer?.note({ trace: transactionTrace(hash), ...work, about: { source, code } });
-    }
-  }
-
-  /** Runs the stateless and signature checks. A rejected transaction becomes null, and its result gives the reason. */
-  async #examine(
-    transactions: readonly Uint8Array[],
-    results: SubmitResult[],
-    source: Source,
-  ): Promise<(Prepared | null)[]> {
-    const prepared: (Prepared | null)[] = transactions.map(() => null);
-    await this.#verifier.each(transactions, (bytes, i) => {
-      prepared[i] = this.#prepare(bytes, results[i]!, source);
-    });
-    await this.#verifier.ahead(prepared.filter((one) => one !== null));
-    await this.#verifier.each(prepared, (one, i) => {
-      if (one === null || this.#verifier.isValid(one)) return;
-      const message = 'The signature does not match the transaction and its public key.';
-      prepared[i] = null;
-      Object.assign(results[i]!, resultOf(new CodedError('TX_SIGNATURE_INVALID', message)));
-    });
-    return prepared;
-  }
-
-  /** Decodes a transaction and runs the stateless checks. Returns null if it is rejected, and sets the result. */
-  #prepare(bytes: Uint8Array, result: SubmitResult, source: Source): Prepared | null {
-    const { mempool, nextHeight } = this.#keeper;
-    try {
-      const hash = transactionHash(bytes);
-      result.hash = toHex(hash);
-      const one = mempool.get(result.hash) ?? this.#decode(bytes, hash);
-      checkTerms(one, this.#rules, nextHeight);
-      checkPolicy(one);
-      checkDuplicate(mempool, one);
-      if (source !== 'journal') mempool.checkRoom(one);
-      return one;
-    } catch (error) {
-      Object.assign(result, refusalOf(error));
-      return null;
-    }
-  }
-
-  /** Returns false if it is rejected, and sets the result. */
-  #admit(one: Prepared, tip: TipView, result: SubmitResult, source: Source): boolean {
-    try {
-      admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#rules, source === 'journal');
-      return true;
-    } catch (error) {
-      Object.assign(result, refusalOf(error));
-      return false;
-    }
-  }
-
-  /** Copies the bytes, because a view would keep the whole received message in memory. */
-  #decode(bytes: Uint8Array, hash: Uint8Array): Prepared {
-    this.#verifier.decoding();
-    return prepare(Uint8Array.from(bytes), hash);
-  }
-
-  /** Warns operators about double signing, which a copied key or a lost signer record can cause. */
-  #noted(one: Prepared): Prepared {
-    const evidence = evidenceIn(one);
-    if (evidence !== null) {
-      const about = { validator: toHex(evidence.address), height: evidence.first.height, hash: one.hashHex };
-      this.#context.log.warn(about, 'double-sign evidence admitted to the mempool');
-    }
-    return one;
-  }
-
-  /**
-   * Journals every transaction that a client is about to be told is accepted, including those that first arrived by
-   * gossip. Returns the newly written ones.
-   */
-  async #journal(results: readonly SubmitResult[]): Promise<Uint8Array[]> {
-    const { mempool } = this.#keeper;
-    const told = results.filter(({ code }) => code === RESULT_OK || code === RESULT_DUPLICATE);
-    const hashes = new Set(told.map(({ hash }) => hash).filter((hash) => !mempool.isJournaled(hash)));
-    const missing = [...hashes].map((hash) => mempool.get(hash)).filter((one) => one !== undefined);
-    if (missing.length === 0) return [];
-    const transactions = missing.map(({ bytes }) => bytes);
-    await this.#context.peer(persistenceProtocol).ask('journal', { transactions });
-    for (const { hashHex } of missing) mempool.markJournaled(hashHex);
-    // Transactions that were dropped during the write still have journal rows.
-    this.#keeper.forget(missing.filter(({ hashHex }) => mempool.get(hashHex) === undefined).map(({ hash }) => hash));
-    return transactions;
-  }
-}
-
-/** The result for a rejection. For a duplicate, it has the hash of the version that is kept. */
-function refusalOf(error: unknown): Partial<SubmitResult> {
-  const result = resultOf(error);
-  return result.code === RESULT_DUPLICATE ? { ...result, hash: String((error as CodedError).data.hash) } : result;
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../runtime/clock.ts';
+import type { BatchAdmitter } from './batch-admitter.ts';
 import type { Mempool } from './core/mempool.ts';
-import type { Intake } from './intake.ts';
 
 /** Time for the gossip mesh to form, and for more peers to connect. */
 const SETTLE_MS = 2_000;
@@ -14,14 +14,14 @@ const MAX_SENT = 2_000;
 export class Regossip {
   readonly #clock: Clock;
   readonly #mempool: Mempool;
-  readonly #intake: Intake;
+  readonly #admitter: BatchAdmitter;
   #validators = 0;
   #cancel: (() => void) | null = null;
 
-  constructor(clock: Clock, mempool: Mempool, intake: Intake) {
+  constructor(clock: Clock, mempool: Mempool, admitter: BatchAdmitter) {
     this.#clock = clock;
     this.#mempool = mempool;
-    this.#intake = intake;
+    this.#admitter = admitter;
   }
 
   /** Call when the number of connected validators changes. */
@@ -40,6 +40,6 @@ export class Regossip {
   }
 
   #send(): void {
-    this.#intake.spread(this.#mempool.oldestJournaled(MAX_SENT).map(({ bytes }) => bytes));
+    this.#admitter.gossip(this.#mempool.oldestJournaled(MAX_SENT).map(({ bytes }) => bytes));
   }
 }

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { DEFAULT_PARAMS } from '../state/params.ts';
+import { encodeMessage } from './message-codecs.ts';
 import {
-  encodeMessage,
   feeParam,
   type Message,
   type MessageEditStake,

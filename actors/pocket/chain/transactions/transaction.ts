@@ -8,7 +8,8 @@ import { withoutField } from '../encoding/wire-reader.ts';
 import type { ChainErrorCode } from '../errors.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { Evidence } from './evidence.ts';
-import { checkMessage, decodeMessage, encodeMessage, type Message, signerOf } from './messages.ts';
+import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
+import { type Message, signerOf } from './messages.ts';
 
 export { MAX_TRANSACTION_BYTES };
 

@@ -1,0 +1,307 @@
+import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { formatAmount, MAX_AMOUNT, parseAmount } from '../encoding/amounts.ts';
+import { decodeCanonical, encodeCanonical } from '../encoding/canonical.ts';
+import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
+import type { ChainErrorCode } from '../errors.ts';
+import {
+  MessageClaimSchema,
+  MessageDelegateSchema,
+  MessageDoubleSignSchema,
+  MessageEditStakeSchema,
+  MessagePauseSchema,
+  MessageProofSchema,
+  MessageSendSchema,
+  MessageStakeSchema,
+  MessageUndelegateSchema,
+  MessageUnpauseSchema,
+  MessageUnstakeSchema,
+  type Statement as WireStatement,
+} from '../gen/message_pb.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR } from '../state/actor.ts';
+import { CLAIM_ROOT_BYTES, type ClaimPlace } from '../state/claim.ts';
+import { evidenceProblem, type Statement } from './evidence.ts';
+import type {
+  Message,
+  MessageClaim,
+  MessageDelegate,
+  MessageDoubleSign,
+  MessageEditStake,
+  MessagePause,
+  MessageProof,
+  MessageSend,
+  MessageStake,
+  MessageUndelegate,
+  MessageUnpause,
+  MessageUnstake,
+} from './messages.ts';
+import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from './service-url.ts';
+
+/** Encodes, decodes and checks one message type. */
+interface Codec<M> {
+  encode(message: M): Uint8Array;
+  decode(bytes: Uint8Array): M;
+  check(message: M): void;
+}
+
+function codec<M extends Message, D extends DescMessage>(
+  type: M['type'],
+  schema: D,
+  rest: {
+    wire(message: M): MessageInitShape<D>;
+    read(wire: MessageShape<D>): Omit<M, 'type'>;
+    check(message: M): void;
+  },
+): Codec<M> {
+  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: MAX_TRANSACTION_BYTES };
+  return {
+    encode: (message) => encodeCanonical(schema, rest.wire(message)),
+    decode(bytes) {
+      const message = rest.read(decodeCanonical(format, bytes, true)) as M;
+      // Copying it into a new object with the type would double the time to decode a transfer.
+      message.type = type;
+      return message;
+    },
+    check: rest.check,
+  };
+}
+
+const onActor = {
+  wire: ({ actorType, address, signer }: { actorType: number; address: Uint8Array; signer: Uint8Array }) => ({
+    actorType,
+    address,
+    signer,
+  }),
+  read: ({ actorType, address, signer }: { actorType: number; address: Uint8Array; signer: Uint8Array }) => ({
+    actorType,
+    address,
+    signer,
+  }),
+  check: checkOnActor,
+};
+
+const onGateway = {
+  wire: ({ application, gateway, signer }: Omit<MessageDelegate, 'type'>) => ({ application, gateway, signer }),
+  read: ({ application, gateway, signer }: Omit<MessageDelegate, 'type'>) => ({ application, gateway, signer }),
+  check({ application, gateway, signer }: Omit<MessageDelegate, 'type'>): void {
+    checkAddress('application', application);
+    checkAddress('gateway', gateway);
+    checkAddress('signer', signer);
+  },
+};
+
+const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: T }>> } = {
+  'utility.MessageSend': codec<MessageSend, typeof MessageSendSchema>('utility.MessageSend', MessageSendSchema, {
+    wire: ({ from, to, amount }) => ({ fromAddress: from, toAddress: to, amount: formatAmount(amount) }),
+    read: ({ fromAddress, toAddress, amount }) => ({ from: fromAddress, to: toAddress, amount: readAmount(amount) }),
+    check(message) {
+      checkAddress('from', message.from);
+      checkAddress('to', message.to);
+      checkAmount(message.amount);
+    },
+  }),
+  'utility.MessageStake': codec<MessageStake, typeof MessageStakeSchema>('utility.MessageStake', MessageStakeSchema, {
+    wire: ({ output, amount, ...rest }) => ({ ...rest, amount: formatAmount(amount), outputAddress: output }),
+    read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer }) => ({
+      ...{ actorType, publicKey, chains, serviceUrl, signer },
+      amount: readAmount(amount),
+      output: outputAddress,
+    }),
+    check(message) {
+      check(
+        message.publicKey.length === PUBLIC_KEY_BYTES,
+        'TX_PUBLIC_KEY_LENGTH',
+        'an ed25519 public key is 32 bytes',
+        {
+          key_bytes: message.publicKey.length,
+        },
+      );
+      checkAddress('output', message.output);
+      checkAddress('signer', message.signer);
+      checkStake(message);
+    },
+  }),
+  'utility.MessageEditStake': codec<MessageEditStake, typeof MessageEditStakeSchema>(
+    'utility.MessageEditStake',
+    MessageEditStakeSchema,
+    {
+      wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
+      read: ({ actorType, address, chains, amount, serviceUrl, signer }) => ({
+        ...{ actorType, address, chains, serviceUrl, signer },
+        amount: readAmount(amount),
+      }),
+      check(message) {
+        checkOnActor(message);
+        checkStake(message);
+      },
+    },
+  ),
+  'utility.MessageUnstake': codec<MessageUnstake, typeof MessageUnstakeSchema>(
+    'utility.MessageUnstake',
+    MessageUnstakeSchema,
+    onActor,
+  ),
+  'utility.MessagePause': codec<MessagePause, typeof MessagePauseSchema>(
+    'utility.MessagePause',
+    MessagePauseSchema,
+    onActor,
+  ),
+  'utility.MessageUnpause': codec<MessageUnpause, typeof MessageUnpauseSchema>(
+    'utility.MessageUnpause',
+    MessageUnpauseSchema,
+    onActor,
+  ),
+  'utility.MessageDelegate': codec<MessageDelegate, typeof MessageDelegateSchema>(
+    'utility.MessageDelegate',
+    MessageDelegateSchema,
+    onGateway,
+  ),
+  'utility.MessageUndelegate': codec<MessageUndelegate, typeof MessageUndelegateSchema>(
+    'utility.MessageUndelegate',
+    MessageUndelegateSchema,
+    onGateway,
+  ),
+  'utility.MessageClaim': codec<MessageClaim, typeof MessageClaimSchema>('utility.MessageClaim', MessageClaimSchema, {
+    wire: ({ type: _, ...fields }) => fields,
+    read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
+      ...{ servicer, application, service, sessionHeight, root, signer },
+    }),
+    check(message) {
+      checkOnClaim(message);
+      const { length } = message.root;
+      check(length === CLAIM_ROOT_BYTES, 'TX_CLAIM_INVALID', `the root of a claim has ${CLAIM_ROOT_BYTES} bytes`, {
+        bytes: length,
+      });
+    },
+  }),
+  'utility.MessageProof': codec<MessageProof, typeof MessageProofSchema>('utility.MessageProof', MessageProofSchema, {
+    wire: ({ type: _, ...fields }) => fields,
+    read: ({ servicer, application, service, sessionHeight, vrfProof, record, path, signer }) => {
+      check(vrfProof.length === 0, 'TX_CLAIM_INVALID', 'vrf_proof must be empty');
+      check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
+      const { sideNodes, bitMask, numSideNodes } = path;
+      return {
+        ...{ servicer, application, service, sessionHeight, record, signer },
+        path: { sideNodes, bitMask, numSideNodes },
+      };
+    },
+    check: checkOnClaim,
+  }),
+  'utility.MessageDoubleSign': codec<MessageDoubleSign, typeof MessageDoubleSignSchema>(
+    'utility.MessageDoubleSign',
+    MessageDoubleSignSchema,
+    {
+      wire: ({ first, second, address }) => ({ first, second, address }),
+      read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),
+      check(message) {
+        const problem = evidenceProblem(message);
+        check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
+      },
+    },
+  ),
+};
+
+/** Canonical bytes of a message, without its type. */
+export function encodeMessage(message: Message): Uint8Array {
+  return codecOf(message).encode(message);
+}
+
+/** Decodes a message into views of `bytes`. Call checkMessage on the result. @throws TX_* */
+export function decodeMessage(type: string, bytes: Uint8Array): Message {
+  if (Object.hasOwn(CODECS, type)) return CODECS[type as Message['type']].decode(bytes);
+  throw new CodedError('TX_UNKNOWN_MESSAGE', 'unknown message type', { type: type.slice(0, 128) });
+}
+
+/** The stateless checks of a message. @throws TX_* */
+export function checkMessage(message: Message): void {
+  codecOf(message).check(message);
+}
+
+function codecOf(message: Message): Codec<Message> {
+  return CODECS[message.type] as Codec<Message>;
+}
+
+function checkOnActor(message: { actorType: number; address: Uint8Array; signer: Uint8Array }): void {
+  checkActorType(message.actorType);
+  checkAddress('actor', message.address);
+  checkAddress('signer', message.signer);
+}
+
+function checkOnClaim({ servicer, application, service, signer }: ClaimPlace & { signer: Uint8Array }): void {
+  checkAddress('servicer', servicer);
+  checkAddress('application', application);
+  checkAddress('signer', signer);
+  checkChain(service);
+}
+
+function checkChain(id: string): void {
+  check(/^[0-9A-Za-z]{4}$/.test(id), 'TX_CHAINS_INVALID', 'a relay chain ID must be four letters or digits');
+}
+
+function checkStake(message: { actorType: number; chains: string[]; amount: bigint; serviceUrl: string }): void {
+  const { actorType, chains, amount, serviceUrl } = message;
+  checkActorType(actorType);
+  checkAmount(amount);
+  for (const id of chains) checkChain(id);
+  check(new Set(chains).size === chains.length, 'TX_CHAINS_INVALID', 'a relay chain is listed twice');
+  // An application is never called, so its URL has no required format.
+  const isReached = actorType === ACTOR_APP ? serviceUrl.length <= MAX_URL_CHARACTERS : isServiceUrl(serviceUrl);
+  check(isReached, 'TX_SERVICE_URL_INVALID', `invalid service URL: ${SERVICE_URL_FIX}`, {
+    service_url: serviceUrl.slice(0, 80),
+  });
+}
+
+function checkActorType(type: number): void {
+  const known = type >= ACTOR_APP && type <= ACTOR_VALIDATOR;
+  check(known, 'TX_ACTOR_TYPE', 'the actor type must be from 1 to 4', { actor_type: type });
+}
+
+function checkAddress(field: string, address: Uint8Array): void {
+  check(address.length > 0, 'TX_ADDRESS_EMPTY', `the ${field} address is missing`, { field });
+  check(address.length === ADDRESS_BYTES, 'TX_ADDRESS_LENGTH', `the ${field} address must be ${ADDRESS_BYTES} bytes`, {
+    field,
+    bytes: address.length,
+  });
+}
+
+function checkAmount(amount: bigint): void {
+  if (amount <= 0n || amount > MAX_AMOUNT) throw invalidAmount(String(amount));
+}
+
+function readAmount(text: string): bigint {
+  try {
+    return parseAmount(text);
+  } catch (error) {
+    if (!hasCode(error, 'AMOUNT_INVALID')) throw error;
+    throw invalidAmount(text.slice(0, 80));
+  }
+}
+
+function invalidAmount(value: string): CodedError {
+  const problem =
+    value === '0'
+      ? 'zero'
+      : /^-[0-9]+$/.test(value)
+        ? 'negative'
+        : /^[1-9][0-9]*$/.test(value)
+          ? 'too large'
+          : 'not a plain base-10 number';
+  return new CodedError('TX_AMOUNT_INVALID', `the amount is ${problem}: it must be from 1 to ${MAX_AMOUNT} uPOKT`, {
+    value,
+    problem,
+  });
+}
+
+/** A missing statement becomes one that fails validation. */
+function readStatement(wire: WireStatement | undefined): Statement {
+  const { type, height, round, step, blockHash, justifyHash, signature } = wire ?? {
+    ...{ type: 0, height: 0n, round: 0, step: 0 },
+    ...{ blockHash: new Uint8Array(), justifyHash: new Uint8Array(), signature: new Uint8Array() },
+  };
+  return { type, height, round, step, blockHash, justifyHash, signature };
+}
+
+function check(ok: boolean, code: ChainErrorCode, message: string, data: Record<string, unknown> = {}): asserts ok {
+  if (!ok) throw new CodedError(code, message, data);
+}
