@@ -17,11 +17,11 @@ import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from '../state/
 
 const SYNC_VERSION = 1;
 const MAX_REQUEST_BYTES = 64;
-/** Blocks, or headers, in one answer, at most. */
+/** The most blocks or headers in one response. */
 export const MAX_SYNC_BLOCKS = 256;
 /** A node keeps few snapshots. */
 export const MAX_SYNC_SNAPSHOTS = 16;
-/** One largest block with its QC always fits, with as much room again for smaller ones. */
+/** The largest block with its QC always fits, with as much room again for smaller ones. */
 export const MAX_SYNC_RESPONSE_BYTES = 2 * (MAX_BLOCK_BYTES + MAX_QC_BYTES);
 
 /** A block with the certificate that decided it. Canonical bytes. */
@@ -34,13 +34,13 @@ export interface SyncedBlock {
 export interface SyncedHeader {
   header: Uint8Array;
   commitQc: Uint8Array;
-  /** The validators of the next height where they are others than those of this one; else empty. */
+  /** The next height's validator set if it differs from this one's; otherwise empty. */
   validators: Uint8Array;
 }
 
-/** What a node has for others. */
+/** The data that a node can serve. */
 export interface SyncMetadata {
-  /** Lowest and highest height whose block it serves; max 0: none. */
+  /** The range of blocks that it serves. A maximum of 0 means none. */
   minHeight: bigint;
   maxHeight: bigint;
   /** Hash of its tip, 32 bytes. */

@@ -12,12 +12,14 @@ const MAX_CERTIFICATE_BYTES = 1_024;
 const DOMAIN = 'potoroo/stream-certificate/v1';
 const PEER_ID = /^[!-~]{1,128}$/;
 
-/** Word of a validator, or of who may become one, that a libp2p peer id is its own; what a consensus stream opens with. */
+/**
+ * A statement, signed with a validator key, that a libp2p peer ID belongs to it. Every consensus stream opens with one.
+ */
 export interface StreamCertificate {
   networkId: string;
   /** The text form of the libp2p peer id. */
   peerId: string;
-  /** Milliseconds since 1970; refused from then on. */
+  /** The expiry time, in milliseconds since 1970. */
   expires_ms: number;
   /** The validator's, 32 bytes. */
   publicKey: Uint8Array;
@@ -73,8 +75,8 @@ export function certificateSignBytes(certificate: Omit<StreamCertificate, 'signa
 }
 
 /**
- * Checks a certificate that `peerId` presented.
- * @returns the address of the key it speaks for, 20 bytes; whether that is a validator's, the state of the chain tells
+ * Verifies a certificate that `peerId` presented.
+ * @returns the signer's 20-byte address; the chain's state says whether it is a validator
  * @throws CERTIFICATE_*
  */
 export function verifyCertificate(

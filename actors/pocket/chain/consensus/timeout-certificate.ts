@@ -23,7 +23,7 @@ export interface RoundEntry {
 /** More than two thirds of the validators have left the rounds before this one. */
 export interface TimeoutCertificate {
   readonly height: bigint;
-  /** That they entered: above 0. */
+  /** The round that they entered, above 0. */
   readonly round: number;
   /** By ascending address. */
   readonly entries: readonly RoundEntry[];
@@ -43,7 +43,7 @@ export function encodeTimeoutCertificate({ height, round, entries }: TimeoutCert
   return encodeCanonical(TimeoutCertificateSchema, { version: TIMEOUT_VERSION, height, round, entries: sorted });
 }
 
-/** Reads a certificate and checks its form; verifyTimeoutCertificate checks what it claims. @throws TIMEOUT_* */
+/** Decodes a certificate and checks its form. verifyTimeoutCertificate checks its signatures. @throws TIMEOUT_* */
 export function decodeTimeoutCertificate(bytes: Uint8Array): TimeoutCertificate {
   const { version, height, round, entries } = decodeCanonical(CERTIFICATE, bytes);
   if (version !== TIMEOUT_VERSION) {
@@ -91,7 +91,7 @@ export function verifyTimeoutCertificate(
   throw new CodedError('TIMEOUT_SIGNATURE_INVALID', message, { height, round });
 }
 
-/** The bytes that the signature of an entry is over: those of the NEWROUND. */
+/** The bytes that an entry's signature covers: those of its NEWROUND message. */
 export function roundSignBytes(
   { height, round }: Pick<TimeoutCertificate, 'height' | 'round'>,
   { justifyHash }: Pick<RoundEntry, 'justifyHash'>,

@@ -9,14 +9,14 @@ export function addressOf(publicKey: Uint8Array): Uint8Array {
   return sha256(publicKey).slice(0, ADDRESS_BYTES);
 }
 
-/** Addresses whose texts are remembered: those of the largest block that is proposed. */
+/** The size of the cache: enough for the addresses in the largest proposal. */
 const REMEMBERED = 4_096;
 const remembered = /* @__PURE__ */ new Uint8Array(REMEMBERED * ADDRESS_BYTES);
 const texts = /* @__PURE__ */ new Array<string | undefined>(REMEMBERED);
 
 /**
- * As toHex, for the keys of maps. An address comes a dozen times on the way of a payment, and a map takes far longer over a new string
- * than over one that it has seen. Of two addresses that begin alike, the later is remembered.
+ * A cached toHex for map keys. A transfer looks up its addresses a dozen times, and a Map is much slower with a new
+ * string than with one that it has hashed before. If two addresses share a prefix, the later one is cached.
  */
 export function addressHex(address: Uint8Array): string {
   if (address.length !== ADDRESS_BYTES) return toHex(address);

@@ -14,7 +14,7 @@ import { writeCanonical } from './wire-writer.ts';
 /** Highest value of a protobuf uint64. */
 const MAX_UINT64 = 2n ** 64n - 1n;
 
-/** Network ids are short and printable: they stand in logs, in file names and in every signature. */
+/** Network IDs are short and printable, because they appear in logs, file names and every signature. */
 export const NETWORK_ID = /^[!-~]{1,64}$/;
 
 export type CodePrefix =
@@ -34,27 +34,27 @@ export type CodePrefix =
 
 export interface Format<D extends DescMessage> {
   schema: D;
-  /** What an error message calls it. */
+  /** The format's name in error messages. */
   name: string;
   prefix: CodePrefix;
   /** Longer input is refused before it is parsed. */
   maxBytes: number;
 }
 
-/** The one encoding of a message: fields in the order of their numbers, defaults left out. */
+/** The canonical encoding of a message: fields in numeric order, defaults omitted. */
 export function encodeCanonical<D extends DescMessage>(schema: D, init: MessageInitShape<D>): Uint8Array {
   return writeCanonical(schema, init) ?? encodeGenerally(schema, init);
 }
 
-/** The same by the general encoder: slower, and for every message. */
+/** The general encoder, which is slower but handles every message. */
 function encodeGenerally<D extends DescMessage>(schema: D, init: MessageInitShape<D>): Uint8Array {
   return toBinary(schema, create(schema, init), { writeUnknownFields: false });
 }
 
 /**
- * Decodes bytes from outside and refuses all but the canonical encoding. The result shares no memory with the
- * input, so keeping a field of it pins no network buffer.
- * @param inPlace for bytes that are a copy already, as the fields of a decoded message are: the result has views into them
+ * Decodes untrusted bytes and rejects any encoding but the canonical one. The result shares no memory with the input, so
+ * keeping a field does not pin a network buffer.
+ * @param inPlace set if the input is already a copy; the result then has views into it
  */
 export function decodeCanonical<D extends DescMessage>(
   format: Format<D>,
@@ -73,7 +73,10 @@ export function decodeCanonical<D extends DescMessage>(
   return readCanonical(schema, bytes) ?? decodeGenerally(format, bytes);
 }
 
-/** Decodes with the general decoder and encodes again to compare: slower, for every message, and it says what is wrong. */
+/**
+ * Decodes with the general decoder and compares the re-encoded result. Slower, but handles every message and reports the
+ * fault.
+ */
 function decodeGenerally<D extends DescMessage>(format: Format<D>, bytes: Uint8Array): MessageShape<D> {
   const { schema, name, prefix } = format;
   let message: MessageShape<D>;

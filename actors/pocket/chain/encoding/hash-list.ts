@@ -1,6 +1,8 @@
 import { HASH_BYTES } from './sizes.ts';
 
-/** Hashes one after the other. Thousands of them go between actors so: an array for each costs more than what is done with it. */
+/**
+ * Concatenated hashes. Actors exchange thousands at a time, and an array for each would cost more than processing them.
+ */
 export type HashList = Uint8Array;
 
 export function joinHashes(hashes: readonly Uint8Array[]): HashList {

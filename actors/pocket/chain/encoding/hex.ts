@@ -15,7 +15,7 @@ export function fromHex(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, 'hex'));
 }
 
-/** Hex as people write it, 0x or capitals, in the one form that is used here; any other text stays as it is. */
+/** Normalizes hex to lower case without 0x. Other text is returned unchanged. */
 export function plainHex(text: string): string {
   return /^(?:0x)?[0-9a-f]+$/i.test(text) ? text.replace(/^0x/i, '').toLowerCase() : text;
 }

@@ -6,8 +6,9 @@ const HASH_BYTES = 32;
 const INNER_BYTES = 1 + 2 * HASH_BYTES;
 
 /**
- * Merkle root as in RFC 6962: SHA-256, leaf = H(0x00 ‖ bytes), inner = H(0x01 ‖ left ‖ right), the left half being
- * the largest power of two below the count; so no list has the root of another. Of no leaves: 32 zero bytes.
+ * The RFC 6962 Merkle root with SHA-256: leaf = H(0x00 ‖ bytes), inner = H(0x01 ‖ left ‖ right). The left subtree holds
+ * the largest power of two below the count, so different lists have different roots. The root of an empty list is 32
+ * zero bytes.
  */
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   if (leaves.length === 0) return new Uint8Array(HASH_BYTES);
@@ -17,10 +18,10 @@ export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   return level;
 }
 
-/** The tree of one leaf or more: its levels, digests one after the other, from those of the leaves up to the root. */
+/** A non-empty tree: its levels from the leaves to the root, each as concatenated digests. */
 export type MerkleTree = readonly [Uint8Array, ...Uint8Array[]];
 
-/** As merkleRoot, for who shows single leaves, too. */
+/** Like merkleRoot, but keeps the levels so that paths can be extracted. */
 export function merkleTree(leaves: readonly Uint8Array[]): MerkleTree {
   const levels: [Uint8Array, ...Uint8Array[]] = [hashMany('sha256', encodeLeaves(leaves))];
   for (let level = levels[0]; level.length > HASH_BYTES; ) {
@@ -30,14 +31,14 @@ export function merkleTree(leaves: readonly Uint8Array[]): MerkleTree {
   return levels;
 }
 
-/** Where a leaf stands in a tree of `size` leaves, and the digests beside its way up to the root. */
+/** A leaf's position in a tree of `size` leaves, and the sibling digests on its path to the root. */
 export interface MerklePath {
   readonly index: number;
   readonly size: number;
   readonly path: readonly Uint8Array[];
 }
 
-/** What shows the leaf under the root, with rootOfPath. */
+/** The inclusion proof for a leaf. Verify it with rootOfPath. */
 export function merklePath(tree: MerkleTree, index: number): MerklePath {
   const path: Uint8Array[] = [];
   let at = index;
@@ -50,7 +51,7 @@ export function merklePath(tree: MerkleTree, index: number): MerklePath {
   return { index, size: tree[0].length / HASH_BYTES, path };
 }
 
-/** The root that has this leaf at this place; null where the path is not as long as the place asks for. */
+/** The root that results from a leaf and its path. Null if the path has the wrong length for the position. */
 export function rootOfPath(leaf: Uint8Array, { index, size, path }: MerklePath): Uint8Array | null {
   if (index >= size || path.some((digest) => digest.length !== HASH_BYTES)) return null;
   let digest = sha256(joined(0, leaf));
@@ -68,7 +69,7 @@ function joined(prefix: number, ...parts: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat([Uint8Array.of(prefix), ...parts]);
 }
 
-/** Each with a zero byte before it, all in one piece of memory. */
+/** Prefixes each leaf with a zero byte, in one allocation. */
 function encodeLeaves(leaves: readonly Uint8Array[]): Uint8Array[] {
   let bytes = leaves.length;
   for (const leaf of leaves) bytes += leaf.length;

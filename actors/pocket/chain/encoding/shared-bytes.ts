@@ -4,8 +4,8 @@ let shared = new ArrayBuffer(SHARED_bytes);
 let taken_bytes = 0;
 
 /**
- * Room for a message. Short ones share their memory, which lives as long as the last of them: an ArrayBuffer for each costs three times
- * as much as to write most of them.
+ * Allocates bytes for a message. Short messages share a buffer, which lives as long as any of them, because a separate
+ * ArrayBuffer costs three times as much as writing a typical message.
  */
 export function sharedBytes(length: number): Uint8Array {
   if (length > SHORT_bytes) return new Uint8Array(length);

@@ -1,15 +1,17 @@
-/** Lengths and upper limits of what is decoded, in bytes. They hold before the network's own limits are known. */
+/** Sizes and limits for decoding, in bytes. They apply before the network's own limits are known. */
 export const HASH_BYTES = 32;
 export const PUBLIC_KEY_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-/** A send takes about 250; the room is for messages to come. Bounds what one sender makes others parse. */
+/** A transfer takes about 250 bytes. The limit bounds what one sender can make other nodes parse. */
 export const MAX_TRANSACTION_BYTES = 16_384;
 
 /** A network's max_block_bytes is at most this. */
 export const MAX_BLOCK_BYTES = 8_000_000;
 
-/** Of a state trie. An actor's chains and URL are bounded by the genesis file or the transaction that staked it. */
+/**
+ * The largest state value. An actor's chains and URL are bounded by the genesis file or by its staking transaction.
+ */
 export const MAX_VALUE_BYTES = 524_288;
 
 /** MAX_VALIDATORS signers of 110 bytes each, twice over. */

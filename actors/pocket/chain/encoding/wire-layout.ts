@@ -1,10 +1,10 @@
 import { create, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 
-/** How a value is written. The kinds that formats on the way of every payment and block have. */
+/** The field encodings that the fast path supports: those used by transfers and blocks. */
 type WireKind = 'uint32' | 'int32' | 'uint64' | 'int64' | 'string' | 'bytes' | 'message';
 
 export interface WireField {
-  /** Number and wire type in one byte, as it stands before the value. */
+  /** The tag byte: field number and wire type. */
   readonly tag: number;
   /** Property of the message. */
   readonly name: string;
@@ -13,7 +13,7 @@ export interface WireField {
   readonly isList: boolean;
   /** Of a nested message. */
   readonly layout: WireLayout | null;
-  /** What the reader found here last: types and network ids come again and again, and need no string each. */
+  /** The last string read from this field. Type names and network IDs repeat, so the string is reused. */
   lastText: string;
 }
 
@@ -23,7 +23,7 @@ export interface WireLayout {
   readonly fields: readonly WireField[];
   /** By tag. */
   readonly byTag: readonly (WireField | undefined)[];
-  /** The message without any field, but for its lists. What is absent is named: to add a property takes longer than to set it. */
+  /** The default value of every field except lists. Setting an existing property is faster than adding one. */
   readonly zero: Readonly<Record<string, unknown>>;
   readonly lists: readonly string[];
 }
@@ -36,12 +36,12 @@ const KINDS: { readonly [type in ScalarType]?: WireKind } = {
   [ScalarType.STRING]: 'string',
   [ScalarType.BYTES]: 'bytes',
 };
-/** Of higher numbers the tag is longer than a byte. */
+/** Higher field numbers need a tag of more than one byte. */
 const MAX_FIELD_NUMBER = 15;
 
 const layouts = new WeakMap<DescMessage, WireLayout | { readonly unsupported: true }>();
 
-/** The layout of a schema; null if it has a field of another kind, which the general codec knows. */
+/** The layout of a schema, or null if it has a field that only the general codec supports. */
 export function wireLayout(schema: DescMessage): WireLayout | null {
   let layout = layouts.get(schema);
   if (!layout) {

@@ -6,13 +6,15 @@ import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 const GIVE_UP = Symbol('not read');
 
 const MAX_TEXT_bytes = 8_192;
-/** Where texts are made. The mark lets bundles for browsers, which have no Buffer, leave it out where nobody needs it. */
+/**
+ * A scratch buffer for strings. The annotation lets browser bundles, which have no Buffer, drop it if it is unused.
+ */
 const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_bytes);
 
 /**
- * Reads canonical bytes in one pass, many times as quickly as decoding and encoding again. It is allowed to give up, never
- * to be wrong: null is for everything that is not canonical, and for what is rare (long texts, those beyond ASCII, kinds of fields
- * that WireKind leaves out). Byte fields of the result are views into `bytes`.
+ * Reads canonical bytes in one pass, many times faster than decoding and re-encoding. It may give up but is never wrong:
+ * it returns null for non-canonical input and for rare cases (long or non-ASCII strings, fields outside WireKind). Byte
+ * fields of the result are views into `bytes`.
  */
 export function readCanonical<D extends DescMessage>(schema: D, bytes: Uint8Array): MessageShape<D> | null {
   const layout = wireLayout(schema);
@@ -25,7 +27,7 @@ export function readCanonical<D extends DescMessage>(schema: D, bytes: Uint8Arra
   }
 }
 
-/** Canonical bytes without one of their outermost fields, which is no list; the same bytes where it is absent. */
+/** Removes a non-repeated top-level field from canonical bytes. Returns the input if the field is absent. */
 export function withoutField(bytes: Uint8Array, tag: number): Uint8Array {
   const reader = new Reader(bytes);
   for (let start = 0; start < bytes.length; ) {
@@ -56,7 +58,7 @@ class Reader {
     while (this.#at < end) {
       const tag = this.#bytes[this.#at++]!;
       const field = layout.byTag[tag];
-      // In the order of their numbers, and once but for lists.
+      // Fields are in numeric order, and only lists repeat.
       if (field === undefined || tag < last || (tag === last && !field.isList)) throw GIVE_UP;
       last = tag;
       if (field.isList) (message[field.name] as unknown[]).push(this.#delimited(field, end));
@@ -66,7 +68,7 @@ class Reader {
     return message;
   }
 
-  /** Passes over a field with its tag, and answers where the next begins. */
+  /** Skips a field and returns the offset of the next one. */
   skip(): number {
     const isDelimited = (this.#bytes[this.#at++]! & 7) === 2;
     const value = this.#varint();
@@ -121,7 +123,7 @@ class Reader {
     return field.lastText;
   }
 
-  /** Seven bits a byte, the lowest first, in as few bytes as hold it. */
+  /** Seven bits per byte, least significant first, in the shortest form. */
   #varint(): number | bigint {
     let value = 0;
     let factor = 1;

@@ -13,8 +13,8 @@ const room = new Uint8Array(ROOM_bytes);
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
 
 /**
- * Writes the canonical encoding of a message many times as quickly as the general encoder. Null is for what that one has
- * to write, or to refuse: long messages, texts beyond ASCII, kinds of fields that WireKind leaves out, values out of range.
+ * Writes the canonical encoding many times faster than the general encoder. Returns null for what that encoder must
+ * handle or reject: long messages, non-ASCII strings, fields outside WireKind, and values out of range.
  */
 export function writeCanonical<D extends DescMessage>(schema: D, init: MessageInitShape<D>): Uint8Array | null {
   const layout = wireLayout(schema);
@@ -35,8 +35,8 @@ function copyFrom(start: number): Uint8Array {
 }
 
 /**
- * From the last byte to the first, because a length stands before what it measures. All functions here write what ends
- * at `end`, and answer where it starts.
+ * Writes backwards, because a length precedes the data that it measures. Each function writes data that ends at `end`
+ * and returns its start.
  */
 function writeMessage(layout: WireLayout, message: Readonly<Record<string, unknown>>, end: number): number {
   let at = end;
@@ -103,7 +103,7 @@ function writeText(text: string, end: number): number {
   return at;
 }
 
-/** Writes the length of what stands from `start` to `end` before it. */
+/** Writes the length of the range from `start` to `end` in front of it. */
 function writeLength(start: number, end: number): number {
   return writeNumber(end - start, ROOM_bytes, start);
 }

@@ -3,14 +3,14 @@ import type { SignedMessage } from '../../../../wasm/verify-format.ts';
 import { type MerklePath, type MerkleTree, merklePath, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 
 /**
- * One signature for a batch: that of the Merkle root over its leaves. Each leaf can be shown alone, by the path from it to the
- * root. What is signed is longer than 32 bytes, as the VRF under the same keys asks of everything (ecvrf.ts).
+ * A batch has one signature, over the Merkle root of its leaves. Each leaf can be proved alone with its path. The signed
+ * message is longer than 32 bytes, as the VRF requires of everything signed with the same key (ecvrf.ts).
  */
 
-/** What is signed: relays by who asks, answers by who serves. */
+/** The client signs requests, and the servicer signs responses. */
 export type BatchSide = 'request' | 'response';
 
-/** The signature of a batch as it stands in the evidence of one of its leaves. */
+/** A batch signature with the path of one leaf. */
 export interface BatchSignature extends MerklePath {
   readonly signature: Uint8Array;
 }
@@ -31,7 +31,7 @@ export function signBatch(side: BatchSide, seed: Uint8Array, leaves: readonly Ui
   return { tree, signature: sign(seed, signBytes(side, tree.at(-1)!)) };
 }
 
-/** The batch with its tree, of which leaves can be shown, and what is to be verified before it counts. */
+/** A batch with its Merkle tree, whose signature is not yet verified. */
 export function unverifiedBatch(
   side: BatchSide,
   publicKey: Uint8Array,

@@ -19,7 +19,7 @@ const RECORD: Format<typeof CountedRelaySchema> = {
   maxBytes: MAX_RECORD_BYTES,
 };
 
-/** Evidence that a relay was asked for and answered, without what was asked and answered. */
+/** Proof that a relay was requested and answered. It does not contain the payloads. */
 export interface CountedRelay {
   /** Canonical RelayMeta. */
   readonly meta: Uint8Array;
@@ -29,12 +29,12 @@ export interface CountedRelay {
   readonly response: BatchSignature;
 }
 
-/** What a record must agree with: the session that it is claimed for, as the chain knows it. */
+/** The values, from the claimed session, that a record must match. */
 export interface RecordTerms {
   readonly sessionId: Uint8Array;
   /** Public key of the servicer. */
   readonly servicer: Uint8Array;
-  /** Addresses of the application and of the gateways that it had named when the session started. */
+  /** The addresses of the application and of its gateways at the start of the session. */
   readonly signers: readonly Uint8Array[];
   /** Lowest price of a relay of the service. */
   readonly minUnits: bigint;
@@ -62,15 +62,15 @@ export function decodeCountedRelay(bytes: Uint8Array): CountedRelay {
 }
 
 /**
- * What decides whether a relay counts, and its key in the trie of a claim: of the request alone, so that a signed request is
- * at most one leaf, and with the secret, so that neither side can try until it counts.
+ * The digest that decides whether a relay counts, and its key in the claim's trie. It covers only the request, so a
+ * signed request yields at most one leaf, and includes the secret, so neither side can grind for a relay that counts.
  */
 export function relayDigest(secret: Uint8Array, requestHash: Uint8Array): Uint8Array {
   return sha256(Buffer.concat([secret, requestHash]));
 }
 
 /**
- * Checks all that a record shows by itself. That it is a leaf of the claim, and the one that was drawn, is for the caller.
+ * Verifies a record in isolation. The caller checks that it is the selected leaf of the claim.
  * @throws RELAY_RECORD_INVALID, RELAY_MALFORMED, RELAY_NOT_CANONICAL, RELAY_TOO_LARGE
  */
 export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRecord {
@@ -86,7 +86,7 @@ export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRec
     terms.target === null || compareBytes(digest, terms.target) < 0,
     'the relay does not count: its digest is not below the target',
   );
-  // The dear checks come last.
+  // The expensive checks come last.
   requireThat(verifyLeaf('request', meta.signer, record.meta, record.request), 'the signature of the relay is wrong');
   requireThat(
     verifyLeaf('response', terms.servicer, record.result, record.response),

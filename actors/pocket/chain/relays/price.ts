@@ -3,7 +3,7 @@ import { MAX_COMPUTE_UNITS } from './relay.ts';
 const SPACES = /[\t\n\r ]/;
 const LIST = '['.charCodeAt(0);
 
-/** Compute units that a request costs: one a call. A list of JSON-RPC calls is as many as it has. */
+/** The compute units of a request: one per call, so a JSON-RPC batch costs its length. */
 export function unitsOf(body: Uint8Array): bigint {
   let at = 0;
   while (at < body.length && SPACES.test(String.fromCharCode(body[at]!))) at++;
@@ -12,7 +12,7 @@ export function unitsOf(body: Uint8Array): bigint {
   return calls > MAX_COMPUTE_UNITS ? MAX_COMPUTE_UNITS : calls;
 }
 
-/** At least one: what is no list after all is a single call, and the service says what is wrong with it. */
+/** At least one: anything that is not a batch counts as a single call, and the service reports any error in it. */
 function entriesOf(body: Uint8Array): number {
   try {
     const list: unknown = JSON.parse(new TextDecoder().decode(body));

@@ -16,7 +16,7 @@ function poolAddress(name: string): Uint8Array {
 export const POOL_DAO = poolAddress('DAO');
 export const POOL_FEE_COLLECTOR = poolAddress('FeeCollector');
 
-/** What the applications have staked, and have to pay for claims that are not settled yet. */
+/** Application stakes, including the amounts of unsettled claims. */
 export const POOL_APP_STAKE = poolAddress('AppStakePool');
 
 /** What the servicers have staked. */
@@ -25,10 +25,10 @@ export const POOL_SERVICER_STAKE = poolAddress('ServicerStakePool');
 /** What the validators have staked. */
 export const POOL_VALIDATOR_STAKE = poolAddress('ValidatorStakePool');
 
-/** The share of proposers in what relays earn: each block pays its proposer a part. */
+/** The proposers' share of relay payments. Each block pays a part of it to its proposer. */
 export const POOL_PROPOSER_REWARD = poolAddress('ProposerReward');
 
-/** Those of every network. */
+/** The pools of every network. */
 export const POOLS: readonly Pool[] = [
   { name: 'DAO', address: POOL_DAO },
   { name: 'FeeCollector', address: POOL_FEE_COLLECTOR },
@@ -38,5 +38,5 @@ export const POOLS: readonly Pool[] = [
   { name: 'FishermanStakePool', address: poolAddress('FishermanStakePool') },
 ];
 
-/** Those of a network with relays. */
+/** The pools of a network with relays. */
 export const RELAY_POOLS: readonly Pool[] = [...POOLS, { name: 'ProposerReward', address: POOL_PROPOSER_REWARD }];

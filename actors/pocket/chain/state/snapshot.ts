@@ -9,7 +9,7 @@ import { HASH_BYTES, MAX_QC_BYTES, MAX_VALUE_BYTES } from '../encoding/sizes.ts'
 import { SnapshotChunkSchema, SnapshotManifestSchema } from '../gen/snapshot_pb.ts';
 
 const SNAPSHOT_VERSION = 1;
-/** What a peer holds in memory and sends at once. One largest value fits twice. */
+/** A peer holds and sends one chunk at a time. The largest value fits twice. */
 export const MAX_SNAPSHOT_CHUNK_BYTES = 2 * MAX_VALUE_BYTES;
 /** 16 GiB of state: some 250 million accounts. */
 export const MAX_SNAPSHOT_CHUNKS = 16_384;
@@ -17,8 +17,8 @@ export const MAX_SNAPSHOT_CHUNKS = 16_384;
 export const MAX_SNAPSHOT_MANIFEST_BYTES = MAX_SNAPSHOT_CHUNKS * 80 + 4 * MAX_QC_BYTES;
 
 /**
- * The state tries that a snapshot holds, by ascending name. The others (flags, ibc) are empty in every state that this
- * node can compute; were they not, the state hash would tell.
+ * The state tries in a snapshot, ordered by name. The others (flags, ibc) are always empty, and the state hash would
+ * reveal it if they were not.
  */
 export const SNAPSHOT_TREES = [
   'account',
@@ -45,15 +45,15 @@ export interface SnapshotChunkInfo {
 }
 
 /**
- * What a snapshot consists of. It proves itself to whoever believes its header: the values give the header's state hash,
- * the voters its `valSetHash`, and the QC names its hash.
+ * Describes a snapshot. A trusted header is enough to verify it: the values must give the header's state hash, the
+ * voters its `valSetHash`, and the QC must name its hash.
  */
 export interface SnapshotManifest {
   /** Complete header of the height. */
   header: Header;
-  /** Canonical commit QC of the header: the one in the header after it, the same on every node. */
+  /** The header's canonical commit QC, taken from the next header so that it is the same on every node. */
   commitQc: Uint8Array;
-  /** Who decided the height. The service URLs are empty. */
+  /** The validator set of the height, without service URLs. */
   voters: ValidatorSet;
   /** By ascending name of their tree; within a tree by ascending key of their values. */
   chunks: SnapshotChunkInfo[];
@@ -68,7 +68,7 @@ interface ManifestParts {
   chunks: SnapshotChunkInfo[];
 }
 
-/** Values of one tree: the very bytes that the trie holds, by ascending key (of a parameter: by its name). */
+/** Values of one tree, exactly as the trie holds them, ordered by key (parameters by name). */
 export interface SnapshotChunk {
   tree: SnapshotTree;
   values: Uint8Array[];
@@ -101,7 +101,7 @@ export function encodeSnapshotManifest(parts: ManifestParts): Uint8Array {
 }
 
 /**
- * Reads a manifest and checks that its parts belong together. That the QC is good is the caller's to verify.
+ * Decodes a manifest and checks that its parts are consistent. The caller verifies the QC.
  * @throws SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_*
  */
 export function decodeSnapshotManifest(bytes: Uint8Array): SnapshotManifest {

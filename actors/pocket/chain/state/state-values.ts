@@ -13,7 +13,7 @@ import { type Claim, decodeClaim } from './claim.ts';
 import { decodeParam } from './params.ts';
 import { decodeSessionStart, type SessionStart } from './session-start.ts';
 
-/** The tries whose values can be asked for with a proof. */
+/** The tries for which proofs can be requested. */
 export const PROVABLE_TREES = ['account', 'app', 'claim', 'fish', 'params', 'servicer', 'session', 'val'] as const;
 export type ProvableTree = (typeof PROVABLE_TREES)[number];
 
@@ -25,7 +25,7 @@ export interface Param {
   readonly height: bigint;
 }
 
-/** What a value of a trie says. */
+/** A decoded state value. */
 export type StateValue =
   | { readonly tree: 'account'; readonly account: Account }
   | { readonly tree: ActorTree; readonly actor: Actor }
@@ -35,7 +35,7 @@ export type StateValue =
 
 type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | 'claim'>;
 
-/** What the tries of actors are called for people, and the type of the actors in them. */
+/** The actor tries, with their display names and actor types. */
 export const ACTOR_KINDS = [
   kind('app', ACTOR_APP),
   kind('servicer', ACTOR_SERVICER),
@@ -48,8 +48,8 @@ function kind(tree: ActorTree, type: number) {
 }
 
 /**
- * The key in a trie of what people call by its address or, a parameter, by its name.
- * @param key 20 bytes, or the name in UTF-8; sessionKey or claimKey
+ * The trie key for an address, a parameter name, a session or a claim.
+ * @param key 20 bytes, the name in UTF-8, sessionKey or claimKey
  */
 export function trieKeyOf(tree: ProvableTree, key: Uint8Array): Uint8Array {
   return tree === 'params' ? sha3_256(key) : key;

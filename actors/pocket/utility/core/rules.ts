@@ -16,48 +16,53 @@ import {
 import { feeParam, type Message } from '../../chain/transactions/messages.ts';
 
 /**
- * Most transactions of one block, on any network. With 100 µs for a signature a full block verifies in about a
- * second on one core, well inside a round's timeout.
+ * The most transactions in a block on any network. At 100 µs per signature, a full block verifies in about a second on
+ * one core, well within a round's timeout.
  */
 export const MAX_BLOCK_TRANSACTIONS = 10_000;
 
-/** Validators that may be staked at once: half of them may be paused or leaving. The ledger looks at all of them in every block. */
+/**
+ * The most staked validators, so that half can be paused or unstaking. The ledger reads all of them in every block.
+ */
 const MAX_STAKED_VALIDATORS = 2 * MAX_VALIDATORS;
 
-/** Applications, or servicers, that may be staked at once: persistence holds them in memory. With the least stake by default they hold a billion POKT. */
+/**
+ * The most staked applications, and the most servicers. Persistence keeps them in memory. At the default minimum stake,
+ * that many hold a billion POKT.
+ */
 const MAX_STAKED_ACTORS = 65_536;
 
-/** What holds for the staked actors of one type. */
+/** The staking rules of one actor type. */
 export interface StakingRules {
   /** Hex address of the pool that holds the stakes. */
   readonly pool: string;
   /** uPOKT. */
   readonly minimumStake: bigint;
-  /** From the wish to leave until the stake is paid out. */
+  /** Blocks from unstaking to the payout. */
   readonly unstakingBlocks: bigint;
   readonly minimumPauseBlocks: bigint;
-  /** Who is paused for longer begins to leave. */
+  /** An actor that stays paused for longer is unstaked. */
   readonly maxPauseBlocks: bigint;
   readonly maxChains: number;
-  /** Most that may be staked at once. */
+  /** The most actors that can be staked at once. */
   readonly maxActors: number;
 }
 
-/** The actor types that can be staked, by their names in parameters. Fishermen are not built. */
+/** The actor types that can be staked, with their names in parameters. Fishermen are not implemented. */
 const VALIDATORS = {
   type: ACTOR_VALIDATOR,
   name: 'validator',
   pool: POOL_VALIDATOR_STAKE,
   maxActors: MAX_STAKED_VALIDATORS,
 };
-/** Those that relays are about. */
+/** The types on a network with relays. */
 const STAKED_TYPES = [
   VALIDATORS,
   { type: ACTOR_APP, name: 'app', pool: POOL_APP_STAKE, maxActors: MAX_STAKED_ACTORS },
   { type: ACTOR_SERVICER, name: 'servicer', pool: POOL_SERVICER_STAKE, maxActors: MAX_STAKED_ACTORS },
 ] as const;
 
-/** What of a network the ledger goes by. The same on all its nodes. */
+/** The ledger's parameters. They are the same on all nodes of a network. */
 export interface LedgerRules {
   readonly networkId: string;
   readonly maxBlockBytes: number;
@@ -67,11 +72,11 @@ export interface LedgerRules {
   readonly fees: ReadonlyMap<string, bigint>;
   /** Whole percent of a block's fees that its proposer gets; the rest is the DAO's. */
   readonly proposerPercentage: bigint;
-  /** Most validators that decide one height. */
+  /** The maximum size of the validator set. */
   readonly validatorLimit: number;
   /** By actor type. */
   readonly staking: ReadonlyMap<number, StakingRules>;
-  /** Blocks in a row that a validator may miss, and the one that is too many. */
+  /** A validator is slashed when it has missed this many consecutive blocks. */
   readonly maximumMissedBlocks: bigint;
   /** Whole percent of the stake. */
   readonly missedBlocksBurnPercentage: bigint;
@@ -81,7 +86,7 @@ export interface LedgerRules {
   readonly maxEvidenceAge: bigint;
   /** Hex addresses that nobody can sign for. */
   readonly poolAddresses: ReadonlySet<string>;
-  /** Null: the network has none, ever. */
+  /** Null if relays are never enabled. */
   readonly relays: RelayRules | null;
   /** Parameters that the state gets when relays begin. */
   readonly relayParams: readonly [string, string][];
@@ -122,13 +127,13 @@ export function relaysAt({ relays }: LedgerRules, height: bigint): RelayRules | 
   return relays !== null && height >= relays.from ? relays : null;
 }
 
-/** True for an address that nobody has a key for, in a block of this height. */
+/** True for a pool address at this height. Pools have no keys. */
 export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array): boolean {
   if (rules.poolAddresses.has(addressHex(address))) return true;
   return relaysAt(rules, height) !== null && equalBytes(address, POOL_PROPOSER_REWARD);
 }
 
-/** What holds for an actor type in a block of this height. @throws CodedError TX_ACTOR_TYPE */
+/** The staking rules of an actor type at this height. @throws CodedError TX_ACTOR_TYPE */
 export function stakeableAt(rules: LedgerRules, height: bigint, actorType: number): StakingRules {
   const found = rules.staking.get(actorType);
   if (found !== undefined && (actorType === ACTOR_VALIDATOR || relaysAt(rules, height) !== null)) return found;
@@ -137,7 +142,7 @@ export function stakeableAt(rules: LedgerRules, height: bigint, actorType: numbe
   throw new CodedError('TX_ACTOR_TYPE', `Only ${types} can be staked here.`, { actor_type: actorType });
 }
 
-/** The same, of a type that was found to be one. */
+/** The staking rules of a type that the caller has already checked. */
 export function stakingRules(rules: LedgerRules, actorType: number): StakingRules {
   return rules.staking.get(actorType)!;
 }
@@ -161,7 +166,7 @@ function stakingRulesOf(
   return {
     pool: toHex(pool),
     minimumStake: whole(genesis, `${name}_minimum_stake`, { min: 1n, max: 2n ** 128n - 1n }),
-    // Whoever leaves stays punishable for as long as there may be evidence.
+    // An unstaking actor must stay slashable for as long as evidence is accepted.
     unstakingBlocks: whole(genesis, `${name}_unstaking_blocks`, { min: maxEvidenceAge > 0n ? maxEvidenceAge : 1n }),
     minimumPauseBlocks: whole(genesis, `${name}_minimum_pause_blocks`),
     maxPauseBlocks: whole(genesis, `${name}_max_pause_blocks`),
@@ -170,7 +175,7 @@ function stakingRulesOf(
   };
 }
 
-/** Heights and fees far beyond any that are sensible, and their sums still fit the formats. */
+/** Far above any sensible height or fee, yet sums still fit the formats. */
 const LARGEST = 2n ** 62n;
 
 function whole(
