@@ -6,13 +6,17 @@ import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 /** Accepted now, already pending, or already committed. */
 const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
 
+const amountSchema = z
+  .string()
+  .regex(/^[0-9]{1,78}$/)
+  .transform(BigInt);
 const claimSchema = z.object({
   servicer: z.string(),
   application: z.string(),
   service: z.string(),
   session_height: z.int().transform(BigInt),
   root: z.string(),
-  amount: z.string().transform(BigInt),
+  amount: amountSchema,
   proved: z.boolean(),
   settle_height: z.int().transform(BigInt),
 });
@@ -21,10 +25,10 @@ export type OpenClaim = z.infer<typeof claimSchema>;
 
 const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int() });
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
-const hashesSchema = z.array(z.object({ block_hash: z.string() }));
+const hashesSchema = z.array(z.object({ block_hash: z.string().regex(/^[0-9a-f]{64}$/) }));
 const submitSchema = z.object({ code: z.int(), message: z.string() });
 const txSchema = z.object({ height: z.int().transform(BigInt) });
-const stakeSchema = z.object({ staked_amount: z.string().transform(BigInt) });
+const stakeSchema = z.object({ staked_amount: amountSchema });
 /** The node's limits for one request. */
 const PAGE = 1_000;
 const MAX_SERVICERS = 1_000;
@@ -70,7 +74,7 @@ export class ChainApi {
     for (let page = 1; ; page++) {
       const answer = await this.#api.ask('/v1/query/claims', { ...filter, page, per_page: PAGE }, claimsSchema);
       all.push(...answer.claims);
-      if (page >= answer.total_pages) return all;
+      if (page >= answer.total_pages || answer.claims.length === 0) return all;
     }
   }
 
