@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
+import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, send, testKey } from '../utility/test-support/fixtures.ts';
-import { LedgerNode } from '../utility/test-support/ledger-node.ts';
 import { startNode, type TestNode, wellPeers } from './test-node.ts';
 
 const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
+import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { MAX_AMOUNT } from '../chain/encoding/amounts.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../chain/encoding/text.ts';
@@ -15,7 +16,6 @@ import { prepare } from './core/prepared.ts';
 import { ledgerRules } from './core/rules.ts';
 import { doubleSign } from './test-support/chain.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './test-support/fixtures.ts';
-import { LedgerNode } from './test-support/ledger-node.ts';
 import { claimOf, serve } from './test-support/relays.ts';
 
 const [founder, app, servicer, validator] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];

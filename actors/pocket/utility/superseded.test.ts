@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { until } from '../../../test/support/command.ts';
+import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
@@ -14,7 +15,6 @@ import {
   type TestKey,
   testKey,
 } from './test-support/fixtures.ts';
-import { LedgerNode } from './test-support/ledger-node.ts';
 import { claimOf, type Served, serve } from './test-support/relays.ts';
 
 const STAKE = 15_000_000_000n;

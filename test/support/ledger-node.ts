@@ -1,19 +1,19 @@
 import { Registry } from 'prom-client';
-import type { Behaviour, Envelope, Peer } from '../../../../runtime/actor.ts';
-import { systemClock } from '../../../../runtime/clock.ts';
-import type { Protocol } from '../../../../runtime/protocol.ts';
-import { systemRandom } from '../../../../runtime/random.ts';
-import { type Frame, frameCodec } from '../../../../runtime/wire.ts';
-import { decodeBlock } from '../../chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
-import { databaseConfigSchema } from '../../persistence/config.ts';
-import persistence from '../../persistence/index.ts';
-import { type PersistenceProtocol, persistenceProtocol } from '../../persistence/protocol.ts';
-import { silent, type TestServer } from '../../persistence/testing/harness.ts';
-import { utilityConfigSchema } from '../config.ts';
-import utility from '../index.ts';
-import type { SubmitResult, UtilityProtocol } from '../protocol.ts';
+import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
+import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
+import persistence from '../../actors/pocket/persistence/index.ts';
+import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
+import { silent, type TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
+import utility from '../../actors/pocket/utility/index.ts';
+import type { SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import type { Behaviour, Envelope, Peer } from '../../runtime/actor.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import type { Protocol } from '../../runtime/protocol.ts';
+import { systemRandom } from '../../runtime/random.ts';
+import { type Frame, frameCodec } from '../../runtime/wire.ts';
 
 const codec = frameCodec([persistenceProtocol]);
 
