@@ -109,9 +109,28 @@ function reporting(context: { kernel: string; build: Build; call: string }, call
  * @throws CodedError KERNEL_MISSING
  */
 export function shareKernels(): void {
+  requireAddressSpace();
   compiledModule('ed25519', bestBuild());
   compiledModule('hash', vectorBuild());
   compiledModule('trie', vectorBuild());
+}
+
+/** V8 reserves this much address space for each WebAssembly memory. */
+const MEMORY_RESERVATION_BYTES = 10 * 2 ** 30;
+
+/**
+ * Under a very low address-space limit, starting a thread aborts the process before any kernel can report the cause. This
+ * provokes the catchable failure first. @throws RangeError, which `toErrorRecord` reports as ADDRESS_SPACE_LIMIT
+ */
+function requireAddressSpace(): void {
+  let limits: string;
+  try {
+    limits = readFileSync('/proc/self/limits', 'utf8');
+  } catch {
+    return;
+  }
+  const limit = Number(/^Max address space +(\d+)/m.exec(limits)?.[1]);
+  if (limit < MEMORY_RESERVATION_BYTES) new WebAssembly.Memory({ initial: 1 });
 }
 
 /** Threads started later find the module in their environment instead of compiling it again. */
