@@ -46,7 +46,7 @@ function isWasmReservationFailure(error: unknown): boolean {
 }
 
 const ADDRESS_SPACE_EXHAUSTED =
-  'Cannot reserve address space for WebAssembly memory. A node reserves about 60 GB of virtual memory and uses little of it. ' +
+  'Cannot reserve address space for WebAssembly memory. A node reserves up to 128 GB of virtual memory and uses little of it. ' +
   'Remove the limit (ulimit -v, LimitAS=) and limit resident memory instead (MemoryMax=, a container memory limit).';
 
 /** The error as one that keeps its code when it ends a thread: classes do not survive that, properties do. */

@@ -106,7 +106,7 @@ function reporting(context: { kernel: string; build: Build; call: string }, call
 /**
  * Compiles all kernels for the threads that this one starts afterwards. They share the code, also what V8 has made of it by then:
  * an actor that is replaced does not begin with slow code.
- * @throws CodedError KERNEL_MISSING
+ * @throws CodedError KERNEL_MISSING, ADDRESS_SPACE_LIMIT
  */
 export function shareKernels(): void {
   requireAddressSpace();
@@ -115,12 +115,15 @@ export function shareKernels(): void {
   compiledModule('trie', vectorBuild());
 }
 
-/** V8 reserves this much address space for each WebAssembly memory. */
-const MEMORY_RESERVATION_BYTES = 10 * 2 ** 30;
+/**
+ * V8 reserves 10 GB of address space for each kernel instance. A node has about six, and needs room for more when it serves relays
+ * or restarts an actor.
+ */
+const MIN_ADDRESS_SPACE_GB = 128;
 
 /**
- * Under a very low address-space limit, starting a thread aborts the process before any kernel can report the cause. This
- * provokes the catchable failure first. @throws RangeError, which `toErrorRecord` reports as ADDRESS_SPACE_LIMIT
+ * Kernels are instantiated on first use, so under a tight limit a node could start and fail much later, or abort while it starts a
+ * thread. @throws CodedError ADDRESS_SPACE_LIMIT
  */
 function requireAddressSpace(): void {
   let limits: string;
@@ -129,8 +132,14 @@ function requireAddressSpace(): void {
   } catch {
     return;
   }
-  const limit = Number(/^Max address space +(\d+)/m.exec(limits)?.[1]);
-  if (limit < MEMORY_RESERVATION_BYTES) new WebAssembly.Memory({ initial: 1 });
+  const limitGb = Math.floor(Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? Infinity) / 1e9);
+  if (limitGb >= MIN_ADDRESS_SPACE_GB) return;
+  throw new CodedError(
+    'ADDRESS_SPACE_LIMIT',
+    `The address space is limited to ${limitGb} GB, but a node needs ${MIN_ADDRESS_SPACE_GB} GB, of which it uses little. ` +
+      'Remove the limit (ulimit -v, LimitAS=) and limit resident memory instead (MemoryMax=, a container memory limit).',
+    { limit_gb: limitGb },
+  );
 }
 
 /** Threads started later find the module in their environment instead of compiling it again. */

@@ -41,7 +41,7 @@ describe('bin/potoroo', () => {
 
   it('names an address-space limit', { skip: process.platform !== 'linux' }, () => {
     const network = ['localnet', '--validators', '1', '--no-relays', '--blocks', '1', '--dir', join(directory, 'net')];
-    const limited = ['-c', 'ulimit -v 4000000; exec "$@"', 'sh', process.execPath, POTOROO, ...network];
+    const limited = ['-c', 'ulimit -v 50000000; exec "$@"', 'sh', process.execPath, POTOROO, ...network];
     const { status, stderr } = spawnSync('sh', limited, { encoding: 'utf8' });
     assert.equal(status, 1);
     assert.match(stderr.trimEnd().split('\n').at(-1)!, /^error .*address space.*ulimit -v/);
