@@ -1,11 +1,11 @@
 /**
  * `npm run storm -- [--blows 40] [--seed S] [--load 20] [--own]`
  *
- * Four nodes under load, of which one after the other is hit where it hurts its database: `kill -9` of the node or of the server at
- * any moment, and blocks that are taken back. In the end every accepted transaction must be on all nodes once, their chains must be
- * the same, no key may have signed two things in one place, and `potoroo db check` must find nothing.
+ * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL and blocks are
+ * rolled back. It passes if every accepted transaction is committed once, all chains agree, no key signed twice, and
+ * `potoroo db check` finds no damage.
  *
- * With `--own` all nodes have one PostgreSQL server of their operator, whose settings are as bad as they can be.
+ * With `--own`, all nodes share one external server that has unfavourable default settings.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -27,32 +27,32 @@ import { SafetyWatch } from '../support/safety-watch.ts';
 import { type Blow, stormPlan } from './plan.ts';
 
 const NODES = 4;
-/** Short enough to be typed again. */
+/** Keeps seeds short enough to retype. */
 const SEEDS = 1_000_000;
-/** A machine that is busy with four nodes. */
+/** Generous, because one machine runs all four nodes. */
 const RECOVERY_ms = 180_000;
 const LOOK_ms = 20;
-/** Blocks are made while the nodes are asked. */
+/** New blocks are committed while the heights are being read. */
 const MAX_LAG_BLOCKS = 2;
 
 const { values: flags } = parseArgs({
   options: {
     blows: { type: 'string', default: '40' },
     seed: { type: 'string', default: String(randomInt(SEEDS)) },
-    /** Transactions a second. */
+    /** Transactions per second. */
     load: { type: 'string', default: '20' },
     own: { type: 'boolean', default: false },
   },
 });
-const say = (text: string): void => void process.stderr.write(`${text}\n`);
+const report = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** The first line of the file in which the server of a home writes down its process. */
-function serverOf(home: string): number {
+/** The process ID of a home's embedded server. */
+function readServerPid(home: string): number {
   const { data } = JSON.parse(readFileSync(join(home, 'database', 'place.json'), 'utf8')) as { data: string };
   return Number.parseInt(readFileSync(join(data, 'postmaster.pid'), 'utf8'), 10);
 }
 
-/** False where the server is not up again from the blow before. */
+/** False if the server has not restarted since the previous fault. */
 function killServer(pidOf: () => number): boolean {
   try {
     return process.kill(pidOf(), 'SIGKILL');
@@ -61,26 +61,26 @@ function killServer(pidOf: () => number): boolean {
   }
 }
 
-async function strike(network: Localnet, own: TestServer | null, blow: Blow): Promise<void> {
-  const { node } = network.member(blow.node);
+async function injectFault(network: Localnet, own: TestServer | null, fault: Blow): Promise<void> {
+  const { node } = network.member(fault.node);
   const { home } = node.status;
-  if (blow.kind === 'server') {
-    await until('a server to kill', () => killServer(() => own?.embedded.pid ?? serverOf(home)));
-  } else if (blow.kind === 'node') {
+  if (fault.kind === 'server') {
+    await until('a server to kill', () => killServer(() => own?.embedded.pid ?? readServerPid(home)));
+  } else if (fault.kind === 'node') {
     await node.kill();
     await node.start();
   } else {
     await node.stop();
     const height = Math.max(0, ...(await network.heights()).map((one) => one ?? 0));
-    const blocks = String(Math.max(1, Math.min(blow.blocks, height - MAX_LAG_BLOCKS)));
+    const blocks = String(Math.max(1, Math.min(fault.blocks, height - MAX_LAG_BLOCKS)));
     const { code, stderr } = await potoroo('rollback', '--home', home, '--blocks', blocks);
-    if (code !== 0) throw new Error(`rollback of ${blocks} blocks on node ${blow.node}: ${stderr}`);
+    if (code !== 0) throw new Error(`rollback of ${blocks} blocks on node ${fault.node}: ${stderr}`);
     await node.start();
   }
 }
 
-/** All nodes are at the head of the chain, and it goes on. */
-async function recovered(network: Localnet): Promise<void> {
+/** Waits until all nodes have caught up and the chain has advanced. */
+async function waitForRecovery(network: Localnet): Promise<void> {
   const before = Math.max(0, ...(await network.heights()).map((height) => height ?? 0));
   const follow = async (): Promise<boolean> => {
     const heights = (await network.heights()).map((height) => height ?? -1);
@@ -89,16 +89,16 @@ async function recovered(network: Localnet): Promise<void> {
   await until('all nodes follow the chain', follow, RECOVERY_ms);
 }
 
-/** What did not hold. */
-async function weather(directory: string, own: TestServer | null): Promise<string[]> {
+/** Runs the test and returns the violated guarantees. */
+async function runCrashTest(directory: string, own: TestServer | null): Promise<string[]> {
   const layout = localnetLayout(directory);
   const status = await prepareNetwork(layout, { validators: NODES, databaseUrl: own?.url, relays: false });
-  const network = new Localnet(layout, status, { script: BIN, note: say });
+  const network = new Localnet(layout, status, { script: BIN, note: report });
   const lastResort = (): void => network.killNow();
   process.once('exit', lastResort);
   try {
     await network.start();
-    await recovered(network);
+    await waitForRecovery(network);
     const records = status.nodes.map(({ home }) => loadConfig(home).signer.record_file);
     const watches = records.map((file) => new SafetyWatch(file, LOOK_ms));
     const load = loadOn(
@@ -107,22 +107,22 @@ async function weather(directory: string, own: TestServer | null): Promise<strin
       Number(flags.load),
     );
     await load.start();
-    for (const [index, blow] of stormPlan(Number(flags.seed), Number(flags.blows), NODES).entries()) {
-      await sleep(blow.after_ms);
-      const { kind, node } = blow;
-      say(`${index + 1}: ${kind} ${node}${kind === 'rollback' ? ` by ${blow.blocks} blocks` : ''}`);
-      // Others must have the blocks that are taken back; all else may come on top of what is still down.
-      if (kind === 'rollback') await recovered(network);
-      await strike(network, own, blow);
+    for (const [index, fault] of stormPlan(Number(flags.seed), Number(flags.blows), NODES).entries()) {
+      await sleep(fault.after_ms);
+      const { kind, node } = fault;
+      report(`${index + 1}: ${kind} ${node}${kind === 'rollback' ? ` by ${fault.blocks} blocks` : ''}`);
+      // Other nodes must have the blocks that are rolled back. The other faults may overlap.
+      if (kind === 'rollback') await waitForRecovery(network);
+      await injectFault(network, own, fault);
     }
-    await recovered(network);
+    await waitForRecovery(network);
     load.halt();
     await until('all that was accepted is committed', () => isSettled(load.figures()), RECOVERY_ms);
     const accepted = load.acceptedHashes();
     const { difference, committed, repeated, height } = await network.verify(0, accepted);
     for (const watch of watches) watch.stop();
     await network.stop();
-    say(`height ${height}, ${accepted.length} transactions accepted`);
+    report(`height ${height}, ${accepted.length} transactions accepted`);
     const checks = await Promise.all(
       status.nodes.map(({ home }) => potoroo('db', 'check', '--home', homeLayout(home).home)),
     );
@@ -139,11 +139,11 @@ async function weather(directory: string, own: TestServer | null): Promise<strin
   }
 }
 
-say(`seed ${flags.seed}`);
+report(`seed ${flags.seed}`);
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-storm-'));
 const own = flags.own ? await testServer(HOSTILE_SETTINGS) : null;
-const broken = await weather(directory, own).finally(() => own?.stop());
-for (const what of broken) say(what);
-say(broken.length === 0 ? 'nothing was lost, and all agree' : `see ${directory}`);
+const broken = await runCrashTest(directory, own).finally(() => own?.stop());
+for (const what of broken) report(what);
+report(broken.length === 0 ? 'passed: no transaction was lost and all chains agree' : `see ${directory}`);
 if (broken.length === 0) rmSync(directory, { recursive: true, force: true });
 process.exit(broken.length === 0 ? 0 : 1);

@@ -1,25 +1,25 @@
 import { type Random, seededRandom } from '../../runtime/random.ts';
 
 interface At {
-  /** From 1. */
+  /** Starts at 1. */
   readonly node: number;
-  /** Since the blow before. */
+  /** Delay after the previous fault. */
   readonly after_ms: number;
 }
 
-/** What happens to a node: its process or its database server is killed, or its last blocks are taken back. */
+/** A fault: the node or its database server is killed, or its latest blocks are rolled back. */
 export type Blow =
   | ({ readonly kind: 'node' } & At)
   | ({ readonly kind: 'server' } & At)
   | ({ readonly kind: 'rollback'; readonly blocks: number } & At);
 
-/** Long enough for a commit to be anywhere, short enough that the next blow meets what the last one left. */
+/** Long enough to hit any phase of a commit, and short enough for faults to overlap. */
 const LONGEST_PAUSE_ms = 1_500;
 const DEEPEST_ROLLBACK_blocks = 20;
-/** Every fifth blow: it takes longest. */
+/** Rollbacks are rarer because they take longest. */
 const ROLLBACK_SHARE = 0.2;
 
-/** The blows of a storm: the same seed gives the same ones. */
+/** The faults of one run. The same seed gives the same faults. */
 export function stormPlan(seed: number, blows: number, nodes: number): Blow[] {
   const random = seededRandom(BigInt(seed));
   return Array.from({ length: blows }, () => blow(random, nodes));
