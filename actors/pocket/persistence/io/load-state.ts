@@ -133,8 +133,8 @@ function requireEqual(header: TipState['header'], tries: StateTries): void {
   const trees = differingTrees(tries.treeHashes, header.stateTreeHashes);
   throw new CodedError(
     'STATE_CORRUPT',
-    `the rows in the database do not give the state of block ${header.height} (${trees.join(', ')} differ): ` +
-      '`potoroo db check` tells up to which block all is sound, and how to go back there.',
+    `The stored state does not match the state hash of block ${header.height} (${trees.join(', ')} differ): ` +
+      '`potoroo db check` finds the last intact block and prints the rollback command.',
     { height: header.height, trees, stored: toHex(header.stateHash), computed: toHex(tries.stateHash) },
   );
 }
