@@ -25,7 +25,11 @@ export function shellBlocks(page: string): string[] {
 export function commandLines(page: string): string[] {
   const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/\\\n\s*/g, '');
   const isManual = page.endsWith('.md');
-  const blocks = isManual ? [...text.matchAll(/^```\w*\n(.*?)^```$/gms)].map(([, block]) => block!) : [text];
+  const blocks = isManual
+    ? [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)].flatMap(([, language, block]) =>
+        language === 'sql' ? [] : block!,
+      )
+    : [text];
   const quoted = isManual ? [...text.matchAll(/`((?:bin\/)?potoroo [^`\n]+)`/g)].map(([, line]) => line!) : [];
   const lines = [...blocks.flatMap((block) => block.split('\n')), ...quoted];
   return lines.flatMap((line) => /(?:^|\s)(?:bin\/)?potoroo (?!-|potoroo )[a-z].*/.exec(line)?.[0].trim() ?? []);

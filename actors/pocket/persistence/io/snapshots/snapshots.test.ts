@@ -10,9 +10,16 @@ import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519.ts';
 import { sha256 } from '../../../../../wasm/hash.ts';
-import { blockHash, decodeBlock, decodeHeader, encodeHeader, type Header } from '../../../chain/blocks/block.ts';
+import {
+  blockHash,
+  bodyRoot,
+  decodeBlock,
+  decodeHeader,
+  encodeHeader,
+  type Header,
+} from '../../../chain/blocks/block.ts';
 import { trustHeader, verifyHeader } from '../../../chain/blocks/light-client.ts';
-import { decodeQc } from '../../../chain/consensus/consensus.ts';
+import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
 import {
   decodeValidatorSet,
   encodeValidatorSet,
@@ -33,6 +40,9 @@ import {
   type SnapshotChunk,
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
+import { evidenceOf } from '../../../chain/transactions/evidence.ts';
+import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
+import { indexEntry } from '../../core/index-entry.ts';
 import { StateTries } from '../../core/tries.ts';
 import type { Tip } from '../../protocol.ts';
 import {
@@ -77,6 +87,13 @@ const staked = (number: number, stakedAmount: bigint): Actor => ({
   punishedHeight: 2n,
   terms: [],
   gateways: [],
+});
+
+/** A vote at height 1 for the block whose hash repeats this byte. Persistence does not check its signature. */
+const commitVote = (byte: number): ConsensusMessage => ({
+  ...{ type: MESSAGE_VOTE, height: 1n, round: 0, step: STEP_COMMIT, blockHash: new Uint8Array(32).fill(byte) },
+  ...{ block: null, justify: null, proof: null, timeout: null },
+  ...{ address: address(99), signature: new Uint8Array(64), networkId: 'test' },
 });
 
 /** What each height brings: payments of every kind of validity, and validators that come and go. */
@@ -222,6 +239,31 @@ describe('snapshots', () => {
     await restore(fresh.actor, third.actor, await made(fresh.actor, 8n), 8n);
     await grow(third.actor, 9n);
     assert.equal(await shown(third.actor), await shown(origin.actor));
+  });
+
+  it('keep evidence that is valid for longer than the transaction window, as a restart does', async () => {
+    let node = await start();
+    const evidence = evidenceTransaction(evidenceOf(commitVote(1), commitVote(2))!, 'test', 1_000n);
+    const { hash, replayKey, validUntilHeight } = indexEntry(evidence);
+    const nobody = new Uint8Array();
+    const receipt = { hash, replayKey, validUntilHeight, code: 0, error: '', signer: nobody, recipient: nobody };
+    const empty = draft(await node.actor.ask.tip({}));
+    const staged = await node.actor.ask.stage({
+      header: encodeHeader({ ...decodeHeader(empty.header), bodyRoot: bodyRoot([evidence]) }),
+      transactions: [evidence],
+      changes: empty.changes,
+      receipts: [{ ...receipt, messageType: 'utility.MessageDoubleSign' }],
+    });
+    await node.actor.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
+    for (let height = 2; height <= 9; height++) await advance(node.actor);
+    const fresh = await start();
+    await restore(node.actor, fresh.actor, await made(node.actor, 8n), 8n);
+    node = await restart(node);
+    for (const { actor } of [node, fresh]) {
+      const { replayed } = await actor.ask.read({ at: null, accounts: [], pools: [], replayKeys: replayKey });
+      assert.deepEqual(replayed.map(toHex), [toHex(replayKey)]);
+      await actor.stop();
+    }
   });
 
   it('are taken over by a node with some blocks and a journal, and what it cannot know it says it does not have', async () => {
