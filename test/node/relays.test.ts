@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { choosePortsBeside } from '../../cli/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../config/home.ts';
 import { potoroo } from '../support/command.ts';
@@ -10,6 +14,13 @@ import { LocalNetwork } from '../support/local-network.ts';
 
 /** Sessions have ten blocks, and are settled some twenty later. */
 const SESSION = 10;
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** The shell block of a page in docs/relays that sets up and starts a servicer or a gateway. */
+function readRecipe(page: string): string {
+  const blocks = readFileSync(join(ROOT, 'docs', 'relays', page), 'utf8').split('```');
+  return blocks.find((block) => block.startsWith('sh\nmkdir '))!.slice('sh\n'.length);
+}
 
 describe('relays on a real chain', () => {
   let folder: string;
@@ -70,5 +81,37 @@ describe('relays on a real chain', () => {
     assert.match(earned.stdout, / paid .*settled: \d+ relays/s);
     const refused = await potoroo('session', 'show', wanted, '0001', '--node', rpc_url);
     assert.match(refused.stderr, /^error SESSION_APPLICATION_UNKNOWN/);
+  });
+
+  it('are served by a servicer and a gateway that are set up as the manual says', async (t) => {
+    const { rpc_url } = network.node(1);
+    const accounts = join(network.directory, 'accounts');
+    const [servicerPort, gatewayPort] = await choosePortsBeside([], 2);
+    const shells = ['serve.md', 'gateway.md'].map((page, i) => {
+      const script = readRecipe(page)
+        .replaceAll(/\b8900\b/g, `${servicerPort}`)
+        .replaceAll(/\b8800\b/g, `${gatewayPort}`)
+        .replace(/^potoroo \w+ start/m, 'exec $&');
+      const variables = { NODE: rpc_url, BACKEND: rpc_url, ACCOUNT: join(accounts, readdirSync(accounts)[i]!) };
+      const env = { ...process.env, ...variables, HOME: folder, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
+      const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
+      const shell = { child, stderr: '' };
+      child.stderr.on('data', (chunk) => (shell.stderr += chunk));
+      const exited = once(child, 'exit');
+      t.after(async () => {
+        child.kill();
+        await exited;
+      });
+      return shell;
+    });
+    const url = `http://127.0.0.1:${gatewayPort}/v1/0021/v1/query/height`;
+    const isServed = () =>
+      fetch(url).then(
+        async (response) => /"height"/.test(await response.text()),
+        () => false,
+      );
+    const findExited = () => shells.find(({ child }) => child.exitCode !== null);
+    await network.until('a relay through the new gateway', async () => findExited() !== undefined || isServed());
+    assert.equal(findExited()?.stderr, undefined);
   });
 });
