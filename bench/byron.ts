@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { decodeBlock } from '../actors/byron/chain/block.ts';
-import { cutBlocks } from '../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../actors/byron/chain/block-run.ts';
 import { readGenesis } from '../actors/byron/chain/genesis.ts';
 import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';
 import { startPeer } from './byron/gouroboros.ts';
 import { ACCOUNTS, type ChainFiles, makeChain } from './byron/made-chain.ts';
 import { goProgram } from './go-program.ts';
-import { inWords, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** Main blocks of the main network in its first epoch. */
 const EPOCH_blocks = 21_591;
@@ -61,7 +61,7 @@ function files(name: string, { genesis, blocks }: ChainFiles): [genesis: string,
 async function measure(name: string | undefined, genesisFile: string, blocksFile: string): Promise<Row> {
   const genesis = readGenesis(readFileSync(genesisFile, 'utf8'));
   const chain = name ?? (genesis.addressMagic === undefined ? 'the main network' : `network ${genesis.magic}`);
-  const [first, ...blocks] = cutBlocks(new Uint8Array(readFileSync(blocksFile)), true);
+  const [first, ...blocks] = splitBlocks(new Uint8Array(readFileSync(blocksFile)), true);
   const own = (apply: (ledger: Ledger) => void) => async (): Promise<number> => {
     const ledger = new Ledger(genesis);
     replay(ledger, [first as Uint8Array]);
@@ -114,7 +114,7 @@ try {
   const legend = 'The figures in brackets are the speedup over gouroboros.\n\n';
   const text = `# Byron
 
-\`npm run bench -- byron\` on ${inWords(began)}; ${today()}.
+\`npm run bench -- byron\` on ${describeMachine(began)}; ${today()}.
 
 ${tableOf(rows)}
 ${peer === null ? '' : legend}After validating ${objects} objects of a network with ${ACCOUNTS} accounts, the process uses ${memory_mb} MB of memory.

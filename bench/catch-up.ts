@@ -8,7 +8,7 @@ import * as z from 'zod';
 import type { NodeConfig } from '../config/schema.ts';
 import { InProcessNetwork } from '../test/support/in-process-network.ts';
 import { parseExposition } from './exposition.ts';
-import { inWords, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** Blocks as quickly as they are decided. */
 const GENESIS = { block_interval_ms: 20, empty_block_interval_ms: 20 };
@@ -116,7 +116,7 @@ function markdown({ machine: m, snapshot, ...result }: Result): string {
   const { date, command, missed_blocks, seconds, blocks_per_second, served } = result;
   return `# Catching up, ${date}
 
-\`${command}\` on ${inWords(m)}. All four nodes and their databases share this machine. Three of them keep producing blocks.
+\`${command}\` on ${describeMachine(m)}. All four nodes and their databases share this machine. Three of them keep producing blocks.
 
 | measurement | value |
 | --- | --- |

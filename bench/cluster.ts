@@ -9,11 +9,11 @@ import { parseArgs } from 'node:util';
 import { type LocalnetStatus, localnetLayout } from '../cli/localnet/files.ts';
 import { prepareNetwork } from '../cli/localnet/network.ts';
 import { catchUp } from './cluster/catch-up.ts';
-import { type Load, underLoad, WARM_UP_s } from './cluster/loaded.ts';
-import { type Accounts, accountsOf, signedPayments } from './cluster/payments.ts';
-import { profileOf, type Row, sharesOf, tableOf } from './cluster/table.ts';
+import { type Load, measureUnderLoad, WARM_UP_s } from './cluster/loaded.ts';
+import { type Accounts, accountsOf, signTransfers } from './cluster/payments.ts';
+import { computeCpuShares, formatProfile, formatTable, type Row } from './cluster/table.ts';
 import { cometBft, potoroo, type System } from './cluster/validator.ts';
-import { inWords, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** So many payments a second are signed in advance for a load without a rate: more than are committed. */
 const MOST = 4_000;
@@ -81,16 +81,16 @@ async function measure(measurement: string): Promise<void> {
   const load = LOADS[measurement];
   await withGenesis(load === undefined ? QUICK : {}, async (network, accounts) => {
     const perSecond = load?.rate === 'max' ? MOST : 2 * (load?.rate ?? 0);
-    const payments = await signedPayments(accounts, perSecond * (WARM_UP_s + seconds));
+    const payments = await signTransfers(accounts, perSecond * (WARM_UP_s + seconds));
     for (const [system, validatorsOf] of measured) {
       const validators = validatorsOf(network);
       try {
         const figures = load
-          ? await underLoad(validators, load, { accounts, payments, seconds })
+          ? await measureUnderLoad(validators, load, { accounts, payments, seconds })
           : await catchUp(validators, accounts, Number(flags.blocks));
         const row = { measurement, system, ...figures };
         rows.push(row);
-        process.stderr.write(`${tableOf([row])}${flags.profile ? profileOf(row) : ''}\n`);
+        process.stderr.write(`${formatTable([row])}${flags.profile ? formatProfile(row) : ''}\n`);
       } finally {
         await Promise.all(validators.map((validator) => validator.stop()));
       }
@@ -103,12 +103,12 @@ const rows: Row[] = [];
 for (const measurement of wanted) await measure(measurement);
 const text = `# Cluster
 
-Four validators on one machine: ${inWords(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_s} s of warm-up.
+Four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_s} s of warm-up.
 
-${tableOf(rows)}
+${formatTable(rows)}
 The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.
 
-${sharesOf(rows.filter(({ system }) => system === 'Potoroo'))}`;
+${computeCpuShares(rows.filter(({ system }) => system === 'Potoroo'))}`;
 // A part is for who works on it; the result is of one whole run.
 if (wanted.length === EVERYTHING.length && measured.size === 2)
   writeResult(flags.out, 'cluster', { date: today(), machine: began, rows }, text);

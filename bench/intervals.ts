@@ -15,7 +15,7 @@ export interface Intervals {
 }
 
 /** Looks at a network for a while, by the times in its blocks. */
-export async function observe(network: LocalNetwork, seconds: number): Promise<Intervals> {
+export async function measureBlockIntervals(network: LocalNetwork, seconds: number): Promise<Intervals> {
   const first = await network.height(1);
   await sleep(seconds * 1_000);
   const last = await network.height(1);
@@ -36,6 +36,6 @@ export async function observe(network: LocalNetwork, seconds: number): Promise<I
 }
 
 /** Cells of a table: blocks, transactions, p50, p99, max. */
-export function cells({ blocks, transactions, p50_ms, p99_ms, max_ms }: Intervals): string {
+export function formatIntervalCells({ blocks, transactions, p50_ms, p99_ms, max_ms }: Intervals): string {
   return [blocks, transactions, p50_ms, p99_ms, max_ms].join(' | ');
 }

@@ -15,7 +15,7 @@ import { percentile } from '../cli/localnet/report.ts';
 import { seededRandom } from '../runtime/random.ts';
 import { modelKeys, rulesWith } from '../test/simulation/keys.ts';
 import { World } from '../test/simulation/world.ts';
-import { inWords, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** Blocks after which code is compiled. */
 const WARM_UP = 10;
@@ -147,7 +147,7 @@ function markdown({ date, machine: host, rows }: Result): string {
   const lines = rows.map((row) => `| ${Object.values(row).join(' | ')} |`);
   return `# Consensus journal, ${date}
 
-Simulated networks on ${inWords(host)}.
+Simulated networks on ${describeMachine(host)}.
 
 One validator writes its journal to a real file. The blocks are empty, so the journal holds only messages and certificates. Times are
 CPU time including system calls. The time per block is everything that the journal adds to the consensus thread.

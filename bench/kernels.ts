@@ -8,7 +8,7 @@ import { installPeers } from './kernels/peers.ts';
 import { relayRows } from './kernels/relay.ts';
 import type { Row } from './kernels/row.ts';
 import { sha256Rows } from './kernels/sha256.ts';
-import { markdown } from './kernels/table.ts';
+import { formatKernelReport } from './kernels/table.ts';
 import { trieRows } from './kernels/trie.ts';
 import { machine, RESULTS, today, writeResult } from './measure.ts';
 
@@ -41,8 +41,8 @@ if (flags.json !== undefined) {
   writeFileSync(flags.json, `${JSON.stringify(result, null, 2)}\n`);
 }
 if (flags.filter === '') {
-  writeResult(flags.out, name, result, markdown(result));
+  writeResult(flags.out, name, result, formatKernelReport(result));
   writeFileSync(join(flags.out, `${name}.svg`), ratioChart(result.rows));
 } else {
-  process.stdout.write(markdown(result));
+  process.stdout.write(formatKernelReport(result));
 }

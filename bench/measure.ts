@@ -33,7 +33,7 @@ export function machine(): Machine {
   };
 }
 
-export function inWords({ cores, cpu, memory_gb, system, node, load_before }: Machine): string {
+export function describeMachine({ cores, cpu, memory_gb, system, node, load_before }: Machine): string {
   return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node} (load average before: ${load_before})`;
 }
 
@@ -53,7 +53,9 @@ export async function withNetwork<T>(
 }
 
 /** What `localnet --json` said at its end, and its exit code. */
-export async function reportOf(network: LocalNetwork): Promise<{ code: number; report: Record<string, unknown> }> {
+export async function readLocalnetReport(
+  network: LocalNetwork,
+): Promise<{ code: number; report: Record<string, unknown> }> {
   const code = (await network.exit) ?? 1;
   const line = network.stdout.trim().split('\n').at(-1) ?? '';
   if (line === '') throw new Error(`the local network ended with ${code} and without a report:\n${network.output}`);

@@ -20,12 +20,12 @@ import {
 import { percentile } from '../cli/localnet/report.ts';
 import { homeLayout } from '../config/home.ts';
 import { createKey } from '../config/keystore.ts';
-import { HttpOrigin } from '../http/origin.ts';
+import { HttpClient } from '../http/origin.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';
 import { sha256 } from '../wasm/hash.ts';
 import { parseExposition } from './exposition.ts';
-import { inWords, machine, RESULTS, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, writeResult } from './measure.ts';
 import { ProcessTable } from './processes.ts';
 
 const { values: flags } = parseArgs({
@@ -94,7 +94,7 @@ function addressIn(file: string): string | undefined {
 
 /** @returns how long each request took, ms, and all of them together, s */
 async function load(url: string, path: string, bodies: readonly Uint8Array[], check: (body: Uint8Array) => void) {
-  const origin = new HttpOrigin(url, { connections: AT_ONCE, maxBytes: 2 ** 24 });
+  const origin = new HttpClient(url, { connections: AT_ONCE, maxBytes: 2 ** 24 });
   const took: number[] = [];
   let next = 0;
   const client = async (): Promise<void> => {
@@ -185,7 +185,7 @@ try {
   );
   const text = `# Relays
 
-\`npm run bench -- relays\` on ${inWords(on)}
+\`npm run bench -- relays\` on ${describeMachine(on)}
 
 |     | CPU time per request, µs | requests/s per core | requests/s measured | p50, ms | p99, ms |
 | --- | ------------------------- | ------------------------- | -------------------- | ------- | ------- |

@@ -4,12 +4,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { findActor, untilServing } from '../cli/actor/serving.ts';
+import { findActor, waitUntilRunning } from '../cli/actor/serving.ts';
 import { AdminClient } from '../cli/admin.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { FAULTS, type Fault } from '../runtime/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { inWords, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
 /** Code is compiled and the mesh is complete. */
 const WARM_UP_ms = 10_000;
@@ -49,7 +49,7 @@ async function die(network: LocalNetwork, actor: string, node: number, by: Fault
   const admin = new AdminClient(network.node(node).home);
   const { incarnation: after } = findActor(await admin.status(), actor);
   await admin.kill(actor, by);
-  const { recovery_ms } = await untilServing(admin, actor, { after, limit_ms: LIMIT_ms });
+  const { recovery_ms } = await waitUntilRunning(admin, actor, { after, limit_ms: LIMIT_ms });
   if (recovery_ms === null) throw new Error(`the supervisor of node ${node} does not know how long ${actor} was away`);
   await network.until('all actors serve', async () => (await admin.status()).every(({ up }) => up));
   await sleep(PAUSE_ms);
@@ -109,7 +109,7 @@ function markdown({ date, machine, command, height, actors, deaths }: Result): s
   );
   return `# Restarts, ${date}
 
-\`${command}\` on ${inWords(machine)}. All nodes, their databases and the load driver share this machine.
+\`${command}\` on ${describeMachine(machine)}. All nodes, their databases and the load driver share this machine.
 
 The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${ways}.
 One actor crashes at a time, on each node in turn. The chain ended at height ${height}. Restarting persistence also restarts utility,

@@ -8,11 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { seedsIn } from '../test/support/account-seeds.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { cells, observe } from './intervals.ts';
-import { inWords, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
+import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 import { Flood } from './siege/flood.ts';
-import { Silence } from './siege/silence.ts';
-import { Spender } from './siege/spender.ts';
+import { IdleConnections } from './siege/silence.ts';
+import { DoubleSpender } from './siege/spender.ts';
 import { pss_mb } from './soak/holdings.ts';
 
 const WARM_UP_ms = 20_000;
@@ -45,14 +45,14 @@ async function besieged(network: LocalNetwork) {
   const node = network.node(1);
   const { network_id: networkId } = network.status;
   const [one, other] = seedsIn(join(network.directory, 'accounts'));
-  const silence = new Silence(Number(flags.silent), [node.ports.p2p, node.ports.rpc]);
+  const silence = new IdleConnections(Number(flags.silent), [node.ports.p2p, node.ports.rpc]);
   const flood = new Flood({ address: node.p2p_address, networkId, rate: Number(flags.messages) });
   const urls = [node.rpc_url, network.node(2).rpc_url] as const;
-  const spender = new Spender({ networkId, urls, besieged: node.address, seeds: [one!, other!] });
+  const spender = new DoubleSpender({ networkId, urls, besieged: node.address, seeds: [one!, other!] });
   const looks = Array.from({ length: LOOKS }, (_, n) =>
     sleep((seconds * 1_000 * (n + 1)) / LOOKS).then(() => memory(network)),
   );
-  const intervals = await observe(network, seconds);
+  const intervals = await measureBlockIntervals(network, seconds);
   const memory_mb = await Promise.all(looks);
   silence.end();
   await Promise.all([flood.end(), spender.end()]);
@@ -63,21 +63,21 @@ async function besieged(network: LocalNetwork) {
 await withNetwork(['--load', flags.load], async (network) => {
   await network.allRunning();
   await sleep(WARM_UP_ms);
-  const before = await observe(network, seconds);
+  const before = await measureBlockIntervals(network, seconds);
   const before_mb = memory(network);
   const siege = await besieged(network);
   const memories = [before_mb, ...siege.memory_mb];
   const result = { date: today(), machine: machine(), before, before_mb, siege };
   const text = `# Siege, ${result.date}
 
-\`potoroo localnet --load ${flags.load}\` on ${inWords(result.machine)}. The nodes, the load generator and the flood share this machine.
+\`potoroo localnet --load ${flags.load}\` on ${describeMachine(result.machine)}. The nodes, the load generator and the flood share this machine.
 One validator receives ${flags.silent} idle connections, ${flags.messages} invalid messages per second from a peer that reconnects when it is
 disconnected, and transfers from a double-spending client. The table shows block intervals in ms, over windows of ${seconds} s.
 
 |  | blocks | transactions | p50 | p99 | max |
 | --- | --- | --- | --- | --- | --- |
-| before | ${cells(before)} |
-| besieged | ${cells(siege.intervals)} |
+| before | ${formatIntervalCells(before)} |
+| besieged | ${formatIntervalCells(siege.intervals)} |
 
 | memory, MB | before | ${siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / LOOKS} s`).join(' | ')} |
 | --- | --- |${' --- |'.repeat(LOOKS)}

@@ -19,7 +19,7 @@ const MAX_CORRELATION = 0.99;
  * others of their group only. The standard error is widened by what neighbouring residuals have in common (lag 1), because
  * samples that follow each other closely are not independent. Null where there are too few points to tell.
  */
-export function commonSlope(groups: readonly (readonly Point[])[]): Slope | null {
+export function fitCommonSlope(groups: readonly (readonly Point[])[]): Slope | null {
   const used = groups.filter((group) => group.length > 1);
   const centred = used.flatMap((group) => {
     const [x, y] = [mean(group.map((point) => point.x)), mean(group.map((point) => point.y))];
@@ -35,8 +35,8 @@ export function commonSlope(groups: readonly (readonly Point[])[]): Slope | null
   return { slope, error, points: centred.length };
 }
 
-export function slopeOf(points: readonly Point[]): Slope | null {
-  return commonSlope([points]);
+export function fitSlope(points: readonly Point[]): Slope | null {
+  return fitCommonSlope([points]);
 }
 
 /** How much wider the error is than that of as many independent residuals. */

@@ -7,11 +7,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { machine, RESULTS, reportOf, today, withNetwork, writeResult } from './measure.ts';
+import { machine, RESULTS, readLocalnetReport, today, withNetwork, writeResult } from './measure.ts';
 import { memoryChart } from './soak/chart.ts';
-import { markdown, type SoakResult } from './soak/markdown.ts';
+import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
 import { type Sample, takeSample } from './soak/sample.ts';
-import { summaryOf } from './soak/summary.ts';
+import { summarize } from './soak/summary.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -56,12 +56,12 @@ async function watch(network: LocalNetwork, file: string): Promise<void> {
 function conclude(file: string, report: SoakResult['report']): void {
   const lines = readFileSync(file, 'utf8').trim().split('\n');
   const samples = lines.map((line) => JSON.parse(line) as Sample);
-  const summary = summaryOf(samples, storm_per_minute);
+  const summary = summarize(samples, storm_per_minute);
   const result = { date: today(), machine: machine(), command, every_s, storm_per_minute, report, summary };
   const name = 'soak';
   mkdirSync(flags.out, { recursive: true });
   writeFileSync(join(flags.out, `${name}.svg`), memoryChart(samples));
-  writeResult(flags.out, name, result, markdown(result, `${name}.svg`));
+  writeResult(flags.out, name, result, formatSoakReport(result, `${name}.svg`));
 }
 
 /** What the network reported at the end of the run whose samples these are; null where it was cut off. */
@@ -79,7 +79,7 @@ async function soak(): Promise<number> {
     // Ended before its time, it still says what it has seen.
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => network.end());
     await watch(network, file);
-    const outcome = await reportOf(network).catch((error) => {
+    const outcome = await readLocalnetReport(network).catch((error) => {
       process.stderr.write(`${error}\n`);
       return { code: 1, report: null };
     });

@@ -7,9 +7,9 @@ import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
-import { sumOf } from '../cli/localnet/observe.ts';
-import { cells, observe } from './intervals.ts';
-import { inWords, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { sumMetric } from '../cli/localnet/observe.ts';
+import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
+import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
 const WARM_UP_ms = 15_000;
 /** Everything that there is. */
@@ -61,15 +61,15 @@ class Crowd {
 await withNetwork(['--validators', flags.validators, '--load', flags.load], async (network) => {
   await network.allRunning();
   await sleep(WARM_UP_ms);
-  const without = await observe(network, Number(flags.seconds));
+  const without = await measureBlockIntervals(network, Number(flags.seconds));
   const crowd = new Crowd();
   const [clients, slow] = [Number(flags.clients), Number(flags.slow)];
   const node = network.node(1);
   for (let number = 0; number < clients; number++) await crowd.join(node.rpc_url, number < slow);
-  const among = await observe(network, Number(flags.seconds));
+  const among = await measureBlockIntervals(network, Number(flags.seconds));
   const metrics = await (await fetch(`${node.metrics_url}/metrics`)).text();
   const ended = metrics.split('\n').filter((line) => /subscribers_ended_total.*TOO_SLOW/.test(line));
-  const cut = sumOf(ended.join('\n'), 'potoroo_rpc_subscribers_ended_total');
+  const cut = sumMetric(ended.join('\n'), 'potoroo_rpc_subscribers_ended_total');
   crowd.leave();
   const result = { date: today(), machine: machine(), without, among, clients, slow, cut, lost: crowd.lost };
   writeResult(
@@ -78,14 +78,14 @@ await withNetwork(['--validators', flags.validators, '--load', flags.load], asyn
     result,
     `# Subscribers, ${result.date}
 
-\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${inWords(result.machine)}. The nodes, the load generator and the clients share this machine.
+\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${describeMachine(result.machine)}. The nodes, the load generator and the clients share this machine.
 ${clients} clients subscribe to all events of one validator over WebSocket, and ${slow} of them read only ${SLOW_BYTES} bytes per second. The
 table shows block intervals in ms, over windows of ${flags.seconds} s.
 
 | subscribers | blocks | transactions | p50 | p99 | max |
 | --- | --- | --- | --- | --- | --- |
-| none | ${cells(without)} |
-| ${clients} | ${cells(among)} |
+| none | ${formatIntervalCells(without)} |
+| ${clients} | ${formatIntervalCells(among)} |
 
 Disconnected with \`SUBSCRIBER_TOO_SLOW\`: ${cut}. Other disconnects: ${crowd.lost}. Events delivered: ${crowd.events}.
 `,

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { parseAmount } from '../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { addressIn } from './places.ts';
+import { parseAddressArgument } from './places.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 
 export function accountCommand(): Command {
@@ -29,7 +29,7 @@ Examples:
 }
 
 async function send(from: string, to: string, amount: string, flags: SubmitFlags): Promise<void> {
-  const recipient = addressIn(to);
+  const recipient = parseAddressArgument(to);
   const uPOKT = parseAmount(amount);
   await submitMessage(from, flags, (key) => ({
     message: { type: 'utility.MessageSend', from: Buffer.from(key.address, 'hex'), to: recipient, amount: uPOKT },

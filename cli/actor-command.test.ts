@@ -9,8 +9,8 @@ import { type HomeLayout, homeLayout } from '../config/home.ts';
 import type { ActorStatus, Fault } from '../runtime/child-spec.ts';
 import type { CrashReport } from '../runtime/crash-report.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { type Administered, serveAdmin } from './admin.ts';
-import type { OrderServer } from './order-socket.ts';
+import { type AdminTarget, serveAdmin } from './admin.ts';
+import type { ControlServer } from './order-socket.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 
@@ -57,7 +57,7 @@ const ALIVE: ActorStatus = {
 };
 
 /** Stands in for a supervisor: what is killed is back after a moment, in its next incarnation. */
-class StandIn implements Administered {
+class StandIn implements AdminTarget {
   readonly orders: string[] = [];
   #actors: ActorStatus[] = [
     ALIVE,
@@ -102,7 +102,7 @@ class StandIn implements Administered {
 
 describe('potoroo actor, on a running node', () => {
   const node = new StandIn();
-  let server: OrderServer;
+  let server: ControlServer;
   let home: string;
   before(async () => {
     const layout = makeHome('running');

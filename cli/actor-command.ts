@@ -1,16 +1,16 @@
 import { Command, Option } from 'commander';
 import { FAULTS, type Fault } from '../runtime/child-spec.ts';
 import { deadLettersCommand, reportCommand } from './actor/record-commands.ts';
-import { findActor, untilServing } from './actor/serving.ts';
-import { answerOf, duration, listLines, treeLines } from './actor/status-lines.ts';
+import { findActor, waitUntilRunning } from './actor/serving.ts';
+import { formatActorList, formatActorTree, formatDuration, toActorJson } from './actor/status-lines.ts';
 import { AdminClient } from './admin.ts';
-import { homeOf, type PlaceFlags, withNode } from './places.ts';
+import { resolveHome, type TargetFlags, withNode } from './places.ts';
 import { print, printJson } from './terminal.ts';
 
 /** The slowest recovery: a group that rests, or a state trie that is built anew. */
 const SERVING_LIMIT_ms = 120_000;
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 interface KillFlags extends Flags {
@@ -37,8 +37,8 @@ function listCommand(): Command {
     .addHelpText('after', '\nExamples:\n  $ potoroo actor list --node 1\n  $ potoroo actor list --home ./node --json\n')
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
-      if (flags.json) printJson(actors.map(answerOf));
-      else for (const line of listLines(actors)) print(line);
+      if (flags.json) printJson(actors.map(toActorJson));
+      else for (const line of formatActorList(actors)) print(line);
     });
 }
 
@@ -50,7 +50,7 @@ function treeCommand(): Command {
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
       if (flags.json) printJson(actors.map(({ name, group, dependents }) => ({ name, group, dependents })));
-      else for (const line of treeLines(actors)) print(line);
+      else for (const line of formatActorTree(actors)) print(line);
     });
 }
 
@@ -86,15 +86,15 @@ async function kill(name: string, flags: KillFlags): Promise<void> {
     else print(`${name}, incarnation ${before}: sent ${flags.by}. Use --wait to wait for the restart`);
     return;
   }
-  const actor = await untilServing(admin, name, { after: before, limit_ms: SERVING_LIMIT_ms });
+  const actor = await waitUntilRunning(admin, name, { after: before, limit_ms: SERVING_LIMIT_ms });
   const after_ms = Math.round(performance.now() - ordered_ms);
   const { incarnation, recovery_ms, lastDeath } = actor;
   if (flags.json) {
     printJson({ actor: name, by: flags.by, incarnation, after_ms, recovery_ms, code: lastDeath?.code ?? null });
   } else {
     print(`${name} died by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
-    const since = recovery_ms === null ? '' : `, ${duration(recovery_ms)} after its death`;
-    print(`incarnation ${incarnation} is running ${duration(after_ms)} after the command${since}`);
+    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after its death`;
+    print(`incarnation ${incarnation} is running ${formatDuration(after_ms)} after the command${since}`);
   }
 }
 
@@ -114,5 +114,5 @@ function restartCommand(): Command {
 }
 
 function client(flags: Flags): AdminClient {
-  return new AdminClient(homeOf(flags).home);
+  return new AdminClient(resolveHome(flags).home);
 }

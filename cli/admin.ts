@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { homeLayout } from '../config/home.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../runtime/child-spec.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { giveOrderTo, type OrderServer, serveOrders } from './order-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from './order-socket.ts';
 
 /** Status and faults are answered at once, unless the main thread is very busy. */
 const ANSWER_TIMEOUT_ms = 15_000;
@@ -49,7 +49,7 @@ const statusSchema: z.ZodType<ActorStatus> = z.object({
 const statusesSchema = z.array(statusSchema);
 
 /** What the orders act on: a running node. */
-export interface Administered {
+export interface AdminTarget {
   /** In start order. */
   status(): ActorStatus[];
   /** Resolves when it is ordered, not when the actor is back. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
@@ -59,12 +59,12 @@ export interface Administered {
 }
 
 /** Lets `potoroo actor` look at the actors of a running node, kill and restart them. */
-export function serveAdmin(wanted: string, node: Administered): Promise<OrderServer> {
+export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
   const obey = async (order: AdminOrder): Promise<unknown> => {
     if (order.action === 'status') return node.status();
     return order.action === 'kill' ? node.kill(order.actor, order.by) : node.restart(order.actor);
   };
-  return serveOrders({ wanted, schema: orderSchema, obey });
+  return serveControlSocket({ wanted, schema: orderSchema, obey });
 }
 
 /** The node that runs on a home, from another process. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
@@ -96,7 +96,7 @@ export class AdminClient {
   }
 
   #give(order: AdminOrder, timeout_ms: number): Promise<unknown> {
-    return giveOrderTo(socketOf(this.#home), order, { timeout_ms, absent: () => notRunning(this.#home) });
+    return sendControlRequest(socketOf(this.#home), order, { timeout_ms, absent: () => notRunning(this.#home) });
   }
 }
 

@@ -58,7 +58,7 @@ export function isTransient(error: unknown): boolean {
 
 async function findTransaction(client: NodeClient, hash: string): Promise<Committed | null> {
   try {
-    return await client.ask('/v1/query/tx', { hash }, txSchema);
+    return await client.requestJson('/v1/query/tx', { hash }, txSchema);
   } catch (error) {
     if (hasCode(error, 'TX_NOT_FOUND')) return null;
     throw error;

@@ -5,9 +5,9 @@ import { replay } from '../actors/byron/ledger/core/replay.ts';
 import { loadState, saveState } from '../actors/byron/ledger/core/saved-state.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import { readParsed } from '../runtime/input/file.ts';
-import { writeWhole } from '../runtime/whole-file.ts';
+import { writeFileAtomically } from '../runtime/whole-file.ts';
 import { toHex } from '../wasm/bytes.ts';
-import { blocksOf } from './byron/block-files.ts';
+import { readBlockFile } from './byron/block-files.ts';
 import { followCommand } from './byron/follow-command.ts';
 import { localnetCommand } from './byron/localnet-command.ts';
 import { startCommand } from './byron/start-command.ts';
@@ -66,9 +66,9 @@ function validate(files: string[], { genesis: genesisFile, from, save, json }: F
     const ledger = state ? new Ledger(genesis, state) : new Ledger(genesis);
     const start_ms = performance.now();
     let objects = 0;
-    for (const file of files) objects = replay(ledger, blocksOf(file), objects);
+    for (const file of files) objects = replay(ledger, readBlockFile(file), objects);
     const time_ms = performance.now() - start_ms;
-    if (save !== undefined) writeWhole(save, saveState(ledger));
+    if (save !== undefined) writeFileAtomically(save, saveState(ledger));
     show({ objects, ...factsOf(ledger), time_ms: Math.round(time_ms) }, json);
   } catch (error) {
     const { code, message, data } = toErrorRecord(error);

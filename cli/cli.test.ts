@@ -11,7 +11,7 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { hasCode } from '../runtime/errors.ts';
 import { identityOf } from '../runtime/process-identity.ts';
-import { takeLock } from './lock.ts';
+import { acquireLock } from './lock.ts';
 import { NodeClient } from './node-client.ts';
 import { program } from './program.ts';
 import { StopSignals } from './signals.ts';
@@ -120,7 +120,7 @@ describe('a lock', () => {
     // The parent of this test lives as long as the test.
     writeFileSync(path, JSON.stringify(identityOf(process.ppid)));
     assert.throws(
-      () => takeLock(path, 'the thing'),
+      () => acquireLock(path, 'the thing'),
       (error) => hasCode(error, 'HOME_IN_USE') && String(error).includes(String(process.ppid)),
     );
   });
@@ -174,6 +174,8 @@ describe('a node client', () => {
     for (const [path, code] of Object.entries({ ...expected, '/strange': 'NODE_ANSWER', '/text': 'NODE_ANSWER' })) {
       await assert.rejects(client.getJson(path), (error) => hasCode(error, code), path);
     }
-    await assert.rejects(client.ask('/x', {}, z.object({ b: z.int() })), (error) => hasCode(error, 'NODE_ANSWER'));
+    await assert.rejects(client.requestJson('/x', {}, z.object({ b: z.int() })), (error) =>
+      hasCode(error, 'NODE_ANSWER'),
+    );
   });
 });

@@ -4,7 +4,7 @@ import { printable } from '../runtime/printable.ts';
  * Formats a table. Text is left-aligned, numbers are right-aligned, and two spaces separate columns.
  * @param words indices of the text columns
  */
-export function columnLines(cells: readonly (readonly string[])[], words: readonly number[]): string[] {
+export function formatColumns(cells: readonly (readonly string[])[], words: readonly number[]): string[] {
   // Escaped before they are measured, so that the columns stay aligned.
   const rows = cells.map((row) => row.map(printable));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));

@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import type { ChainReport } from '../actors/pocket/persistence/io/repair/check-chain.ts';
-import { type PlaceFlags, withNode } from './places.ts';
-import { EXIT_FAILED, fromHere, note, print, printJson, thisProgram } from './terminal.ts';
+import { type TargetFlags, withNode } from './places.ts';
+import { displayPath, EXIT_FAILED, note, print, printJson, programName } from './terminal.ts';
 
 /** Interval between progress lines. */
 const PROGRESS_ms = 3_000;
 /** Reading years of blocks takes hours. */
 const LIMIT_ms = 24 * 3_600_000;
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 
@@ -47,7 +47,7 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
           (tx) => checkChain(tx, progress()),
           LIMIT_ms,
         );
-        const advice = adviceFor(report, fromHere(layout.home));
+        const advice = adviceFor(report, displayPath(layout.home));
         const { height, stateFrom, transactions, soundTo, faults } = report;
         if (json) {
           const sound = faults.length === 0;
@@ -92,6 +92,6 @@ function adviceFor({ height, stateFrom, soundTo, faults }: ChainReport, home: st
   return [
     disk,
     `The chain is intact up to height ${soundTo}. Stop the node and roll back; it will sync the later blocks again:`,
-    `  ${thisProgram()} rollback --home ${home} --blocks ${blocks}`,
+    `  ${programName()} rollback --home ${home} --blocks ${blocks}`,
   ];
 }

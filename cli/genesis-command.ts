@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { Command } from 'commander';
-import { plainHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../actors/pocket/chain/state/genesis.ts';
-import { parseGenesisOf } from '../config/genesis-file.ts';
+import { parseGenesisFile } from '../config/genesis-file.ts';
 import { hasCode } from '../runtime/errors.ts';
-import { genesisValidator, hashOf } from './init/genesis.ts';
+import { genesisValidator, hashGenesisText } from './init/genesis.ts';
 import { NETWORK_PARAMS, RECOMMENDED_STAKE } from './init/network-params.ts';
 import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
@@ -59,14 +59,14 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
     }),
     validators: validator.map((text) => {
       const [, key = '', serviceUrl] = /^([^@]+)@(.+)$/.exec(text) ?? [];
-      if (!/^[0-9a-f]{64}$/.test(plainHex(key)) || serviceUrl === undefined) {
+      if (!/^[0-9a-f]{64}$/.test(normalizeHex(key)) || serviceUrl === undefined) {
         throw usageError(`--validator must be a public key of 64 hex digits, @ and host:port, not "${text}"`);
       }
-      return genesisValidator(plainHex(key), serviceUrl, stake);
+      return genesisValidator(normalizeHex(key), serviceUrl, stake);
     }),
   };
   // Parsing validates the entries, and serializing writes out every default.
-  const genesis = parseGenesisOf(JSON.stringify(entries), file);
+  const genesis = parseGenesisFile(JSON.stringify(entries), file);
   const text = genesisJson(genesis);
   try {
     writeFileSync(file, text, { flag: 'wx' });
@@ -77,7 +77,7 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
   }
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
-  const made = { file, genesis_sha256: hashOf(text) };
+  const made = { file, genesis_sha256: hashGenesisText(text) };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
 }

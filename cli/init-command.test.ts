@@ -11,7 +11,7 @@ import { testGenesis, testValidators } from '../actors/pocket/chain/testing.ts';
 import { readGenesis } from '../config/genesis-file.ts';
 import { loadConfig } from '../config/load.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
-import { dialable, multiaddrOf } from './init/peers.ts';
+import { filterDialable, parsePeerAddress } from './init/peers.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 
@@ -106,9 +106,9 @@ describe('potoroo init', () => {
 
 describe('the address of a node', () => {
   it('is written as people do', () => {
-    assert.equal(multiaddrOf('203.0.113.7:42069'), '/ip4/203.0.113.7/tcp/42069');
-    assert.equal(multiaddrOf('[2001:db8::7]:42069'), '/ip6/2001:db8::7/tcp/42069');
-    assert.equal(multiaddrOf('/dns/a.example/tcp/1'), '/dns/a.example/tcp/1');
+    assert.equal(parsePeerAddress('203.0.113.7:42069'), '/ip4/203.0.113.7/tcp/42069');
+    assert.equal(parsePeerAddress('[2001:db8::7]:42069'), '/ip6/2001:db8::7/tcp/42069');
+    assert.equal(parsePeerAddress('/dns/a.example/tcp/1'), '/dns/a.example/tcp/1');
   });
 
   it('is taken from another machine unless it leads to this one, or cannot be dialled', () => {
@@ -117,8 +117,8 @@ describe('the address of a node', () => {
       ...['/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip4/203.0.113.7/tcp/1'],
       ...['/ip4/203.0.113.7/udp/1/quic-v1', '/ip4/203.0.113.7/tcp/1/ws', 'nonsense'],
     ];
-    assert.deepEqual(dialable(told, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
-    assert.deepEqual(dialable(told, 'http://[::1]:50832'), [
+    assert.deepEqual(filterDialable(told, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
+    assert.deepEqual(filterDialable(told, 'http://[::1]:50832'), [
       '/ip4/127.0.0.1/tcp/1',
       '/ip6/::1/tcp/1',
       '/ip4/203.0.113.7/tcp/1',

@@ -3,14 +3,14 @@ import { homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { httpUrl } from '../runtime/listen.ts';
-import { type Found, genesisOfFile, genesisOfNode, requireHash } from './init/genesis.ts';
-import { makeHome } from './init/home.ts';
-import { multiaddrOf, peersOf } from './init/peers.ts';
-import { relaysFromOf } from './init/relays.ts';
-import { protectionOf } from './init/validator-key.ts';
+import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './init/genesis.ts';
+import { initializeHome } from './init/home.ts';
+import { fetchPeerAddresses, parsePeerAddress } from './init/peers.ts';
+import { fetchRelaysStartHeight } from './init/relays.ts';
+import { parseKeyProtection } from './init/validator-key.ts';
 import { NodeClient } from './node-client.ts';
-import { defaultHome, nodeUrl, withHome } from './places.ts';
-import { note, print, printJson, thisProgram, usageError } from './terminal.ts';
+import { defaultHome, resolveNodeUrl, withHome } from './places.ts';
+import { note, print, printJson, programName, usageError } from './terminal.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
@@ -61,8 +61,8 @@ function collect(one: string, before: string[]): string[] {
 
 async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
-  const protection = protectionOf(flags);
-  const given = flags.peer.map(multiaddrOf);
+  const protection = parseKeyProtection(flags);
+  const given = flags.peer.map(parsePeerAddress);
   const { text, genesis, hash, peers, relaysFrom } = await networkOf(flags);
   if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
   if (flags.join !== undefined && given.length + peers.length === 0) {
@@ -72,7 +72,7 @@ async function init(flags: InitFlags): Promise<void> {
       `no node of the network announces an address that this machine can reach. ${fix}`,
     );
   }
-  const key = await makeHome(layout, {
+  const key = await initializeHome(layout, {
     genesis: text,
     relaysFrom,
     peers: [...new Set([...given, ...peers])],
@@ -96,10 +96,10 @@ async function init(flags: InitFlags): Promise<void> {
     note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
   }
   if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
-  note(`Next: ${thisProgram()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
+  note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
 }
 
-interface Network extends Found {
+interface Network extends LoadedGenesis {
   readonly peers: string[];
   readonly relaysFrom: number | null;
 }
@@ -109,13 +109,17 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   if ((join === undefined) === (file === undefined)) {
     throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
   }
-  if (join === undefined) return { ...genesisOfFile(file!), peers: [], relaysFrom: null };
-  const url = nodeUrl({ node: join, dir });
+  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], relaysFrom: null };
+  const url = resolveNodeUrl({ node: join, dir });
   const client = new NodeClient(url, { timeout_ms: GENESIS_TIMEOUT_ms, maxBytes: MAX_GENESIS_BYTES });
   try {
     note(`Fetching the genesis file and peer addresses from ${client.url}`);
-    const found = await genesisOfNode(client);
-    return { ...found, peers: await peersOf(client), relaysFrom: await relaysFromOf(client, found.genesis) };
+    const found = await fetchGenesis(client);
+    return {
+      ...found,
+      peers: await fetchPeerAddresses(client),
+      relaysFrom: await fetchRelaysStartHeight(client, found.genesis),
+    };
   } finally {
     client.close();
   }

@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import { createKey, listKeys } from '../config/keystore.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './keys/change-commands.ts';
-import { keyAnswer, showKey } from './keys/show.ts';
+import { keyToJson, showKey } from './keys/show.ts';
 import { deriveCommand, exportCommand, importCommand } from './keys/transfer-commands.ts';
-import { protectionOf } from './password.ts';
-import { findKey, keysDirectory, type PlaceFlags, withKeys } from './places.ts';
+import { chooseProtection } from './password.ts';
+import { findKey, keysDirectory, type TargetFlags, withKeys } from './places.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 interface CreateFlags extends Flags {
@@ -49,7 +49,7 @@ function createCommand(): Command {
       if (flags.unencrypted && flags.passwordFile !== undefined) {
         throw usageError('--unencrypted and --password-file cannot be used together');
       }
-      const protection = await protectionOf(flags);
+      const protection = await chooseProtection(flags);
       const named = flags.name === undefined ? {} : { name: flags.name };
       showKey(await createKey(keysDirectory(flags), { ...protection, ...named }), flags.json);
     });
@@ -64,7 +64,7 @@ function listCommand(): Command {
     .action(async (flags: Flags) => {
       const { keys, broken } = await listKeys(keysDirectory(flags));
       for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
-      if (flags.json) printJson(keys.map(keyAnswer));
+      if (flags.json) printJson(keys.map(keyToJson));
       else for (const key of keys) print(`${key.address}  ${key.encrypted ? 'encrypted' : 'clear    '}  ${key.name}`);
     });
 }

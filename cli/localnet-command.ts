@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { serverOf } from '../sql/server.ts';
+import { parseDatabaseUrl } from '../sql/server.ts';
 import { CHAOS_MODES, type ChaosMode } from './localnet/chaos-plan.ts';
-import { giveOrder, type NodeOrder } from './localnet/control.ts';
+import { type NodeCommand, sendNodeCommand } from './localnet/control.ts';
 import { localnetLayout } from './localnet/files.ts';
 import { type ChaosChoice, runLocalnet } from './localnet/run.ts';
 import { wholeNumber } from './numbers.ts';
@@ -111,7 +111,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
 /** @throws USAGE */
 function requireDatabaseUrl(url: string): void {
   try {
-    serverOf(url);
+    parseDatabaseUrl(url);
   } catch (error) {
     throw usageError((error as Error).message.replace('database.url', '--database-url'));
   }
@@ -128,7 +128,7 @@ function nodeCommand(): Command {
   const command = new Command('node')
     .description('Stop, kill or start one node of the running local network')
     .addHelpText('after', '\nExample:\n  $ potoroo localnet node kill 2 --dir ./localnet\n');
-  const actions: [NodeOrder['action'], string, string][] = [
+  const actions: [NodeCommand['action'], string, string][] = [
     ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
     ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
     ['start', 'Start a stopped node and wait until it is ready', 'started'],
@@ -144,7 +144,7 @@ function nodeCommand(): Command {
         .action(async (node: number, _flags: unknown, self: Command) => {
           // `localnet` has the same two options, and takes those that stand before the sub-command.
           const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };
-          await giveOrder(localnetLayout(dir), { action, node });
+          await sendNodeCommand(localnetLayout(dir), { action, node });
           if (json) printJson({ node, [done]: true });
           else print(`node ${node} ${done}`);
         }),

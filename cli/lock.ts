@@ -5,14 +5,14 @@ import { CodedError } from '../runtime/errors.ts';
 import { lockHolder, takeFileLock } from '../runtime/file-lock.ts';
 import { leaseHolder, takeLease } from '../runtime/lease.ts';
 import { identityOf, isInSight, type ProcessIdentity } from '../runtime/process-identity.ts';
-import { EXIT_FAILED, note, report } from './terminal.ts';
+import { EXIT_FAILED, note, reportError } from './terminal.ts';
 
 /**
  * Takes the lock at `path` for this process; returns how to release it. A lock of a dead process is taken over.
  * @param what names what is locked, for the message
  * @throws HOME_IN_USE
  */
-export function takeLock(path: string, what: string): () => void {
+export function acquireLock(path: string, what: string): () => void {
   mkdirSync(dirname(path), { recursive: true });
   const attempt = takeFileLock(path);
   if (attempt.taken) return attempt.release;
@@ -24,15 +24,17 @@ export function takeLock(path: string, what: string): () => void {
  * this process stalls for so long that another takes over, it kills itself: it must not sign again.
  * @throws HOME_IN_USE
  */
-export async function takeHome({ home, lock }: HomeLayout): Promise<() => void> {
+export async function lockHome({ home, lock }: HomeLayout): Promise<() => void> {
   mkdirSync(dirname(lock), { recursive: true });
   const attempt = await takeLease(lock, {
     onWait: (holder) =>
       note(
-        `${home} was last used by ${processName(holder.pid, otherHost(holder))}. Waiting a few seconds to see whether it is still running`,
+        `${home} was last used by ${formatProcess(holder.pid, remoteHostName(holder))}. Waiting a few seconds to see whether it is still running`,
       ),
     onLost: () => {
-      report(new CodedError('HOME_LOST', `another process has taken over ${home}, because this one was unresponsive`));
+      reportError(
+        new CodedError('HOME_LOST', `another process has taken over ${home}, because this one was unresponsive`),
+      );
       process.kill(process.pid, 'SIGKILL');
       // The first process of a container cannot kill itself.
       process.exit(EXIT_FAILED);
@@ -44,7 +46,7 @@ export async function takeHome({ home, lock }: HomeLayout): Promise<() => void> 
     `the node home ${home}`,
     lock,
     holder?.pid ?? null,
-    holder ? processName(holder.pid, otherHost(holder)) : 'process unknown',
+    holder ? formatProcess(holder.pid, remoteHostName(holder)) : 'process unknown',
   );
 }
 
@@ -52,7 +54,7 @@ export async function takeHome({ home, lock }: HomeLayout): Promise<() => void> 
  * The process that signs with the record of a home; null if none does. One of another container is known by the lease of the home
  * alone.
  */
-export async function recordUser(record: string, { lock }: HomeLayout): Promise<ProcessIdentity | null> {
+export async function findRecordHolder(record: string, { lock }: HomeLayout): Promise<ProcessIdentity | null> {
   const pid = lockHolder(`${record}.lock`);
   if (pid !== null) return identityOf(pid);
   const holder = await leaseHolder(lock);
@@ -60,12 +62,12 @@ export async function recordUser(record: string, { lock }: HomeLayout): Promise<
 }
 
 /** Name of the container or machine in which a process runs; null where that is this one. */
-export function otherHost(holder: ProcessIdentity): string | null {
+export function remoteHostName(holder: ProcessIdentity): string | null {
   return isInSight(holder) ? null : holder.host;
 }
 
-/** Describes a process in a message. @param host of `otherHost` */
-export function processName(pid: number, host: string | null): string {
+/** Describes a process in a message. @param host of `remoteHostName` */
+export function formatProcess(pid: number, host: string | null): string {
   return host === null ? `process ${pid}` : `process ${pid} of another container, machine or boot (${host})`;
 }
 

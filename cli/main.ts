@@ -1,17 +1,17 @@
 import { program } from './program.ts';
-import { report } from './terminal.ts';
+import { reportError } from './terminal.ts';
 
 /** The entry point of the `potoroo` command. */
 
 // Some container runtimes start processes with a umask of 0. No file or directory of a node may be world-writable.
 process.umask(process.umask(0o077) | 0o002);
 // Errors outside the command's own promise chain also end in a coded line.
-process.on('uncaughtException', (error) => process.exit(report(error)));
+process.on('uncaughtException', (error) => process.exit(reportError(error)));
 try {
   const potoroo = await program(process.argv[2]);
   await potoroo.parseAsync(process.argv);
 } catch (error) {
-  process.exitCode = report(error);
+  process.exitCode = reportError(error);
 }
 // Exit even if an abandoned request or timer is still open.
 process.exit();

@@ -53,7 +53,7 @@ export class NodeClient {
   }
 
   /** As postJson, or getJson where the body is null, of an answer that must have this shape. @throws NODE_ANSWER, and as those */
-  async ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
+  async requestJson<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
     const answer = shape.safeParse(await (body === null ? this.getJson(path) : this.postJson(path, body)));
     if (answer.success) return answer.data;
     throw new CodedError('NODE_ANSWER', `${this.url}${path} returned an unexpected response`);

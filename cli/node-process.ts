@@ -3,18 +3,18 @@ import type { Logger } from 'pino';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
 import type { NodeConfig } from '../config/schema.ts';
 import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import type { LogRelay } from '../runtime/log-relay.ts';
-import { writeWhole } from '../runtime/whole-file.ts';
-import { type Administered, serveAdmin } from './admin.ts';
+import type { LogForwarder } from '../runtime/log-relay.ts';
+import { writeFileAtomically } from '../runtime/whole-file.ts';
+import { type AdminTarget, serveAdmin } from './admin.ts';
 import { onHangup } from './hangup.ts';
-import { takeHome } from './lock.ts';
+import { lockHome } from './lock.ts';
 import { type NodeLog, openNodeLog } from './log/node-log.ts';
-import type { OrderServer } from './order-socket.ts';
+import type { ControlServer } from './order-socket.ts';
 import { StopSignals } from './signals.ts';
-import { EXIT_OK, note, report } from './terminal.ts';
+import { EXIT_OK, note, reportError } from './terminal.ts';
 
 /** What this file needs of a running node. */
-export interface RunningNode<Config> extends Administered {
+export interface RunningNode<Config> extends AdminTarget {
   /** Settles when the node cannot go on, with the reason. */
   readonly failed: Promise<CodedError>;
   /** Follows what of a configuration can change while it runs, and opens the files of its log anew. */
@@ -27,7 +27,7 @@ interface NodeParts<Config> {
   readonly version: string;
   readonly log: Logger;
   /** Through which its threads show their log to people; undefined: they write JSON lines. */
-  readonly relay: LogRelay | undefined;
+  readonly relay: LogForwarder | undefined;
   /** Settles when the node is not wanted any more. */
   readonly stopping: Promise<void>;
 }
@@ -35,7 +35,7 @@ interface NodeParts<Config> {
 type NodeStarter<Config, Node> = (parts: NodeParts<Config>) => Promise<Node>;
 
 /** Where a running node can be reached. */
-export interface Places {
+export interface Endpoints {
   /** For programs, in run/node.json. */
   readonly file: Readonly<Record<string, string | null>>;
   /** For a log. */
@@ -49,7 +49,7 @@ export interface NodeKind<Config, Node> {
   /** Reads the configuration of a home. */
   load(layout: HomeLayout): Config;
   readonly start: NodeStarter<Config, Node>;
-  places(layout: HomeLayout, config: Config, node: Node): Places;
+  places(layout: HomeLayout, config: Config, node: Node): Endpoints;
 }
 
 interface Logged {
@@ -64,7 +64,7 @@ export interface ProcessOptions {
 /** What a node tells the process that started it. */
 export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };
 /** What that process may say. Closing the channel means the same. */
-export interface StopOrder {
+export interface StopRequest {
   kind: 'stop';
 }
 
@@ -85,7 +85,7 @@ export async function runNodeProcess<Config extends Logged, Node extends Running
   try {
     process.exit(await runNode(options, kind));
   } catch (error) {
-    const code = report(error);
+    const code = reportError(error);
     if (STUCK.has(toErrorRecord(error).code)) killSelf();
     process.exit(code);
   }
@@ -102,7 +102,7 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
   onHangup(() => reload());
   try {
     const config = kind.load(layout);
-    const release = await Promise.race([takeHome(layout), stopping.wished]);
+    const release = await Promise.race([lockHome(layout), stopping.wished]);
     if (release === undefined) return EXIT_OK;
     try {
       removeRunFiles(layout);
@@ -203,7 +203,7 @@ async function startUnlessStopped<Config, Node>(
 }
 
 /** A node does its work without a socket for orders, too: undefined where none can be made. */
-async function openAdmin(layout: HomeLayout, node: Administered, log: Logger): Promise<OrderServer | undefined> {
+async function openAdmin(layout: HomeLayout, node: AdminTarget, log: Logger): Promise<ControlServer | undefined> {
   try {
     return await serveAdmin(layout.adminSocket, node);
   } catch (error) {
@@ -252,7 +252,7 @@ class StopWish {
     const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);
     const detach = signals.attach(['SIGTERM']);
     const onMessage = (message: unknown): void => {
-      if ((message as StopOrder | null)?.kind === 'stop') stop();
+      if ((message as StopRequest | null)?.kind === 'stop') stop();
     };
     process.on('message', onMessage);
     process.on('disconnect', stop);
@@ -283,17 +283,17 @@ async function tellParent(notice: NodeNotice): Promise<void> {
   await new Promise<void>((resolve) => process.send?.(notice, undefined, {}, () => resolve()));
 }
 
-function writeNodeFile(layout: HomeLayout, { file }: Places, adminSocket: string | null): void {
+function writeNodeFile(layout: HomeLayout, { file }: Endpoints, adminSocket: string | null): void {
   const node = { pid: process.pid, started: new Date().toISOString(), ...file, admin_socket: adminSocket };
-  writeWhole(layout.nodeFile, `${JSON.stringify(node, null, 2)}\n`);
+  writeFileAtomically(layout.nodeFile, `${JSON.stringify(node, null, 2)}\n`);
 }
 
-function textOf({ home }: HomeLayout, { text }: Places): string[] {
+function textOf({ home }: HomeLayout, { text }: Endpoints): string[] {
   return ['', `The node in ${home} is up. Ctrl-C stops it.`, ...text.map((line) => `  ${line}`), ''];
 }
 
 /** What an actor has written down of where it listens; null where it does not. */
-export function published(file: string): string | null {
+export function readPublishedUrl(file: string): string | null {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch {

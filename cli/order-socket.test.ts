@@ -7,14 +7,14 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import { giveOrderTo, type OrderServer, serveOrders } from './order-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from './order-socket.ts';
 
 const schema = z.strictObject({ say: z.string() });
 const absent = (): CodedError => new CodedError('ABSENT', 'nobody listens');
 const options = { timeout_ms: 30_000, absent };
 
 let directory: string;
-let server: OrderServer;
+let server: ControlServer;
 let release: () => void;
 before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'potoroo-order-'));
@@ -24,7 +24,7 @@ before(async () => {
   const wanted = join(directory, 'x.sock');
   // What a killed process left.
   writeFileSync(wanted, '');
-  server = await serveOrders({
+  server = await serveControlSocket({
     wanted,
     schema,
     obey: async ({ say }) => {
@@ -39,7 +39,7 @@ after(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const say = (text: string): Promise<unknown> => giveOrderTo(server.path, { say: text }, options);
+const say = (text: string): Promise<unknown> => sendControlRequest(server.path, { say: text }, options);
 
 async function open(): Promise<Socket> {
   const socket = connect(server.path);
@@ -108,7 +108,7 @@ describe('an order socket', () => {
 });
 
 describe('the place of an order socket', () => {
-  const echo = (wanted: string) => serveOrders({ wanted, schema, obey: async (order) => order });
+  const echo = (wanted: string) => serveControlSocket({ wanted, schema, obey: async (order) => order });
 
   it('is elsewhere where the path is too long, the same each time, and gone afterwards', async () => {
     const deep = join(directory, 'd'.repeat(90));
@@ -119,7 +119,7 @@ describe('the place of an order socket', () => {
     // As after a kill: nobody removed the first.
     const second = await echo(join(deep, 'x.sock'));
     assert.equal(second.path, first.path);
-    assert.deepEqual(await giveOrderTo(second.path, { say: 'a' }, options), { say: 'a' });
+    assert.deepEqual(await sendControlRequest(second.path, { say: 'a' }, options), { say: 'a' });
     first.close();
     second.close();
     assert.equal(existsSync(dirname(first.path)), false);
@@ -128,7 +128,7 @@ describe('the place of an order socket', () => {
   it('is missed with the error of the caller', async () => {
     const one = await echo(join(directory, 'y.sock'));
     one.close();
-    await assert.rejects(giveOrderTo(one.path, { say: 'a' }, options), (error) => hasCode(error, 'ABSENT'));
+    await assert.rejects(sendControlRequest(one.path, { say: 'a' }, options), (error) => hasCode(error, 'ABSENT'));
     await assert.rejects(echo(join(directory, 'none', 'x.sock')), (error) => hasCode(error, 'ENOENT'));
   });
 });

@@ -23,13 +23,13 @@ const answerSchema = z.union([
 ]);
 type Answer = z.infer<typeof answerSchema>;
 
-export interface OrderServer {
+export interface ControlServer {
   /** Where it is: the wanted path, or another one if that is too long for a socket. */
   readonly path: string;
   close(): void;
 }
 
-export interface OrderServerOptions<Order> {
+export interface ControlServerOptions<Order> {
   /** Path of the socket. What lies there is replaced: the caller holds the lock of the directory. */
   readonly wanted: string;
   readonly schema: z.ZodType<Order>;
@@ -41,7 +41,11 @@ export interface OrderServerOptions<Order> {
  * Takes orders on a unix socket that only the owner can use: one line of JSON in, one out, for each connection.
  * Whatever is sent, the process goes on: what is no order is answered with ORDER_MALFORMED.
  */
-export async function serveOrders<Order>({ wanted, schema, obey }: OrderServerOptions<Order>): Promise<OrderServer> {
+export async function serveControlSocket<Order>({
+  wanted,
+  schema,
+  obey,
+}: ControlServerOptions<Order>): Promise<ControlServer> {
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket);
@@ -153,7 +157,7 @@ function readLine(socket: Socket, max_characters: number, timeout_ms: number): P
   });
 }
 
-export interface OrderOptions {
+export interface ControlRequestOptions {
   readonly timeout_ms: number;
   /** What is thrown where nobody listens. */
   readonly absent: () => CodedError;
@@ -164,7 +168,11 @@ export interface OrderOptions {
  * @returns the result, unchecked
  * @throws ORDER_TIMEOUT, ORDER_UNANSWERED, the `absent` one, FILE_UNUSABLE, and whatever the order failed with
  */
-export async function giveOrderTo(path: string, order: unknown, options: OrderOptions): Promise<unknown> {
+export async function sendControlRequest(
+  path: string,
+  order: unknown,
+  options: ControlRequestOptions,
+): Promise<unknown> {
   const socket = await connected(path, options);
   try {
     const line = readLine(socket, MAX_ANSWER_CHARACTERS, options.timeout_ms);
@@ -177,7 +185,7 @@ export async function giveOrderTo(path: string, order: unknown, options: OrderOp
   }
 }
 
-function connected(path: string, { absent }: OrderOptions): Promise<Socket> {
+function connected(path: string, { absent }: ControlRequestOptions): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect(path, () => resolve(socket));
     // Stays for the errors of an open connection: `close` follows them.

@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import type { Protection } from '../config/key-format.ts';
-import { newPasswordIn, passwordsIn } from '../config/password-text.ts';
+import { parseNewPassword, parsePasswordCandidates } from '../config/password-text.ts';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readBytes } from '../runtime/input/file.ts';
 import { usageError } from './terminal.ts';
@@ -23,17 +23,17 @@ export interface PasswordFlags {
 }
 
 /** What was opened, and the password that a person typed for it. */
-export interface Opened<T> {
+export interface Unlocked<T> {
   readonly value: T;
   readonly typed?: string;
 }
 
 /** Opens something with the password of the file that was named, or with one that it asks for if there has to be one. */
-export async function opened<T>(
+export async function unlockWithPassword<T>(
   { passwordFile }: PasswordFlags,
   path: string,
   open: (...passwords: string[]) => Promise<T>,
-): Promise<Opened<T>> {
+): Promise<Unlocked<T>> {
   if (passwordFile !== undefined) return { value: await open(...passwordsFromFile(passwordFile)) };
   try {
     return { value: await open() };
@@ -45,7 +45,7 @@ export async function opened<T>(
 }
 
 /** How a file is to be protected: as was said, or like what it comes from; asks where there is nothing to go by. @throws USAGE */
-export async function protectionOf(flags: PasswordFlags, typed?: string): Promise<Protection> {
+export async function chooseProtection(flags: PasswordFlags, typed?: string): Promise<Protection> {
   const { passwordFile, newPasswordFile, unencrypted } = flags;
   if (unencrypted && newPasswordFile !== undefined) {
     throw usageError('--unencrypted and --new-password-file cannot be used together');
@@ -57,12 +57,12 @@ export async function protectionOf(flags: PasswordFlags, typed?: string): Promis
 
 /** The password for a new key. @throws USAGE, KEY_PASSWORD_UNREADABLE */
 function newPasswordFromFile(path: string): string {
-  return newPasswordIn(passwordFile(path), path);
+  return parseNewPassword(passwordFile(path), path);
 }
 
 /** What may open a key. @throws USAGE */
 export function passwordsFromFile(path: string): string[] {
-  return passwordsIn(passwordFile(path), path);
+  return parsePasswordCandidates(passwordFile(path), path);
 }
 
 function passwordFile(name: string): Uint8Array {

@@ -7,7 +7,7 @@ import { homeLayout } from '../config/home.ts';
 import { createKey } from '../config/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from './localnet/files.ts';
-import { findKey, homeOf, keysDirectory, nodeOf, nodeUrl, type PlaceFlags } from './places.ts';
+import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './places.ts';
 
 describe('the node that a command means', () => {
   let directory: string;
@@ -46,15 +46,15 @@ describe('the node that a command means', () => {
     writeFileSync(homeLayout(home).config, JSON.stringify(config));
   };
   const publish = (home: string, url: string): void => writeFileSync(homeLayout(home).rpcAddress, `${url}\n`);
-  const refused = (flags: PlaceFlags, code: string): void => {
+  const refused = (flags: TargetFlags, code: string): void => {
     assert.throws(
-      () => homeOf(flags),
+      () => resolveHome(flags),
       (error) => hasCode(error, code),
     );
   };
 
   it('is one on the standard port while there is no home', () => {
-    assert.deepEqual(nodeOf({}), { url: 'http://127.0.0.1:50832', home: null });
+    assert.deepEqual(resolveNode({}), { url: 'http://127.0.0.1:50832', home: null });
     refused({}, 'HOME_MISSING');
   });
 
@@ -67,20 +67,20 @@ describe('the node that a command means', () => {
 
   it('is the one of the home, where it says or is told to answer', () => {
     makeHome(own, { rpc: { port: 4711 } });
-    assert.equal(homeOf({}).home, own);
-    assert.equal(nodeUrl({}), 'http://127.0.0.1:4711');
+    assert.equal(resolveHome({}).home, own);
+    assert.equal(resolveNodeUrl({}), 'http://127.0.0.1:4711');
     publish(own, 'http://127.0.0.1:4712');
-    assert.equal(nodeUrl({}), 'http://127.0.0.1:4712');
-    assert.equal(nodeUrl({ home: localnetLayout(dir).home(2) }), 'http://127.0.0.1:20002');
+    assert.equal(resolveNodeUrl({}), 'http://127.0.0.1:4712');
+    assert.equal(resolveNodeUrl({ home: localnetLayout(dir).home(2) }), 'http://127.0.0.1:20002');
   });
 
   it('is named by URL or by number, for its files and for its answers', () => {
     const { home } = localnetLayout(dir);
-    assert.equal(nodeUrl({ node: '1', dir }), 'http://127.0.0.1:20001');
-    assert.equal(nodeUrl({ node: 'https://rpc.example.org/pocket' }), 'https://rpc.example.org/pocket');
-    assert.equal(homeOf({ node: '1', dir }).home, home(1));
-    assert.equal(homeOf({ node: 'http://localhost:20002/', dir }).home, home(2));
-    assert.equal(homeOf({ node: 'http://127.0.0.1:4712', dir }).home, own);
+    assert.equal(resolveNodeUrl({ node: '1', dir }), 'http://127.0.0.1:20001');
+    assert.equal(resolveNodeUrl({ node: 'https://rpc.example.org/pocket' }), 'https://rpc.example.org/pocket');
+    assert.equal(resolveHome({ node: '1', dir }).home, home(1));
+    assert.equal(resolveHome({ node: 'http://localhost:20002/', dir }).home, home(2));
+    assert.equal(resolveHome({ node: 'http://127.0.0.1:4712', dir }).home, own);
     refused({ node: 'http://127.0.0.1:1', dir }, 'HOME_MISSING');
     refused({ node: '3', dir }, 'NODE_NUMBER');
     refused({ node: '127.0.0.1:4712' }, 'USAGE');
@@ -88,9 +88,9 @@ describe('the node that a command means', () => {
   });
 
   it('is a running one of a local network that is named alone', () => {
-    assert.equal(nodeUrl({ dir }), 'http://127.0.0.1:20002');
-    assert.equal(homeOf({ dir }).home, localnetLayout(dir).home(2));
-    assert.equal(nodeUrl({ dir, home: own }), 'http://127.0.0.1:4712');
+    assert.equal(resolveNodeUrl({ dir }), 'http://127.0.0.1:20002');
+    assert.equal(resolveHome({ dir }).home, localnetLayout(dir).home(2));
+    assert.equal(resolveNodeUrl({ dir, home: own }), 'http://127.0.0.1:4712');
   });
 
   it('has its keys in its home, or with the accounts of the local network', async () => {

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { parseAddress } from '../actors/pocket/chain/encoding/address.ts';
-import { plainHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../config/keystore.ts';
 import { loadConfig } from '../config/load.ts';
@@ -11,7 +11,7 @@ import { CodedError, fromErrorRecord } from '../runtime/errors.ts';
 import { httpUrl } from '../runtime/listen.ts';
 import { withoutPassword } from '../runtime/secrets.ts';
 import { localnetLayout, type NodeStatus, readStatus } from './localnet/files.ts';
-import { type Opened, opened } from './password.ts';
+import { type Unlocked, unlockWithPassword } from './password.ts';
 import { usageError } from './terminal.ts';
 
 /** The default RPC URL. */
@@ -27,7 +27,7 @@ const DEFAULT_LOCALNET = 'localnet';
  * A home is resolved to a URL for commands that query a node, and a URL to a home for commands that need its files.
  * Keys are those of the home, or the accounts of the local network that was named; `--keys-dir` names others.
  */
-export interface PlaceFlags {
+export interface TargetFlags {
   home?: string;
   node?: string;
   dir?: string;
@@ -75,7 +75,7 @@ function isHome({ config }: HomeLayout): boolean {
 }
 
 /** The home that the flags select. @throws USAGE, HOME_MISSING, LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER */
-export function homeOf(flags: PlaceFlags): HomeLayout {
+export function resolveHome(flags: TargetFlags): HomeLayout {
   const layout = homeLayout(directoryOf(flags));
   if (isHome(layout)) return layout;
   throw new CodedError(
@@ -85,7 +85,7 @@ export function homeOf(flags: PlaceFlags): HomeLayout {
   );
 }
 
-function directoryOf({ home, node, dir }: PlaceFlags): string {
+function directoryOf({ home, node, dir }: TargetFlags): string {
   if (home !== undefined && node !== undefined) throw usageError('--home and --node cannot be used together');
   if (home !== undefined) return home;
   if (node !== undefined) return isNumber(node) ? nodeInNetwork(node, dir).home : homeAt(checkedUrl(node), dir);
@@ -105,20 +105,20 @@ function homeAt(url: string, dir = DEFAULT_LOCALNET): string {
   );
 }
 
-/** The URL of the node that the flags select. @throws as homeOf, NODE_NOT_RUNNING */
-export function nodeUrl(flags: PlaceFlags): string {
-  return nodeOf(flags).url;
+/** The URL of the node that the flags select. @throws as resolveHome, NODE_NOT_RUNNING */
+export function resolveNodeUrl(flags: TargetFlags): string {
+  return resolveNode(flags).url;
 }
 
-/** As nodeUrl; with the home by which the node was found, if it was. */
-export function nodeOf({ home, node, dir }: PlaceFlags): { url: string; home: HomeLayout | null } {
+/** As resolveNodeUrl; with the home by which the node was found, if it was. */
+export function resolveNode({ home, node, dir }: TargetFlags): { url: string; home: HomeLayout | null } {
   if (node !== undefined) {
     return { url: isNumber(node) ? nodeInNetwork(node, dir).rpc_url : checkedUrl(node), home: null };
   }
   if (home === undefined && dir !== undefined) return { url: runningNode(dir).rpc_url, home: null };
   // A user without a home talks to a node that someone else runs on this machine.
   if (home === undefined && !hasDefaultHome()) return { url: DEFAULT_NODE, home: null };
-  const layout = homeOf({ home });
+  const layout = resolveHome({ home });
   return { url: urlOfHome(layout), home: layout };
 }
 
@@ -128,10 +128,10 @@ function urlOfHome(layout: HomeLayout): string {
   if (published !== null) return published;
   const { host, port } = loadConfig(layout.home).rpc;
   if (port !== 0) return httpUrl(host, port);
-  throw notRunning(layout);
+  throw notRunningError(layout);
 }
 
-export function notRunning({ home }: HomeLayout): CodedError {
+export function notRunningError({ home }: HomeLayout): CodedError {
   return new CodedError(
     'NODE_NOT_RUNNING',
     `no node is running in ${home}. Start it with \`potoroo start --home ${home}\``,
@@ -186,8 +186,8 @@ function checkedUrl(node: string): string {
 }
 
 /** Parses an address in any letter case, with or without 0x. @throws ADDRESS_INVALID */
-export function addressIn(text: string): Uint8Array {
-  return parseAddress(plainHex(text));
+export function parseAddressArgument(text: string): Uint8Array {
+  return parseAddress(normalizeHex(text));
 }
 
 /** Adds --height. */
@@ -196,7 +196,7 @@ export function withHeight(command: Command): Command {
 }
 
 /** @param text of the option; without it 0, the latest. @throws USAGE */
-export function heightOf(text = '0'): number {
+export function parseHeightArgument(text = '0'): number {
   if (!/^\d{1,15}$/.test(text)) throw usageError('the height must be a whole number; 0 means the latest');
   return Number(text);
 }
@@ -210,17 +210,17 @@ export function withKeysDirectory(command: Command): Command {
   return command.option('--keys-dir <directory>', 'key directory (default: keys in the home)');
 }
 
-export function keysDirectory({ keysDir, home, node, dir }: PlaceFlags): string {
+export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string {
   if (keysDir !== undefined) return keysDir;
   if (dir !== undefined || isNumber(node)) return localnetLayout(dir ?? DEFAULT_LOCALNET).accounts;
   return homeLayout(home ?? defaultHome()).keys;
 }
 
 /** A key by address or name. @throws KEY_UNKNOWN, and what is wrong with the file of that name */
-export async function findKey(wanted: string, flags: PlaceFlags): Promise<KeyInfo> {
+export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyInfo> {
   const directory = keysDirectory(flags);
   const { keys, broken } = await listKeys(directory);
-  const key = keys.find(({ address, name }) => address === plainHex(wanted) || name === wanted);
+  const key = keys.find(({ address, name }) => address === normalizeHex(wanted) || name === wanted);
   if (key !== undefined) return key;
   const damaged = broken.find(({ path }) => basename(path, '.json') === wanted);
   if (damaged !== undefined) throw fromErrorRecord(damaged.error);
@@ -232,20 +232,20 @@ export async function findKey(wanted: string, flags: PlaceFlags): Promise<KeyInf
 }
 
 /** Opens a key for signing; asks for the password if it has one and no file was named. */
-export async function openKey(wanted: string, flags: PlaceFlags): Promise<LoadedKey> {
+export async function openKey(wanted: string, flags: TargetFlags): Promise<LoadedKey> {
   return (await unlockKey(wanted, flags)).value;
 }
 
 /** As openKey, with the password that was typed. */
-export async function unlockKey(wanted: string, flags: PlaceFlags): Promise<Opened<LoadedKey>> {
+export async function unlockKey(wanted: string, flags: TargetFlags): Promise<Unlocked<LoadedKey>> {
   const isPath = wanted.includes('/') && existsSync(wanted);
   const path = isPath ? wanted : (await findKey(wanted, flags)).path;
-  return opened(flags, path, (...passwords) => loadKey(path, ...passwords));
+  return unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords));
 }
 
 /** The hash of a transaction that a user wrote, lower case without 0x. @throws USAGE */
-export function hashIn(text: string): string {
-  const hash = plainHex(text);
+export function parseHashArgument(text: string): string {
+  const hash = normalizeHex(text);
   if (/^[0-9a-f]{64}$/.test(hash)) return hash;
   throw usageError('a transaction hash must be 64 hex digits');
 }

@@ -5,8 +5,8 @@ import { loadConfig } from '../config/load.ts';
 import type { NodeConfig } from '../config/schema.ts';
 import { protectSecret } from '../runtime/input/secret-access.ts';
 import { withoutPassword } from '../runtime/secrets.ts';
-import { type NodeKind, type Places, published } from './node-process.ts';
-import { thisProgram } from './terminal.ts';
+import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';
+import { programName } from './terminal.ts';
 
 /** A node of the Pocket network. @param start of actors/pocket/node.ts, whose libraries take a while to load */
 export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {
@@ -42,9 +42,9 @@ function warnIfExposed({ home, config, log }: NodeOptions): void {
   }
 }
 
-function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: NodeConfig, node: RunningNode): Places {
-  const rpc = published(rpcAddress);
-  const metrics = published(metricsAddress);
+function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: NodeConfig, node: RunningNode): Endpoints {
+  const rpc = readPublishedUrl(rpcAddress);
+  const metrics = readPublishedUrl(metricsAddress);
   const psql = psqlUrl(node.databaseUrl, config.database.schema);
   return {
     file: { rpc_url: rpc, metrics_url: metrics, psql_url: psql },
@@ -53,7 +53,7 @@ function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: Node
       `HTTP API  ${rpc ?? 'off'}`,
       `metrics   ${metrics === null ? 'off' : `${metrics}/metrics`}`,
       `database  psql "${psql}"`,
-      `state     ${thisProgram()} status --home ${home}`,
+      `state     ${programName()} status --home ${home}`,
     ],
   };
 }

@@ -3,10 +3,18 @@ import * as z from 'zod';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { NodeClient, parseAnswer } from './node-client.ts';
-import { addressIn, hashIn, heightOf, nodeUrl, type PlaceFlags, withHeight, withNode } from './places.ts';
+import {
+  parseAddressArgument,
+  parseHashArgument,
+  parseHeightArgument,
+  resolveNodeUrl,
+  type TargetFlags,
+  withHeight,
+  withNode,
+} from './places.ts';
 import { print, printJsonText } from './terminal.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   height?: string;
   json: boolean;
 }
@@ -29,7 +37,7 @@ interface Query {
 const address = {
   name: 'address',
   description: '40 hex digits',
-  read: (text: string) => toHex(addressIn(text)),
+  read: (text: string) => toHex(parseAddressArgument(text)),
 };
 const account = z.object({ address: z.string(), coins: z.array(z.object({ amount: z.string(), denom: z.string() })) });
 
@@ -48,17 +56,17 @@ const QUERIES: readonly Query[] = [
       name: 'height',
       description: 'height of the block',
       optional: true,
-      read: (text) => String(heightOf(text)),
+      read: (text) => String(parseHeightArgument(text)),
     },
     example: 'block 12',
     path: '/v1/query/block',
-    body: (argument) => ({ height: heightOf(argument || undefined) }),
+    body: (argument) => ({ height: parseHeightArgument(argument || undefined) }),
     show: showBlock,
   },
   {
     name: 'tx',
     description: 'Show a committed transaction',
-    argument: { name: 'hash', description: '64 hex digits', read: hashIn },
+    argument: { name: 'hash', description: '64 hex digits', read: parseHashArgument },
     example: 'tx 6f1d0c8a5a8f4c6f0d5e8f0b7d1c2a3948576a6b5c4d3e2f10a9b8c7d6e5f401',
     path: '/v1/query/tx',
     body: (hash) => ({ hash }),
@@ -124,9 +132,9 @@ function commandOf(query: Query): Command {
 }
 
 async function run(query: Query, argument: string, flags: Flags): Promise<void> {
-  const body = query.body?.(argument, heightOf(flags.height));
+  const body = query.body?.(argument, parseHeightArgument(flags.height));
   const path = flags.json ? (query.jsonPath ?? query.path) : query.path;
-  const client = new NodeClient(nodeUrl(flags));
+  const client = new NodeClient(resolveNodeUrl(flags));
   try {
     const text = body === undefined ? await client.get(path) : await client.post(path, body);
     const answer = parseAnswer(client.url, text);

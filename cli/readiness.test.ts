@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { startNode, wellPeers } from '../actors/pocket/rpc/test-node.ts';
+import { healthyPeers, startNode } from '../actors/pocket/rpc/test-node.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { awaitCommit } from './await-commit.ts';
 import { NodeClient } from './node-client.ts';
-import { untilSynced } from './readiness.ts';
+import { waitUntilReady } from './readiness.ts';
 
 const NO_WAIT = { start_ms: 0, syncing_ms: 0, wait: false };
 
 /** A client of the real HTTP API, whose consensus responds as given. */
 async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<NodeClient> {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const original = peers.consensus.state;
   peers.consensus.state = async (body) => state((await original(body)) as { sync: object });
   const node = await startNode(peers);
@@ -46,7 +46,7 @@ test('a node that is syncing is refused, with advice', async (context) => {
     syncing: true,
     sync: { ...well.sync, state: 'sync_mode', target: 340n },
   }));
-  await assert.rejects(untilSynced(client, NO_WAIT), {
+  await assert.rejects(waitUntilReady(client, NO_WAIT), {
     code: 'NODE_SYNCING',
     message: /of 340\. .*--node <url>, or repeat it with --wait/,
   });
@@ -57,7 +57,7 @@ test('a node whose consensus does not respond is not taken to be in sync', async
     throw new CodedError('ACTOR_RESTARTED', 'restarted');
   });
   assert.match(await client.get('/v1/health'), /"syncing":true/);
-  await assert.rejects(untilSynced(client, NO_WAIT), {
+  await assert.rejects(waitUntilReady(client, NO_WAIT), {
     code: 'NODE_SYNCING',
     message: /not ready .*consensus: ACTOR_RESTARTED/,
   });
@@ -67,7 +67,7 @@ test('a node is waited for until it is ready, also across a restart of its API',
   const behind = { ready: false, syncing: false, reasons: ['consensus: DEADLINE_EXCEEDED'], height: 0 };
   const responses = [behind, undefined, { ...behind, ready: true }];
   const client = await scripted(context, () => responses.shift());
-  await untilSynced(client, { start_ms: 0, syncing_ms: 60_000, wait: true });
+  await waitUntilReady(client, { start_ms: 0, syncing_ms: 60_000, wait: true });
   assert.equal(responses.length, 0);
 });
 
@@ -75,7 +75,7 @@ test('a node that does not respond is given time to start', async () => {
   const nobody = new NodeClient('http://127.0.0.1:1');
   const begun = performance.now();
   for (const start_ms of [0, 600]) {
-    await assert.rejects(untilSynced(nobody, { ...NO_WAIT, start_ms }), { code: 'NODE_UNREACHABLE' });
+    await assert.rejects(waitUntilReady(nobody, { ...NO_WAIT, start_ms }), { code: 'NODE_UNREACHABLE' });
   }
   assert.ok(performance.now() - begun >= 600);
   nobody.close();

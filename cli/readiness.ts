@@ -10,7 +10,7 @@ const NOTE_EVERY_MS = 5_000;
 const healthSchema = z.object({ ready: z.boolean(), reasons: z.array(z.string()), height: z.int() });
 const stateSchema = z.object({ sync: z.object({ state: z.string(), target: z.int() }) });
 
-export interface Patience {
+export interface ReadinessTimeouts {
   /** How long to wait for the node's first response. */
   readonly start_ms: number;
   /** How long to wait for it to become ready. */
@@ -24,14 +24,17 @@ export interface Patience {
  * already have expired.
  * @throws NODE_SYNCING, NODE_UNREACHABLE, and the node's own errors
  */
-export async function untilSynced(client: NodeClient, { start_ms, syncing_ms, wait }: Patience): Promise<void> {
+export async function waitUntilReady(
+  client: NodeClient,
+  { start_ms, syncing_ms, wait }: ReadinessTimeouts,
+): Promise<void> {
   let deadline = performance.now() + start_ms;
   let notedAt = Number.NEGATIVE_INFINITY;
   let height: number | null = null;
   for (;;) {
     let progress: string;
     try {
-      const health = await client.ask('/v1/health', null, healthSchema);
+      const health = await client.requestJson('/v1/health', null, healthSchema);
       if (health.ready) return;
       if (height === null || (wait && health.height > height)) {
         deadline = performance.now() + syncing_ms;
@@ -60,7 +63,7 @@ async function describeProgress(
   { reasons, height }: z.infer<typeof healthSchema>,
 ): Promise<string> {
   if (!reasons.includes('consensus: SYNCING')) return `${client.url} is not ready (${reasons.join('; ')}).`;
-  const sync = (await client.ask('/v1/consensus/state', null, stateSchema).catch(() => null))?.sync;
+  const sync = (await client.requestJson('/v1/consensus/state', null, stateSchema).catch(() => null))?.sync;
   const target = sync?.state === 'sync_mode' ? ` of ${sync.target}` : ', and has not found a peer with more blocks';
   return `${client.url} is still syncing, at height ${height}${sync === undefined ? '' : target}.`;
 }

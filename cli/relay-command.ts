@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander';
-import { nodeUrl, openKey, type PlaceFlags, withKeysDirectory, withNode } from './places.ts';
+import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from './places.ts';
 import { note, print, printJson } from './terminal.ts';
 
-interface SendFlags extends PlaceFlags {
+interface SendFlags extends TargetFlags {
   application?: string;
   servicer?: string;
   method: string;
@@ -48,7 +48,7 @@ Examples:
       const key = await openKey(wanted, flags);
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { sendRelay } = await import('./relays/send.ts');
-      const { body, ...about } = await sendRelay(key, service, { ...flags, url: nodeUrl(flags) });
+      const { body, ...about } = await sendRelay(key, service, { ...flags, url: resolveNodeUrl(flags) });
       if (flags.json) return printJson({ ...about, body });
       note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);
       print(body.split(/\r?\n/));

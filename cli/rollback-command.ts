@@ -5,10 +5,10 @@ import type { HomeLayout } from '../config/home.ts';
 import { readKeyInfo } from '../config/keystore.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { type PlaceFlags, withNode } from './places.ts';
+import { type TargetFlags, withNode } from './places.ts';
 import { note, print, printJson } from './terminal.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   blocks: bigint;
   yes: boolean;
   json: boolean;
@@ -33,12 +33,12 @@ Examples:
 `,
     )
     .action(async ({ blocks, yes, json, ...place }: Flags) => {
-      const [{ withChain }, { decidesAlone, rollBack }] = await Promise.all([
+      const [{ withChain }, { hasQuorumAlone, rollBack }] = await Promise.all([
         import('./chain/home-chain.ts'),
         import('../actors/pocket/persistence/io/repair/rollback.ts'),
       ]);
       await withChain(place, async ({ layout, database, genesis }) => {
-        if (!yes && (await decidesAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
+        if (!yes && (await hasQuorumAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
         if (dropped > 0)
           note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);

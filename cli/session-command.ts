@@ -1,8 +1,15 @@
 import { Command } from 'commander';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import type { Session } from '../http/session-api.ts';
-import { columnLines } from './columns.ts';
-import { addressIn, heightOf, nodeUrl, type PlaceFlags, withHeight, withNode } from './places.ts';
+import { formatColumns } from './columns.ts';
+import {
+  parseAddressArgument,
+  parseHeightArgument,
+  resolveNodeUrl,
+  type TargetFlags,
+  withHeight,
+  withNode,
+} from './places.ts';
 import { print, printJson } from './terminal.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
@@ -21,11 +28,11 @@ function showCommand(): Command {
     .argument('<service>', 'service ID (four letters or digits)')
     .option('--json', 'print one line of JSON', false)
     .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021 --node 1\n`)
-    .action(async (given: string, service: string, flags: PlaceFlags & { height?: string; json: boolean }) => {
-      const height = BigInt(heightOf(flags.height));
+    .action(async (given: string, service: string, flags: TargetFlags & { height?: string; json: boolean }) => {
+      const height = BigInt(parseHeightArgument(flags.height));
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
-      const { sessionOf } = await import('./relays/fetch-session.ts');
-      const session = await sessionOf(nodeUrl(flags), toHex(addressIn(given)), service, height);
+      const { querySession } = await import('./relays/fetch-session.ts');
+      const session = await querySession(resolveNodeUrl(flags), toHex(parseAddressArgument(given)), service, height);
       if (flags.json) printJson(plainSession(session));
       else for (const line of linesOf(session)) print(line);
     });
@@ -38,7 +45,7 @@ function linesOf({ session_id, session_height, num_session_blocks, application, 
     `session   ${toHex(session_id)}`,
     `heights   ${session_height} to ${last}`,
     `gateways  ${application.gateways.map(toHex).join(', ') || 'none (the application signs its own relays)'}`,
-    ...columnLines([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
+    ...formatColumns([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
   ];
 }
 

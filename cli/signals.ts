@@ -40,13 +40,13 @@ export class StopSignals {
 }
 
 /** The wish of a person that a run ends. */
-export interface Wish {
+export interface InterruptSignal {
   readonly interrupted: Promise<'interrupted'>;
   readonly detach: () => void;
 }
 
 /** Looks out for signals that ask this process to end; it ends at once where they are repeated. */
-export function interruptWish(): Wish {
+export function watchInterrupt(): InterruptSignal {
   let stop!: (how: 'interrupted') => void;
   const interrupted = new Promise<'interrupted'>((resolve) => {
     stop = resolve;

@@ -1,14 +1,14 @@
 import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../actors/host/signer/core/record.ts';
-import { recordUser, takeHome } from './lock.ts';
-import { type PlaceFlags, withNode } from './places.ts';
+import { findRecordHolder, lockHome } from './lock.ts';
+import { type TargetFlags, withNode } from './places.ts';
 import { recordOwner, type SignerHome, signerHome } from './signer/home.ts';
-import { type RecordStatus, recordStatus, statusLines } from './signer/status.ts';
+import { formatRecordStatus, type RecordStatus, recordStatus } from './signer/status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './signer/transfer.ts';
 import { confirm, note, print, printJson, usageError } from './terminal.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 interface ExportFlags extends Flags {
@@ -72,7 +72,7 @@ function statusCommand(): Command {
         return;
       }
       const file = home.config.signer.record_file;
-      const user = await recordUser(file, home.layout);
+      const user = await findRecordHolder(file, home.layout);
       showStatus(recordStatus(file, await recordOwner(home), user), file, flags.json);
     });
 }
@@ -183,7 +183,7 @@ Examples:
       const { serveSigner } = await import('./signer/serve.ts');
       const { listen, allow, json, passwordFile } = flags;
       const password = passwordFile === undefined ? {} : { passwordFile };
-      const release = await takeHome(home.layout);
+      const release = await lockHome(home.layout);
       try {
         await serveSigner(home, { listen, allowed: new Set(allow), json, ...password });
       } finally {
@@ -220,12 +220,12 @@ function firstHeightIn(text: string): bigint {
 
 /** Works on the record of a home that no other process uses meanwhile. @throws HOME_IN_USE */
 async function withRecord<T>(
-  flags: PlaceFlags,
+  flags: TargetFlags,
   work: (file: string, owner: RecordOwner) => T | Promise<T>,
 ): Promise<T> {
   const home = signerHome(flags);
   const owner = await recordOwner(home);
-  const release = await takeHome(home.layout);
+  const release = await lockHome(home.layout);
   try {
     return await work(home.config.signer.record_file, owner);
   } finally {
@@ -245,5 +245,5 @@ async function showRemote({ config }: SignerHome, json: boolean): Promise<void> 
 function showStatus(status: RecordStatus | null, file: string, json: boolean): void {
   if (json) printJson(status);
   else if (status === null) print(`no record ${file}: this home has signed nothing`);
-  else for (const line of statusLines(status)) print(line);
+  else for (const line of formatRecordStatus(status)) print(line);
 }

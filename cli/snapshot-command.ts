@@ -3,13 +3,13 @@ import { Command } from 'commander';
 import { blockHash, encodeHeader } from '../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import type { SnapshotManifest } from '../actors/pocket/chain/state/snapshot.ts';
-import { believe, type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
+import { type Trust, trustGenesis, verifyCertifiedHeader } from '../actors/pocket/chain/state/state-proof.ts';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { heightOf, type PlaceFlags, withNode } from './places.ts';
+import { parseHeightArgument, type TargetFlags, withNode } from './places.ts';
 import { note, print, printJson } from './terminal.ts';
-import { judged, type TrustFlags, trustOf } from './trust.ts';
+import { resolveTrust, type TrustFlags, verifyWithAdvice } from './trust.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 interface CreateFlags extends Flags {
@@ -55,7 +55,7 @@ function createCommand(): Command {
     .action(async ({ out, height, json, ...place }: CreateFlags) => {
       if (existsSync(out))
         throw new CodedError('FILE_UNUSABLE', `${out} exists. Specify a new directory.`, { path: out });
-      const wanted = BigInt(heightOf(height));
+      const wanted = BigInt(parseHeightArgument(height));
       const [{ withChain }, { createSnapshot }] = await Promise.all([
         import('./chain/home-chain.ts'),
         import('../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'),
@@ -90,11 +90,11 @@ With --json, an invalid snapshot prints {"verified":false,"code":...,"message":.
     )
     .action(async (folder: string, flags: VerifyFlags) => {
       try {
-        const trust = await trustOf(flags);
-        const { SnapshotFolder, verifyState } = await import(
+        const trust = await resolveTrust(flags);
+        const { SnapshotDirectory, verifyState } = await import(
           '../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'
         );
-        const snapshot = await SnapshotFolder.open(folder);
+        const snapshot = await SnapshotDirectory.open(folder);
         requireTrusted(snapshot.manifest, trust, flags);
         await verifyState(snapshot);
         show({ verified: true, ...factsOf(snapshot.manifest) }, flags.json);
@@ -125,14 +125,14 @@ Examples:
 `,
     )
     .action(async (folder: string, { json, trustedHeader, trustedHash, ...place }: RestoreFlags) => {
-      const [{ withChain }, { restoreFrom, SnapshotFolder }] = await Promise.all([
+      const [{ withChain }, { restoreFrom, SnapshotDirectory }] = await Promise.all([
         import('./chain/home-chain.ts'),
         import('../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'),
       ]);
-      const snapshot = await SnapshotFolder.open(folder);
+      const snapshot = await SnapshotDirectory.open(folder);
       await withChain({ ...place, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {
         const isGiven = (trustedHeader ?? trustedHash) !== undefined;
-        const trust = isGiven ? await trustOf({ trustedHeader, trustedHash }) : trustGenesis(genesis);
+        const trust = isGiven ? await resolveTrust({ trustedHeader, trustedHash }) : trustGenesis(genesis);
         requireTrusted(snapshot.manifest, trust, isGiven ? {} : { genesis: layout.genesis });
         await restoreFrom(database, snapshot, { genesis, relays });
         show(factsOf(snapshot.manifest), json);
@@ -144,7 +144,7 @@ Examples:
 /** @throws LIGHT_*, QC_* if the trusted validators did not sign the block */
 function requireTrusted({ header, commitQc, voters }: SnapshotManifest, trust: Trust, flags: TrustFlags): void {
   const certified = { header: encodeHeader(header), commitQc, validators: voters.list };
-  judged(header.height, trust, flags, () => believe(certified, trust));
+  verifyWithAdvice(header.height, trust, flags, () => verifyCertifiedHeader(certified, trust));
 }
 
 function factsOf({ header, chunks }: SnapshotManifest) {

@@ -1,17 +1,17 @@
 import { Command } from 'commander';
 import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
 import { parseAmount } from '../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, plainHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import type { Message } from '../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../actors/pocket/chain/transactions/service-url.ts';
 import type { KeyInfo } from '../config/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
-import { addressIn, hasDefaultHome } from './places.ts';
+import { hasDefaultHome, parseAddressArgument } from './places.ts';
 import { earningsCommand } from './relays/earnings-command.ts';
-import { partStartCommand } from './relays/start-command.ts';
-import { serviceUrlOf, validatorOfHome } from './staking/home.ts';
-import { APPLICATION, type Kind, SERVICER, VALIDATOR } from './staking/kinds.ts';
+import { relayRoleStartCommand } from './relays/start-command.ts';
+import { readHomeServiceUrl, readHomeValidatorKey } from './staking/home.ts';
+import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './staking/kinds.ts';
 import { actorSchema, listCommand, statusCommand } from './staking/show-commands.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 import { usageError } from './terminal.ts';
@@ -33,7 +33,7 @@ export function applicationCommand(): Command {
 }
 
 export function servicerCommand(): Command {
-  return stakingCommand(SERVICER).addCommand(partStartCommand('servicer')).addCommand(earningsCommand());
+  return stakingCommand(SERVICER).addCommand(relayRoleStartCommand('servicer')).addCommand(earningsCommand());
 }
 
 export function validatorCommand(): Command {
@@ -41,7 +41,7 @@ export function validatorCommand(): Command {
 }
 
 /** The staking commands for one actor type. */
-function stakingCommand(kind: Kind): Command {
+function stakingCommand(kind: ActorType): Command {
   const { name, param } = kind;
   const [chains, url] = examplesOf(kind);
   const when = name === VALIDATOR.name ? 'at the height after its block' : 'with the next session';
@@ -81,12 +81,12 @@ Examples:
 }
 
 /** Example arguments, each with a leading space. */
-function examplesOf({ hasChains, reached, name }: Kind): [string, string] {
+function examplesOf({ hasChains, reached, name }: ActorType): [string, string] {
   const url = name === VALIDATOR.name ? ' node.example.org:42069' : ' https://relays.example.org:443';
   return [hasChains ? ' 0001,0021' : '', reached === null ? '' : url];
 }
 
-function a({ name }: Kind): string {
+function a({ name }: ActorType): string {
   return name === APPLICATION.name ? `an ${name}` : `a ${name}`;
 }
 
@@ -95,7 +95,7 @@ interface StakeFlags extends SubmitFlags {
   output?: string;
 }
 
-function stakeCommand(kind: Kind): Command {
+function stakeCommand(kind: ActorType): Command {
   const { name, hasChains, reached } = kind;
   const isOfHome = name === VALIDATOR.name;
   const command = withSubmit(new Command('stake'))
@@ -130,7 +130,7 @@ Examples:
   $ potoroo validator stake alice 20000000000 node.example.org:42069 --operator ${EXAMPLE_KEY}
 `;
 
-function helpOf(kind: Kind): string {
+function helpOf(kind: ActorType): string {
   const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
   return `
 <key> pays the stake and receives it back. It also becomes the ${kind.name}, unless --operator names another key.
@@ -142,21 +142,21 @@ Examples:
 }
 
 async function stake(
-  { name, type, reached }: Kind,
+  { name, type, reached }: ActorType,
   wanted: string,
   { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
   flags: StakeFlags,
 ): Promise<void> {
   const staked = parseAmount(amount);
   if (url !== undefined) checkUrl(url);
-  const output = flags.output === undefined ? null : addressIn(flags.output);
-  const operator = flags.operator === undefined ? null : plainHex(flags.operator);
+  const output = flags.output === undefined ? null : parseAddressArgument(flags.output);
+  const operator = flags.operator === undefined ? null : normalizeHex(flags.operator);
   if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
     throw usageError('--operator must be a public key of 64 hex digits');
   }
-  const serviceUrl = reached === null ? '' : (url ?? serviceUrlOf(flags.home));
+  const serviceUrl = reached === null ? '' : (url ?? readHomeServiceUrl(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
-  const own = isOfHome ? await validatorOfHome(flags.home) : null;
+  const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
   await submitMessage(wanted, flags, (key) => {
     const signer = fromHex(key.address);
     const publicKey = fromHex(operator ?? (own ?? key).publicKey);
@@ -170,25 +170,30 @@ async function stake(
   });
 }
 
-type OrderFlags = SubmitFlags & Partial<Record<Kind['name'], string>>;
+type OrderFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
 
-function withActor({ name }: Kind, command: Command): Command {
+function withActor({ name }: ActorType, command: Command): Command {
   const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
   return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
 }
 
 /** The actor that a transaction applies to: the named one, else the key itself, else the validator of the home. */
-async function actorMeant({ name }: Kind, flags: OrderFlags, key: KeyInfo, client: NodeClient): Promise<Uint8Array> {
+async function actorMeant(
+  { name }: ActorType,
+  flags: OrderFlags,
+  key: KeyInfo,
+  client: NodeClient,
+): Promise<Uint8Array> {
   const named = flags[name];
-  if (named !== undefined) return addressIn(named);
+  if (named !== undefined) return parseAddressArgument(named);
   const isOwn = flags.home === undefined && (!hasDefaultHome() || (await isValidator(key.address, client)));
   const isKey = name !== VALIDATOR.name || isOwn;
-  return fromHex(isKey ? key.address : (await validatorOfHome(flags.home)).address);
+  return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
 }
 
 async function isValidator(address: string, client: NodeClient): Promise<boolean> {
   try {
-    await client.ask('/v1/query/validator', { address, height: 0 }, actorSchema);
+    await client.requestJson('/v1/query/validator', { address, height: 0 }, actorSchema);
     return true;
   } catch (error) {
     if (hasCode(error, 'ACTOR_NOT_FOUND')) return false;
@@ -196,7 +201,7 @@ async function isValidator(address: string, client: NodeClient): Promise<boolean
   }
 }
 
-function editCommand(kind: Kind): Command {
+function editCommand(kind: ActorType): Command {
   const { name, type, hasChains, reached } = kind;
   const [chains, url] = examplesOf(kind);
   const replaced = [...(hasChains ? ['chains'] : []), ...(reached === null ? [] : ['URL'])].join(' and ');
@@ -227,7 +232,7 @@ const ORDERS = {
   unpause: 'utility.MessageUnpause',
 } as const;
 
-function orderCommand(kind: Kind, verb: keyof typeof ORDERS, description: string): Command {
+function orderCommand(kind: ActorType, verb: keyof typeof ORDERS, description: string): Command {
   const { name, type } = kind;
   return withActor(kind, new Command(verb))
     .description(description)
@@ -252,20 +257,20 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .argument('<gateway>', 'address of the gateway')
     .addHelpText('after', `\nExample:\n  $ potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait\n`)
     .action((wanted: string, given: string, flags: OrderFlags) => {
-      const gateway = addressIn(given);
+      const gateway = parseAddressArgument(given);
       const type = verb === 'delegate' ? 'utility.MessageDelegate' : 'utility.MessageUndelegate';
       return order(APPLICATION, wanted, flags, (application, signer) => ({ type, application, gateway, signer }));
     });
 }
 
 async function order(
-  kind: Kind,
+  kind: ActorType,
   wanted: string,
   flags: OrderFlags,
   make: (address: Uint8Array, signer: Uint8Array) => Message,
 ): Promise<void> {
   const named = flags[kind.name];
-  if (named !== undefined) addressIn(named);
+  if (named !== undefined) parseAddressArgument(named);
   await submitMessage(wanted, flags, async (key, client) => {
     const signer = fromHex(key.address);
     const address = await actorMeant(kind, flags, key, client);

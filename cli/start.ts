@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { runNodeProcess } from './node-process.ts';
-import { homeOf, type PlaceFlags, withNode } from './places.ts';
+import { resolveHome, type TargetFlags, withNode } from './places.ts';
 import { pocketNode } from './pocket-node.ts';
 import { version } from './version.ts';
 
@@ -11,8 +11,8 @@ export function startCommand(): Command {
       new Option('--log-format <format>', 'log format (default: log.format in config.json)').choices(['text', 'json']),
     )
     .addHelpText('after', '\nExamples:\n  $ potoroo start\n  $ potoroo start --home ./localnet/node-1\n')
-    .action(async ({ logFormat, ...place }: PlaceFlags & { logFormat?: 'text' | 'json' }) => {
-      const { home } = homeOf(place);
+    .action(async ({ logFormat, ...place }: TargetFlags & { logFormat?: 'text' | 'json' }) => {
+      const { home } = resolveHome(place);
       // Imported here so that other commands do not pay for loading the node.
       const { startNode } = await import('../actors/pocket/node.ts');
       await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode));

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
 import { LiveTable } from './localnet/table.ts';
-import { homeOf, type PlaceFlags, withNode } from './places.ts';
-import { look } from './status/look.ts';
-import { verdictLines, verdictOf } from './status/verdict.ts';
+import { resolveHome, type TargetFlags, withNode } from './places.ts';
+import { probeNode } from './status/look.ts';
+import { buildStatusReport, formatStatusReport } from './status/verdict.ts';
 import { watch } from './status/watch.ts';
 import { print, printJson } from './terminal.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   watch: boolean;
   json: boolean;
 }
@@ -29,14 +29,14 @@ Exit codes: 0 the node is healthy and in sync; 1 it is not running or has a prob
 `,
     )
     .action(async (flags: Flags) => {
-      const layout = homeOf(flags);
+      const layout = resolveHome(flags);
       const table = new LiveTable(process.stdout);
-      for await (const view of flags.watch ? watch(layout) : [await look(layout)]) {
-        const verdict = verdictOf(view, Date.now());
+      for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
+        const verdict = buildStatusReport(view, Date.now());
         process.exitCode = verdict.exit;
         if (flags.json) printJson(verdict);
-        else if (flags.watch && table.live) table.draw(verdictLines(verdict));
-        else print(verdictLines(verdict));
+        else if (flags.watch && table.live) table.draw(formatStatusReport(verdict));
+        else print(formatStatusReport(verdict));
       }
     });
 }

@@ -16,8 +16,8 @@ import { CodedError, hasCode } from '../runtime/errors.ts';
 import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';
 import { NodeClient } from './node-client.ts';
-import { nodeOf, openKey, type PlaceFlags, withKeysDirectory, withNode } from './places.ts';
-import { untilSynced } from './readiness.ts';
+import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './places.ts';
+import { waitUntilReady } from './readiness.ts';
 import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
@@ -33,7 +33,7 @@ const CATCH_UP_ms = 10_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
 const STANDSTILL_ms = 60_000;
 
-export interface SubmitFlags extends PlaceFlags {
+export interface SubmitFlags extends TargetFlags {
   wait: boolean;
   validFor: string;
   networkId?: string;
@@ -68,12 +68,12 @@ export async function submitMessage(
   make: (key: LoadedKey, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
   if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
-  const { url, home } = nodeOf(flags);
+  const { url, home } = resolveNode(flags);
   const client = new NodeClient(url);
   try {
     const key = await openKey(wanted, flags);
     const start_ms = home === null ? 0 : START_ms;
-    await untilSynced(client, { start_ms, syncing_ms: flags.wait ? STANDSTILL_ms : CATCH_UP_ms, wait: flags.wait });
+    await waitUntilReady(client, { start_ms, syncing_ms: flags.wait ? STANDSTILL_ms : CATCH_UP_ms, wait: flags.wait });
     const { message, shown } = await make(key, client);
     const params = await chainParams(client);
     const warning = stakesValidator(message) ? slashWarning(message.amount, params) : null;
@@ -126,7 +126,7 @@ const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_va
 
 /** The numeric chain parameters at the latest height. */
 async function chainParams(client: NodeClient): Promise<ReadonlyMap<string, string>> {
-  const params = await client.ask('/v1/query/all_chain_params', null, paramsSchema);
+  const params = await client.requestJson('/v1/query/all_chain_params', null, paramsSchema);
   const numeric = params.filter(({ parameter_value }) => /^\d{1,39}$/.test(parameter_value));
   return new Map(numeric.map(({ parameter_name, parameter_value }) => [parameter_name, parameter_value]));
 }
@@ -139,7 +139,7 @@ const submitSchema = z.object({ code: z.int(), message: z.string() });
 async function submit(client: NodeClient, raw_hex_bytes: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
-      const answer = await client.ask('/v1/client/broadcast_tx_sync', { raw_hex_bytes }, submitSchema);
+      const answer = await client.requestJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes }, submitSchema);
       // 35 and 95: an earlier attempt succeeded, but its response was lost.
       if (answer.code === 0 || answer.code === 35 || answer.code === 95) return;
       // After a retry, an earlier attempt may have been committed.

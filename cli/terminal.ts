@@ -16,17 +16,17 @@ function userFolder(): string {
 }
 
 /** How the user invokes this program, for commands that are printed to be pasted. */
-export function thisProgram(): string {
+export function programName(): string {
   const script = process.argv[1] ?? 'potoroo';
   // npx adds the program to the PATH of this process only.
   if (process.env.npm_lifecycle_event === 'npx') return `npx ${basename(script)}`;
   if ((process.env.PATH ?? '').split(delimiter).includes(dirname(script))) return basename(script);
-  const here = fromHere(script);
+  const here = displayPath(script);
   return here.includes('/') ? here : `./${here}`;
 }
 
 /** A path for display: relative if it is below the user's working directory. */
-export function fromHere(path: string): string {
+export function displayPath(path: string): string {
   const here = relative(userFolder(), path) || '.';
   return here.startsWith('..') ? path : here;
 }
@@ -74,7 +74,7 @@ export function usageText(text: string): string {
 }
 
 /** Prints an error and returns the exit code. */
-export function report(error: unknown): number {
+export function reportError(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
   const { code, message } = toErrorRecord(fileError(error));
   // A bug report needs the stack. It comes first, so that the last line is always the coded error.

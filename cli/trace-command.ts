@@ -5,12 +5,12 @@ import type { HomeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { type Span, traceOf } from '../runtime/tracing/span.ts';
 import { NodeClient } from './node-client.ts';
-import { hashIn, homeOf, notRunning, type PlaceFlags, withNode } from './places.ts';
+import { notRunningError, parseHashArgument, resolveHome, type TargetFlags, withNode } from './places.ts';
 import { readNodeFile } from './status/look.ts';
 import { print, printJson } from './terminal.ts';
-import { wayLines } from './trace/way.ts';
+import { formatTrace } from './trace/way.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 
@@ -38,17 +38,17 @@ Examples:
 `,
     )
     .action(async (text: string, flags: Flags) => {
-      const hash = hashIn(text);
-      const spans = await fetchSpans(hash, metricsUrl(homeOf(flags)));
+      const hash = parseHashArgument(text);
+      const spans = await fetchSpans(hash, metricsUrl(resolveHome(flags)));
       if (flags.json) printJson({ hash, spans });
-      else print(wayLines(spans));
+      else print(formatTrace(spans));
     });
 }
 
 /** @throws NODE_NOT_RUNNING, NODE_UNREACHABLE */
 function metricsUrl(home: HomeLayout): string {
   const node = readNodeFile(home);
-  if (node === null) throw notRunning(home);
+  if (node === null) throw notRunningError(home);
   if (node.metrics_url !== null) return node.metrics_url;
   throw new CodedError(
     'NODE_UNREACHABLE',
@@ -60,7 +60,7 @@ function metricsUrl(home: HomeLayout): string {
 async function fetchSpans(hash: string, url: string): Promise<Span[]> {
   const client = new NodeClient(url);
   try {
-    const read = (trace: string): Promise<Span[]> => client.ask(`/traces/${trace}`, null, spansSchema);
+    const read = (trace: string): Promise<Span[]> => client.requestJson(`/traces/${trace}`, null, spansSchema);
     const own = await read(transactionTrace(hash));
     if (own.length === 0) {
       throw new CodedError(

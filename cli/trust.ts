@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { decodeHeader } from '../actors/pocket/chain/blocks/block.ts';
 import { trustHeader } from '../actors/pocket/chain/blocks/light-client.ts';
-import { fromHex, plainHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { parseStateProof } from '../actors/pocket/chain/state/parse-state-proof.ts';
 import { type StateProof, type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
 import { readGenesis } from '../config/genesis-file.ts';
@@ -23,7 +23,7 @@ export interface TrustFlags {
 }
 
 /** Reads the root of trust from the options. @throws USAGE, FILE_UNUSABLE, GENESIS_*, PROOF_* */
-export async function trustOf(flags: TrustFlags): Promise<Trust> {
+export async function resolveTrust(flags: TrustFlags): Promise<Trust> {
   const { genesis, trustedHeader, trustedHash, validatorsHash, networkId } = flags;
   const given = [genesis, trustedHeader, trustedHash, validatorsHash].filter((one) => one !== undefined);
   if (given.length !== 1) {
@@ -45,7 +45,7 @@ export async function trustOf(flags: TrustFlags): Promise<Trust> {
 }
 
 function hashOf(option: string, text: string): Uint8Array {
-  const hash = plainHex(text);
+  const hash = normalizeHex(text);
   if (!/^[0-9a-f]{64}$/.test(hash)) throw usageError(`${option} takes 64 hex digits`);
   return fromHex(hash);
 }
@@ -54,7 +54,7 @@ function hashOf(option: string, text: string): Uint8Array {
  * Runs a verification of a height against the root of trust.
  * @throws what `judge` throws; if the validator set differs, the message says what to trust instead
  */
-export function judged<T>(height: bigint, trust: Trust, { genesis }: TrustFlags, judge: () => T): T {
+export function verifyWithAdvice<T>(height: bigint, trust: Trust, { genesis }: TrustFlags, judge: () => T): T {
   try {
     return judge();
   } catch (error) {

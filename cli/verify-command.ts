@@ -5,7 +5,7 @@ import { type Proven, verifyStateProof } from '../actors/pocket/chain/state/stat
 import { keyText, stateValueJson } from '../actors/pocket/chain/state/state-proof-json.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import { print, printJson } from './terminal.ts';
-import { judged, readProof, type TrustFlags, trustOf } from './trust.ts';
+import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from './trust.ts';
 
 interface Flags extends TrustFlags {
   json: boolean;
@@ -49,10 +49,10 @@ Get a proof from a node:
 
 async function verify(file: string, flags: Flags): Promise<void> {
   try {
-    const trust = await trustOf(flags);
+    const trust = await resolveTrust(flags);
     const proof = await readProof(file);
     const { height } = decodeHeader(proof.header);
-    const proven = judged(height, trust, flags, () => verifyStateProof(proof, trust));
+    const proven = verifyWithAdvice(height, trust, flags, () => verifyStateProof(proof, trust));
     if (flags.json) printJson({ verified: true, ...facts(proven) });
     else show(proven);
   } catch (error) {

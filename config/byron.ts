@@ -4,7 +4,7 @@ import type { ForgeStart } from '../actors/byron/forge/config.ts';
 import { type NetworkConfig, networkConfigSchema } from '../actors/byron/network/config.ts';
 import { type TelemetryConfig, telemetryConfigSchema } from '../actors/host/telemetry/config.ts';
 import type { HomeLayout } from './home.ts';
-import { loadFile } from './load.ts';
+import { loadConfigFile } from './load.ts';
 import { logSchema, type NodeConfig, section, supervisionSchema } from './schema.ts';
 
 /** Maps cardano-node's severities to log levels. */
@@ -116,7 +116,7 @@ export interface ByronConfig {
 
 /** @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
 export function loadByronConfig({ home, metricsAddress }: HomeLayout): ByronConfig {
-  const file = loadFile(home, byronConfigSchema, 'create one as described in docs/byron/cluster.md');
+  const file = loadConfigFile(home, byronConfigSchema, 'create one as described in docs/byron/cluster.md');
   const at = (path: string): string => (path === '' ? '' : resolve(home, path));
   const { network, log, forge, hasPrometheus } = file;
   const [host, port] = hasPrometheus;

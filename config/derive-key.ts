@@ -10,7 +10,7 @@ const HALF_BYTES = 32;
 export const MAX_CHILD_INDEX = HARDENED - 1;
 
 /** The seed of a child, as earlier Pocket clients derive it from a key by SLIP-0010. */
-export function childSeed(seed: Uint8Array, index: number): Uint8Array {
+export function deriveChildSeed(seed: Uint8Array, index: number): Uint8Array {
   return derive(seed, [PURPOSE, COIN_TYPE, index]);
 }
 

@@ -16,11 +16,11 @@ export interface GenesisFile {
 /** @throws GENESIS_UNREADABLE, GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS: with the file, and the line where it is no JSON */
 export function readGenesis(name: string): GenesisFile {
   const text = readGenesisText(name);
-  return { text, genesis: parseGenesisOf(text, name) };
+  return { text, genesis: parseGenesisFile(text, name) };
 }
 
 /** As parseGenesis, with errors that name where the text comes from. */
-export function parseGenesisOf(text: string, name: string): Genesis {
+export function parseGenesisFile(text: string, name: string): Genesis {
   try {
     return parseGenesis(text);
   } catch (error) {

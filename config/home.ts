@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CodedError } from '../runtime/errors.ts';
-import { writeWhole } from '../runtime/whole-file.ts';
+import { writeFileAtomically } from '../runtime/whole-file.ts';
 import type { NodeConfigInput } from './schema.ts';
 
 /** The paths inside a node home. All paths are absolute. */
@@ -108,11 +108,11 @@ export function createHome(
 
 /** Replaces config.json atomically. Only the owner can read it, because `database.url` may contain a password. */
 export function writeConfig(layout: HomeLayout, config: NodeConfigInput): void {
-  writeWhole(layout.config, `${JSON.stringify(config, null, 2)}\n`, 0o600);
+  writeFileAtomically(layout.config, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }
 
 function writeSecret(path: string, text: string): void {
-  writeWhole(path, text, 0o600);
+  writeFileAtomically(path, text, 0o600);
   // A umask can only take rights away, but an earlier file of the same name may have left more.
   chmodSync(path, 0o600);
 }

@@ -8,7 +8,7 @@ import {
 } from 'node:crypto';
 import * as z from 'zod';
 import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
-import { fromHex, plainHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { parseJson } from '../runtime/input/text.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
@@ -26,7 +26,7 @@ const TAG_BYTES = 16;
 const hexOf = (bytes: number): z.ZodString =>
   z
     .string()
-    .overwrite(plainHex)
+    .overwrite(normalizeHex)
     .regex(new RegExp(`^[0-9a-f]{${2 * bytes}}$`), `must be ${2 * bytes} hex digits`);
 
 const identity = {

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../runtime/errors.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
-import { newPasswordIn, passwordsIn } from './password-text.ts';
+import { parseNewPassword, parsePasswordCandidates } from './password-text.ts';
 
 function directoryFor(context: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'keystore-'));
@@ -54,12 +54,12 @@ test('a password is the same however its file was saved', () => {
     Buffer.from(utf16).swap16(),
   ];
   for (const file of files) {
-    assert.equal(newPasswordIn(file, 'secret'), password);
-    assert.equal(passwordsIn(file, 'secret')[0], password);
+    assert.equal(parseNewPassword(file, 'secret'), password);
+    assert.equal(parsePasswordCandidates(file, 'secret')[0], password);
   }
   const western = Buffer.from(password, 'latin1');
-  assert.equal(passwordsIn(western, 'secret')[0], password);
-  assert.throws(() => newPasswordIn(western, 'secret'), {
+  assert.equal(parsePasswordCandidates(western, 'secret')[0], password);
+  assert.throws(() => parseNewPassword(western, 'secret'), {
     code: 'KEY_PASSWORD_UNREADABLE',
     message: /^secret: line 1, column 9 is not valid UTF-8/,
   });
@@ -69,7 +69,7 @@ test('a key of 0.1.0 opens with the file that it was made with', async (context)
   // That version took the first line as it stood.
   const file = Buffer.from('\ufeffsecret \r\n');
   const { path } = await createKey(directoryFor(context), { password: '\ufeffsecret ', seed });
-  assert.deepEqual((await loadKey(path, ...passwordsIn(file, 'secret'))).seed, seed);
+  assert.deepEqual((await loadKey(path, ...parsePasswordCandidates(file, 'secret'))).seed, seed);
   await assert.rejects(loadKey(path, 'secret'), { code: 'KEY_PASSWORD_WRONG' });
 });
 

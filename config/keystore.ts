@@ -7,10 +7,10 @@ import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord }
 import { readBytes } from '../runtime/input/file.ts';
 import { protectSecret } from '../runtime/input/secret-access.ts';
 import { decodeText } from '../runtime/input/text.ts';
-import { writeWhole } from '../runtime/whole-file.ts';
+import { writeFileAtomically } from '../runtime/whole-file.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
 import { encodeKeyFile, type KeyFile, openSeed, type Protection, parseKeyFile } from './key-format.ts';
-import { passwordsIn } from './password-text.ts';
+import { parsePasswordCandidates } from './password-text.ts';
 
 /** What a key file shows without a password. */
 export interface KeyInfo {
@@ -77,7 +77,7 @@ export async function renameKey({ path }: KeyInfo, name: string): Promise<KeyInf
 
 /** Atomically changes the encryption of a key. @throws KEY_PASSWORD_MISSING */
 export async function protectKey({ path, seed }: LoadedKey, protection: Protection): Promise<KeyInfo> {
-  writeWhole(path, await encodeKeyFile(seed, protection), 0o600);
+  writeFileAtomically(path, await encodeKeyFile(seed, protection), 0o600);
   await syncDirectory(dirname(path));
   return readKeyInfo(path);
 }
@@ -130,7 +130,7 @@ export async function loadKey(path: string, ...passwords: readonly string[]): Pr
 
 /** Reads the candidate passwords from a private file. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS */
 export async function readPasswords(path: string): Promise<string[]> {
-  return passwordsIn(await readSecret(path), path);
+  return parsePasswordCandidates(await readSecret(path), path);
 }
 
 function infoOf(file: KeyFile, path: string, fileName: string): KeyInfo {

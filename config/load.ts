@@ -16,11 +16,11 @@ const UNREADABLE = 'CONFIG_UNREADABLE';
  * @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID
  */
 export function loadConfig(home: string): NodeConfig {
-  return absolutePaths(loadFile(home, nodeConfigSchema), homeLayout(home).home);
+  return absolutePaths(loadConfigFile(home, nodeConfigSchema), homeLayout(home).home);
 }
 
 /** Loads a home's config.json with the given schema. @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
-export function loadFile<T>(
+export function loadConfigFile<T>(
   home: string,
   schema: z.ZodType<T>,
   advice = 'create a home with `potoroo init` (docs/operate/home.md)',

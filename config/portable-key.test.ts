@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
-import { childSeed, derive } from './derive-key.ts';
+import { derive, deriveChildSeed } from './derive-key.ts';
 import { encodeKeyFile } from './key-format.ts';
 import { portableKey, readPortableKey } from './portable-key.ts';
 
@@ -78,5 +78,5 @@ test('children are those of SLIP-0010', () => {
     [1, 'bc70d210a69bec65469a6c89ce81a246c9b0f31cd7768dd70c4efb1e56483468'],
     [2_147_483_647, 'b4a2a4b99f829f05f1f5a2aac9a8db5d6350bde92ced192b422481883c8d76eb'],
   ];
-  for (const [index, publicKey] of children) assert.equal(toHex(publicKeyOf(childSeed(seed, index))), publicKey);
+  for (const [index, publicKey] of children) assert.equal(toHex(publicKeyOf(deriveChildSeed(seed, index))), publicKey);
 });

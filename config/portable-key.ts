@@ -1,7 +1,7 @@
 import { createDecipheriv, randomBytes, type ScryptOptions, scryptSync } from 'node:crypto';
 import { secretbox } from '@noble/ciphers/salsa.js';
 import * as z from 'zod';
-import { equalBytes, fromHex, plainHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { equalBytes, fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { parseJson } from '../runtime/input/text.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
@@ -23,7 +23,7 @@ const armouredSchema = z.object({
   kdf: z.literal('scrypt'),
   salt: z
     .string()
-    .overwrite(plainHex)
+    .overwrite(normalizeHex)
     .regex(/^([0-9a-f]{2})+$/),
   /** Only the first generation wrote it, and encrypted with AES-GCM; the second one used a secretbox. */
   secparam: z.string().optional(),
@@ -105,7 +105,7 @@ function orNull<T>(open: () => T): T | null {
 
 /** A private key of these clients is the seed and its public key. */
 function seedOf(text: string, name: string): Uint8Array {
-  const hex = plainHex(text.trim());
+  const hex = normalizeHex(text.trim());
   if (!/^[0-9a-f]{128}$/.test(hex)) {
     throw invalid(name, 'it is neither JSON nor a 64-byte private key (128 hex digits)');
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { CodedError } from '../runtime/errors.ts';
-import { HttpOrigin } from './origin.ts';
+import { HttpClient } from './origin.ts';
 
 /** Large enough for a session with a thousand servicers or a page of claims. */
 const MAX_ANSWER_BYTES = 16 * 2 ** 20;
@@ -17,18 +17,18 @@ const errorSchema = z.object({
 });
 
 /** Where to find a node's API: its URL, or the file to which the node writes its URL when it starts listening. */
-export interface NodePlace {
+export interface NodeLocation {
   readonly url: string;
   readonly address_file: string;
 }
 
 /** A client for the HTTP API of a local or remote node. */
 export class NodeApi {
-  readonly #place: NodePlace;
+  readonly #place: NodeLocation;
   #url = '';
-  #origin: HttpOrigin | undefined;
+  #origin: HttpClient | undefined;
 
-  constructor(place: NodePlace) {
+  constructor(place: NodeLocation) {
     this.#place = place;
   }
 
@@ -64,11 +64,11 @@ export class NodeApi {
   }
 
   /** Reads the address on every call, because a restarted node may use another port. */
-  #connected(): HttpOrigin {
+  #connected(): HttpClient {
     const url = this.#place.url || addressIn(this.#place.address_file);
     if (this.#origin === undefined || url !== this.#url) {
       void this.#origin?.close();
-      this.#origin = new HttpOrigin(url, { connections: CONNECTIONS, maxBytes: MAX_ANSWER_BYTES });
+      this.#origin = new HttpClient(url, { connections: CONNECTIONS, maxBytes: MAX_ANSWER_BYTES });
       this.#url = url;
     }
     return this.#origin;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { AddressGuard } from './guarded-connector.ts';
-import { HttpOrigin } from './origin.ts';
+import { HttpClient } from './origin.ts';
 
 const OK = 'HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 2\r\n\r\nok';
 
@@ -22,7 +22,7 @@ async function serve(t: TestContext, reply: string): Promise<{ port: number; soc
 }
 
 function clientOf(t: TestContext, url: string, guard?: AddressGuard) {
-  const origin = new HttpOrigin(url, { connections: 1, maxBytes: 10_000, ...(guard && { guard }) });
+  const origin = new HttpClient(url, { connections: 1, maxBytes: 10_000, ...(guard && { guard }) });
   t.after(() => origin.close());
   return (method = 'GET') => origin.call({ method, path: '/', headers: [], body: null, timeout_ms: 10_000 });
 }

@@ -15,7 +15,7 @@ export interface HttpCall {
   readonly timeout_ms: number;
 }
 
-export interface HttpAnswer {
+export interface HttpCallResult {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Uint8Array;
@@ -28,7 +28,7 @@ const NOT_SENT: ReadonlySet<string> = new Set([
 ]);
 const CONNECT_TIMEOUT_ms = 3_000;
 
-export interface OriginOptions {
+export interface HttpClientOptions {
   readonly connections: number;
   /** The largest response body. */
   readonly maxBytes: number;
@@ -37,14 +37,14 @@ export interface OriginOptions {
 }
 
 /** A pooled HTTP client for one server. Responses are buffered completely, within a size limit and a timeout. */
-export class HttpOrigin {
+export class HttpClient {
   /** Prepended to every path. It has no trailing slash. */
   readonly #prefix: string;
   readonly #pool: Pool;
   readonly #maxBytes: number;
 
   /** @param url its path is prepended to every call. The caller must reject untrusted paths with dot segments. */
-  constructor(url: string, { connections, maxBytes, guard }: OriginOptions) {
+  constructor(url: string, { connections, maxBytes, guard }: HttpClientOptions) {
     const parsed = new URL(url);
     this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
@@ -55,7 +55,7 @@ export class HttpOrigin {
   }
 
   /** @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED, HTTP_TIMEOUT, HTTP_TOO_LARGE, HTTP_BROKEN */
-  call({ method, path, headers, body, timeout_ms }: HttpCall): Promise<HttpAnswer> {
+  call({ method, path, headers, body, timeout_ms }: HttpCall): Promise<HttpCallResult> {
     return new Promise((resolve, reject) => {
       const maxBytes = this.#maxBytes;
       const chunks = new BodyBuffer();

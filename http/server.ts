@@ -17,7 +17,7 @@ export interface ServerLimits {
   readonly max_buffered_bytes: number;
 }
 
-export interface ServerAnswer {
+export interface ServerReply {
   readonly status: number;
   /** Alternating names and values. The server adds `content-length`. */
   readonly headers: string[];
@@ -25,9 +25,9 @@ export interface ServerAnswer {
 }
 
 export interface Handler {
-  answer(request: IncomingMessage, body: Uint8Array): Promise<ServerAnswer>;
+  answer(request: IncomingMessage, body: Uint8Array): Promise<ServerReply>;
   /** Builds the error response when the server rejects a request or `answer` throws. */
-  refuse(error: unknown): ServerAnswer;
+  refuse(error: unknown): ServerReply;
 }
 
 /** A connection that exceeds one of these is closed. */
@@ -69,7 +69,7 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
       }
       if (bufferedBytes > limits.max_buffered_bytes) throw serverFull();
     };
-    let answer: ServerAnswer;
+    let answer: ServerReply;
     try {
       if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw serverFull();
       answer = await handler.answer(request, await readBody(request, reserve));
@@ -112,7 +112,7 @@ function serverFull(): CodedError {
   return new CodedError('SERVER_FULL', 'Too many requests are in progress. Retry in a second.');
 }
 
-function send(response: ServerResponse, { status, headers, body }: ServerAnswer): void {
+function send(response: ServerResponse, { status, headers, body }: ServerReply): void {
   // Node sends no body with these statuses. A length would make a careless client read into the next response.
   const length = status === 204 || status === 304 ? [] : ['content-length', String(body.length)];
   // Do not wait for the rest of a rejected request body.

@@ -13,7 +13,7 @@ const MAX_FRAME_BYTES = 65_535;
  * Noise without exceptions on the fast path. The stock decoder detects the end of its buffer by catching an exception after
  * every frame, which costs 16 µs per message.
  */
-export function encrypter(): ReturnType<typeof noise> {
+export function createEncrypter(): ReturnType<typeof noise> {
   const make = noise();
   return (components) => {
     const made = make(components);

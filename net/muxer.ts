@@ -25,7 +25,7 @@ const ESTABLISHED = 3;
  * closing connection cannot be caught; the streams see the close anyway.
  * @param maxStreams per connection and direction
  */
-export function muxer(maxStreams: number): () => StreamMuxerFactory {
+export function createMuxer(maxStreams: number): () => StreamMuxerFactory {
   const make = yamux({ maxInboundStreams: maxStreams, maxOutboundStreams: maxStreams });
   return () => {
     const factory = make();

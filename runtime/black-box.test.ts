@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BlackBox, blackBoxMemory, readBlamed, readFigures, readMessages } from './black-box.ts';
+import { createRecorderMemory, FlightRecorder, readBlamed, readMessages, readThreadStats } from './black-box.ts';
 import { OP } from './wire.ts';
 
 const NAMES = ['main', 'rpc', 'p2p'];
 const message = (type: number, from = 'rpc') => ({ from, op: OP.ask, type, fingerprint: 1_000 + type });
 
-function boxed(): { memory: SharedArrayBuffer; box: BlackBox } {
-  const memory = blackBoxMemory();
-  return { memory, box: new BlackBox(memory, NAMES) };
+function boxed(): { memory: SharedArrayBuffer; box: FlightRecorder } {
+  const memory = createRecorderMemory();
+  return { memory, box: new FlightRecorder(memory, NAMES) };
 }
 
 test('figures of a life are there before its first beat and after each', () => {
   const { memory, box } = boxed();
-  assert.equal(readFigures(memory).beats, 0);
+  assert.equal(readThreadStats(memory).beats, 0);
   box.beat(5_000, 1.5);
   box.beat(5_250, 1.6);
-  const figures = readFigures(memory);
+  const figures = readThreadStats(memory);
   assert.deepEqual([figures.beats, figures.beat_ms, figures.cpu_s], [2, 5_250, 1.6]);
   assert.ok(figures.heap_bytes > 0 && figures.heapLimit_bytes > figures.heap_bytes);
 });
@@ -24,10 +24,10 @@ test('figures of a life are there before its first beat and after each', () => {
 test('memory outside of the heap is counted: buffers, and what WebAssembly has', () => {
   const { memory, box } = boxed();
   box.beat(0, 0);
-  const before = readFigures(memory).external_bytes;
+  const before = readThreadStats(memory).external_bytes;
   const held = [new Uint8Array(64 << 20), new WebAssembly.Memory({ initial: 1_024 })];
   box.beat(0, 0);
-  const grown_mb = (readFigures(memory).external_bytes - before) / 2 ** 20;
+  const grown_mb = (readThreadStats(memory).external_bytes - before) / 2 ** 20;
   assert.ok(grown_mb >= 127, `${grown_mb} MiB for 128`);
   assert.equal(held.length, 2);
 });

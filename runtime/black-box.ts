@@ -35,7 +35,7 @@ const STATE = { done: 0, running: 1, waiting: 2 } as const;
 const NOBODY = -1;
 
 /** Memory for one life of one thread. */
-export function blackBoxMemory(): SharedArrayBuffer {
+export function createRecorderMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(8 * (HEAD_FIELDS + SLOTS * SLOT_FIELDS));
 }
 
@@ -58,7 +58,7 @@ interface Pressure {
 const NO_PRESSURE: Pressure = { late_ms: 0, waiting: 0 };
 
 /** The thread's end. */
-export class BlackBox {
+export class FlightRecorder {
   readonly #box: Float64Array;
   readonly #names: ReadonlyMap<string, number>;
   #begun = 0;
@@ -143,7 +143,7 @@ export interface RecordedMessage extends BoxedMessage {
 }
 
 /** What a box says. */
-export interface BlackBoxReading {
+export interface RecorderReading {
   /** Turns of the event loop that were counted. */
   readonly beats: number;
   /** When the last one was, ms; 0 before the first. */
@@ -158,7 +158,7 @@ export interface BlackBoxReading {
 }
 
 /** The figures of a box. */
-export function readFigures(memory: SharedArrayBuffer): BlackBoxReading {
+export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
   const box = new Float64Array(memory);
   return {
     beats: box[HEAD.beats]!,

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { writeWhole } from './whole-file.ts';
+import { writeFileAtomically } from './whole-file.ts';
 
 /** Size of the CRC-32 that follows the cached code. */
 const SUM_BYTES = 4;
@@ -57,7 +57,7 @@ function keep(path: string, script: Script): void {
     const code = script.createCachedData();
     const sum = Buffer.alloc(SUM_BYTES);
     sum.writeUInt32BE(crc32(code));
-    writeWhole(path, Buffer.concat([code, sum]));
+    writeFileAtomically(path, Buffer.concat([code, sum]));
   } catch {
     // The cache is optional. On a read-only file system, every start compiles the script.
   }

@@ -9,7 +9,7 @@ const GULP_ms = 20;
 const EXIT_CODE = 7;
 
 /** Has this thread die in the given way, in a turn of the event loop of its own. It is the real thing. */
-export function commit(fault: Exclude<Fault, 'terminate'>): void {
+export function injectFault(fault: Exclude<Fault, 'terminate'>): void {
   setImmediate(DEEDS[fault]);
 }
 

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import type { ActorDefinition, Behaviour, Context, Envelope, Observation, Peer } from './actor.ts';
-import { BlackBox, type BoxedMessage, blackBoxMemory } from './black-box.ts';
+import { type BoxedMessage, createRecorderMemory, FlightRecorder } from './black-box.ts';
 import type { Channel } from './channel.ts';
 import { afterAwake, type Clock } from './clock.ts';
 import type { Notice, Quarantined } from './control.ts';
@@ -38,7 +38,7 @@ export interface HostEnvironment {
 /** The connection of a thread to its supervisor, apart from the control calls. */
 interface ThreadTies {
   /** Records every message that is handled. */
-  readonly box: BlackBox;
+  readonly box: FlightRecorder;
   /** Requests to refuse. */
   readonly quarantine: readonly Quarantined[];
   notify(notice: Notice): void;
@@ -115,7 +115,7 @@ export class ActorHost {
   readonly #metrics: HostMetrics;
   readonly #links = new Map<string, { link: Link; incarnation: number; listener: boolean }>();
   readonly #protocols: ReadonlyMap<string, Protocol>;
-  readonly #box: BlackBox;
+  readonly #box: FlightRecorder;
   readonly #quarantine: Quarantine;
   #behaviour: Behaviour<Protocol> | undefined;
   #isReady = false;
@@ -130,7 +130,7 @@ export class ActorHost {
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
     // Record messages even if nobody reads them, to keep a single code path.
-    this.#box = environment.thread?.box ?? new BlackBox(blackBoxMemory(), []);
+    this.#box = environment.thread?.box ?? new FlightRecorder(createRecorderMemory(), []);
     this.#quarantine = new Quarantine(environment.thread?.quarantine ?? [], (notice) =>
       environment.thread?.notify(notice),
     );

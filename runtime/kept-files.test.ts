@@ -3,13 +3,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileTime, KeptFiles } from './kept-files.ts';
+import { fileTime, RetainedFiles } from './kept-files.ts';
 
 test('the newest files are kept, and only their owner reads them', () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-kept-'));
   try {
     const folder = join(directory, 'crashes');
-    const files = new KeptFiles(folder, 3);
+    const files = new RetainedFiles(folder, 3);
     for (let n = 0; n < 5; n++) files.write(`${fileTime(1_000_000 * n)}-echo.json`, { n, height: 5n });
     assert.deepEqual(
       readdirSync(folder)

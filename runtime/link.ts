@@ -2,7 +2,7 @@ import type { Channel } from './channel.ts';
 import type { Clock } from './clock.ts';
 import { CodedError, type ErrorRecord, fromErrorRecord } from './errors.ts';
 import { LANES, type Lane } from './protocol.ts';
-import { errorBody, type Frame, type FrameCodec, OP, type Op, type WireEnvelope, weigh } from './wire.ts';
+import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /**
  * What a sender may have on the way to one peer, by lane. Blocks travel in `consensus` and `sync`, transaction
@@ -193,7 +193,7 @@ export class Link {
       return false;
     }
     const send = this.#send[lane];
-    const outgoing = { envelope, weight: weigh(envelope.body) };
+    const outgoing = { envelope, weight: estimateSize(envelope.body) };
     if (send.waiting.length === 0 && hasRoom(lane, send, outgoing.weight)) {
       this.#dispatch(send, outgoing);
       return true;
@@ -276,7 +276,7 @@ export class Link {
       return;
     }
     // Weighed before its handler can change it: credit that differs from what was spent would be lost for good.
-    this.#options.events.receive(envelope, weigh(envelope.body));
+    this.#options.events.receive(envelope, estimateSize(envelope.body));
   }
 
   /** Gives back the credit of one handled message: with the next frame, or by one of its own when it is due. */

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { CodedError } from './errors.ts';
-import { writeWhole } from './whole-file.ts';
+import { writeFileAtomically } from './whole-file.ts';
 
 /** Where an actor wants to listen and which configuration says so. */
-export interface ListenPlace {
+export interface ListenAddress {
   readonly host: string;
   readonly port: number;
   /** Section of the configuration that has both, e.g. `rpc`. */
@@ -12,7 +12,7 @@ export interface ListenPlace {
 }
 
 /** Turns what `listen` failed with into an error that names the configuration key to change. */
-export function listenError(error: unknown, place: ListenPlace): unknown {
+export function listenError(error: unknown, place: ListenAddress): unknown {
   const code = (error as { code?: unknown } | null)?.code;
   const at = `${place.host}:${place.port}`;
   const failure = (errorCode: string, key: string, problem: string): CodedError =>
@@ -37,7 +37,7 @@ export function httpUrl(host: string, port: number): string {
 
 /** Publishes the address for other processes; a reader sees the old file or the whole new one. */
 export function writeAddressFile(path: string, url: string): void {
-  writeWhole(path, `${url}\n`);
+  writeFileAtomically(path, `${url}\n`);
 }
 
 /**
@@ -53,13 +53,13 @@ export function publishedPort(path: string): number {
 }
 
 /** Where a server of node:http is to listen; port 0 takes a free one, that of last time if it can. */
-export interface HttpPlace extends ListenPlace {
+export interface HttpAddress extends ListenAddress {
   /** File that receives the URL; empty: none. */
   readonly address_file: string;
 }
 
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-export async function listenHttp(server: Server, place: HttpPlace): Promise<string> {
+export async function listenHttp(server: Server, place: HttpAddress): Promise<string> {
   const { host, port, address_file } = place;
   try {
     await listenOn(server, place);
@@ -73,7 +73,7 @@ export async function listenHttp(server: Server, place: HttpPlace): Promise<stri
 }
 
 /** A free port of a former life that was taken meanwhile is replaced by another free one. */
-async function listenOn(server: Server, { host, port, address_file }: HttpPlace): Promise<void> {
+async function listenOn(server: Server, { host, port, address_file }: HttpAddress): Promise<void> {
   const published = port === 0 ? publishedPort(address_file) : port;
   try {
     await bind(server, host, published);

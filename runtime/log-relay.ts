@@ -9,7 +9,7 @@ const LOST = 1;
  * The way of log lines to the main thread, which shows them to people: threads that vote format nothing for it, and do not wait
  * for a terminal. While the main thread does not keep up, lines are left out and counted.
  */
-export class LogRelay {
+export class LogForwarder {
   readonly counts = new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT);
   readonly #lines = new Int32Array(this.counts);
   readonly #show: (line: string, lost: number) => void;
@@ -27,7 +27,7 @@ export class LogRelay {
 }
 
 /** The other end, on a thread: what its log writes to. */
-export function relayed(counts: SharedArrayBuffer, send: (line: string) => void): { write(line: string): void } {
+export function forwardedLog(counts: SharedArrayBuffer, send: (line: string) => void): { write(line: string): void } {
   const lines = new Int32Array(counts);
   return {
     write(line) {

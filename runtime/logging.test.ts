@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { LogRelay, relayed } from './log-relay.ts';
-import { createLog, renewLog } from './logging.ts';
+import { forwardedLog, LogForwarder } from './log-relay.ts';
+import { createLog, reopenLog } from './logging.ts';
 
 /** A device whose disk is always full. */
 const FULL = '/dev/full';
@@ -21,7 +21,7 @@ test('while its disk is full a log keeps the oldest megabyte, and tells how much
     const lines = 3_000;
     for (let line = 0; line < lines; line++) log.info({ line, text: 'x'.repeat(1_000) }, 'much to say');
     rmSync(file);
-    renewLog(log, 'info');
+    reopenLog(log, 'info');
     log.info('there is room again');
     await turn();
     const written = readFileSync(file, 'utf8')
@@ -39,8 +39,8 @@ test('while its disk is full a log keeps the oldest megabyte, and tells how much
 test('lines that the main thread has no time for are left out and counted', () => {
   const shown: [string, number][] = [];
   const sent: string[] = [];
-  const relay = new LogRelay((line, lost) => shown.push([line, lost]));
-  const log = relayed(relay.counts, (line) => sent.push(line));
+  const relay = new LogForwarder((line, lost) => shown.push([line, lost]));
+  const log = forwardedLog(relay.counts, (line) => sent.push(line));
   for (let line = 0; line < 10_005; line++) log.write(String(line));
   assert.equal(sent.length, 10_000);
   for (const line of sent.splice(0)) relay.take(line);

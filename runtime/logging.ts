@@ -62,7 +62,7 @@ export function logTo(actor: string, level: LogLevel, destination: { write(line:
 }
 
 /** Goes on with another level, and in the file that has its name now: whoever rotates logs has renamed the former one. */
-export function renewLog(log: Logger, level: LogLevel): void {
+export function reopenLog(log: Logger, level: LogLevel): void {
   log.level = level;
   const file = files.get(log);
   if (file !== undefined) reopen(file, log);

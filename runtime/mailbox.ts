@@ -1,7 +1,7 @@
 import { LANES, type Lane } from './protocol.ts';
 
 /** One message waiting for its handler. `run` never rejects; it does the handling and the answering. */
-export interface Letter {
+export interface MailboxEntry {
   readonly lane: Lane;
   run(): Promise<void> | undefined;
 }
@@ -15,7 +15,7 @@ const TURN_MESSAGES = 64;
  * links give to their senders (link.ts).
  */
 export class Mailbox {
-  readonly #queues: Record<Lane, Letter[]> = { control: [], consensus: [], sync: [], bulk: [] };
+  readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], consensus: [], sync: [], bulk: [] };
   readonly #busy: Record<Lane, number> = { control: 0, consensus: 0, sync: 0, bulk: 0 };
   readonly #schedule: (task: () => void) => void;
   #parallel: Partial<Record<Lane, number>> = {};
@@ -39,7 +39,7 @@ export class Mailbox {
     for (const lane of LANES) this.#queues[lane].length = 0;
   }
 
-  put(letter: Letter): void {
+  put(letter: MailboxEntry): void {
     this.#queues[letter.lane].push(letter);
     this.#wake();
   }
@@ -72,7 +72,7 @@ export class Mailbox {
     this.#wake();
   }
 
-  #next(): Letter | undefined {
+  #next(): MailboxEntry | undefined {
     if (!this.#open) return undefined;
     for (const lane of LANES) {
       if (this.#queues[lane].length > 0 && this.#busy[lane] < (this.#parallel[lane] ?? 1)) {
@@ -82,7 +82,7 @@ export class Mailbox {
     return undefined;
   }
 
-  #serve(letter: Letter): void {
+  #serve(letter: MailboxEntry): void {
     const pending = letter.run();
     if (!pending) return;
     this.#busy[letter.lane]++;

@@ -11,7 +11,7 @@ export interface ActorHealth {
 }
 
 /** A change in the state of an actor. */
-export interface ActorNews extends ActorHealth {
+export interface ActorEvent extends ActorHealth {
   group: string;
 }
 
@@ -33,7 +33,7 @@ export const mainProtocol = defineProtocol('main', {
   },
   emit: {
     /** An actor changed its phase or restarted. */
-    actor: message<ActorNews>('control', ['name', 'group', 'phase', 'reason', 'restarts']),
+    actor: message<ActorEvent>('control', ['name', 'group', 'phase', 'reason', 'restarts']),
   },
   records: [
     ['name', 'phase', 'reason', 'restarts'],

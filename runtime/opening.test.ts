@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Context } from './actor.ts';
 import { systemClock } from './clock.ts';
-import { opening } from './opening.ts';
+import { openResources } from './opening.ts';
 import type { Protocol } from './protocol.ts';
 
 /** All of a context that is used here. */
@@ -15,19 +15,19 @@ test('an actor that can be missed dies of what it cannot open after the node is 
   let isReady = false;
   const died = new Promise((resolve, reject) => {
     const fail = (error: unknown): void => (isReady ? resolve(error) : reject(new Error('it was not ready yet')));
-    const missed = opening(contextOf(fail), true, () => Promise.reject(busy));
+    const missed = openResources(contextOf(fail), true, () => Promise.reject(busy));
     void missed.ready().then(() => {
       isReady = true;
     });
   });
   assert.equal(await died, busy);
-  const needed = opening(contextOf(unexpected), false, () => Promise.reject(busy));
+  const needed = openResources(contextOf(unexpected), false, () => Promise.reject(busy));
   await assert.rejects(needed.ready(), busy);
   await needed.stop();
 });
 
 test('what is stopped at once is not opened', async () => {
-  const one = opening(contextOf(unexpected), true, () => assert.fail('it was opened'));
+  const one = openResources(contextOf(unexpected), true, () => assert.fail('it was opened'));
   await one.ready();
   await one.stop();
   await new Promise((resolve) => systemClock.after(1, () => resolve(null)));
@@ -39,7 +39,7 @@ test('whoever asks early waits for what is opened once, and closed once', async 
     calls.push('open');
     return { stop: async () => void calls.push('stop') };
   };
-  const one = opening(contextOf(unexpected), true, open);
+  const one = openResources(contextOf(unexpected), true, open);
   const early = one.opened();
   await one.ready();
   assert.equal(await early, await one.opened());

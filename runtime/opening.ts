@@ -7,7 +7,7 @@ interface Opened {
 }
 
 /** The parts of a behaviour that open and close it. */
-export interface Opening<T extends Opened> {
+export interface ResourceScope<T extends Opened> {
   /** For handlers that need it. */
   opened(): Promise<T>;
   ready(): Promise<void>;
@@ -18,11 +18,11 @@ export interface Opening<T extends Opened> {
  * Opens an actor when it is ready. A node does not start if an actor cannot; one that the node can do without says so, and dies of it
  * afterwards instead: then its group tries again, rests, and the others go on.
  */
-export function opening<T extends Opened, P extends Protocol, C>(
+export function openResources<T extends Opened, P extends Protocol, C>(
   context: Context<P, C>,
   canBeMissed: boolean,
   open: () => Promise<T>,
-): Opening<T> {
+): ResourceScope<T> {
   let result: Promise<T> | undefined;
   let cancel = (): void => undefined;
   const opened = (): Promise<T> => {

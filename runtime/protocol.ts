@@ -16,7 +16,7 @@ export interface MessageSpec<T> {
 }
 
 /** A request with a response. `timeout_ms` applies if the caller sets no deadline. */
-export interface QuestionSpec<Q, A> {
+export interface RequestSpec<Q, A> {
   readonly lane: Lane;
   readonly timeout_ms: number;
   readonly fields: readonly string[];
@@ -25,7 +25,7 @@ export interface QuestionSpec<Q, A> {
 }
 
 type AnyMessage = MessageSpec<object>;
-type AnyQuestion = QuestionSpec<object, object>;
+type AnyQuestion = RequestSpec<object, object>;
 
 export interface Protocol {
   readonly name: string;
@@ -47,7 +47,7 @@ export function question<Q extends object, A extends object>(
   timeout_ms: number,
   fields: readonly (keyof Q & string)[],
   reply: readonly (keyof A & string)[],
-): QuestionSpec<Q, A> {
+): RequestSpec<Q, A> {
   return { lane, timeout_ms, fields, reply };
 }
 
@@ -70,5 +70,5 @@ export function defineProtocol<
 }
 
 export type MessageOf<S> = S extends MessageSpec<infer T> ? T : never;
-export type RequestOf<S> = S extends QuestionSpec<infer Q, object> ? Q : never;
-export type ReplyOf<S> = S extends QuestionSpec<object, infer A> ? A : never;
+export type RequestOf<S> = S extends RequestSpec<infer Q, object> ? Q : never;
+export type ReplyOf<S> = S extends RequestSpec<object, infer A> ? A : never;

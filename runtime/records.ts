@@ -44,7 +44,7 @@ export const deadLetterSchema: z.ZodType<DeadLetter> = z.object({
 });
 
 /** What lies in one file of a directory of records. */
-export interface Filed<T> {
+export interface StoredEntry<T> {
   /** File name without its extension. */
   readonly id: string;
   readonly path: string;
@@ -61,8 +61,8 @@ const EXTENSION = '.json';
 export function readRecords<T extends Timed>(
   directory: string,
   schema: z.ZodType<T>,
-): { records: Filed<T>[]; broken: CodedError[] } {
-  const records: Filed<T>[] = [];
+): { records: StoredEntry<T>[]; broken: CodedError[] } {
+  const records: StoredEntry<T>[] = [];
   const broken: CodedError[] = [];
   for (const name of namesIn(directory)) {
     try {
@@ -73,12 +73,12 @@ export function readRecords<T extends Timed>(
       else if (!hasCode(error, 'REPORT_MISSING')) throw error;
     }
   }
-  const key = ({ id, content }: Filed<T>): string => `${content.time} ${id}`;
+  const key = ({ id, content }: StoredEntry<T>): string => `${content.time} ${id}`;
   return { records: records.sort((a, b) => (key(a) < key(b) ? 1 : -1)), broken };
 }
 
 /** One record. @param id file name, with or without `.json` @throws REPORT_MISSING, REPORT_UNREADABLE */
-export function readRecord<T>(directory: string, id: string, schema: z.ZodType<T>): Filed<T> {
+export function readRecord<T>(directory: string, id: string, schema: z.ZodType<T>): StoredEntry<T> {
   const name = id.endsWith(EXTENSION) ? id.slice(0, -EXTENSION.length) : id;
   const path = join(directory, `${name}${EXTENSION}`);
   // A name only: nothing outside of the directory.

@@ -6,16 +6,16 @@ import { expose } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import type { Logger } from 'pino';
 import type { ActorDefinition } from './actor.ts';
-import { BlackBox } from './black-box.ts';
+import { FlightRecorder } from './black-box.ts';
 import { portChannel } from './channel.ts';
 import { systemClock } from './clock.ts';
 import { declaredActor, type Notice, type Outcome, type WorkerControl, type WorkerStart } from './control.ts';
 import { toErrorRecord, withCode } from './errors.ts';
-import { commit } from './fault.ts';
+import { injectFault } from './fault.ts';
 import { ActorHost } from './host.ts';
 import { threadCpu_s, threadMetrics } from './host-metrics.ts';
-import { relayed } from './log-relay.ts';
-import { createLog, logTo, renewLog } from './logging.ts';
+import { forwardedLog } from './log-relay.ts';
+import { createLog, logTo, reopenLog } from './logging.ts';
 import type { Protocol } from './protocol.ts';
 import { systemRandom } from './random.ts';
 import type { SpanRecorder } from './tracing/recorder.ts';
@@ -25,7 +25,7 @@ const BEATS_PER_CPU_READING = 4;
 
 interface Thread {
   readonly log: Logger;
-  readonly box: BlackBox;
+  readonly box: FlightRecorder;
   /** Once the module is loaded. */
   host: ActorHost | undefined;
 }
@@ -47,7 +47,7 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   const start = workerData as WorkerStart;
   nameThread(start.name);
   const log = logOf(start);
-  const box = new BlackBox(start.box, start.names);
+  const box = new FlightRecorder(start.box, start.names);
   // The last words: the supervisor hears of the death, but only this thread knows the stack in full.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
   const thread: Thread = { log, box, host: undefined };
@@ -67,7 +67,7 @@ function nameThread(name: string): void {
 function logOf({ name, log: options }: WorkerStart): Logger {
   if (options.relay === undefined) return createLog(name, options);
   const send = (line: string): void => notify({ notice: 'log', line });
-  return logTo(name, options.level, relayed(options.relay, send));
+  return logTo(name, options.level, forwardedLog(options.relay, send));
 }
 
 function notify(notice: Notice): void {
@@ -120,9 +120,9 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
       outcome(() => {
         // What happens to be in hand has not killed anybody.
         box.absolve();
-        commit(fault);
+        injectFault(fault);
       }),
-    renewLog: (level) => outcome(() => renewLog(log, level)),
+    renewLog: (level) => outcome(() => reopenLog(log, level)),
     stop: () => outcome(() => hosted().stop()),
   };
 }

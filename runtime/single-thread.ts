@@ -6,7 +6,7 @@ import { CodedError } from './errors.ts';
 import { ActorHost } from './host.ts';
 import type { Protocol } from './protocol.ts';
 import { seededRandom } from './random.ts';
-import { areLinked, type Party, spokenBetween } from './topology.ts';
+import { areLinked, type Party, protocolsBetween } from './topology.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** An actor to be run, and the configuration it gets. It is known by its protocol's name, once per host. */
@@ -30,7 +30,7 @@ interface Member extends Running {
 /** Connects two actors of one thread. @param schedule decides when a frame arrives */
 export function bindPair(a: Running, b: Running, schedule: (task: () => void) => void): Promise<void>[] {
   const channels = memoryChannels(schedule);
-  const speaks = spokenBetween(a, b);
+  const speaks = protocolsBetween(a, b);
   const end = (own: Running, other: Running, index: 0 | 1): Promise<void> =>
     own.host!.bind({
       peer: other.name,

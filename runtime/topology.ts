@@ -12,7 +12,7 @@ export function areLinked(a: Party, b: Party): boolean {
 }
 
 /** Names of those of the two whose protocol travels between them. */
-export function spokenBetween(a: Party, b: Party): string[] {
+export function protocolsBetween(a: Party, b: Party): string[] {
   return [...(talksTo(b, a) ? [a.name] : []), ...(talksTo(a, b) ? [b.name] : [])];
 }
 

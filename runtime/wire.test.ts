@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { callerProtocol, echoProtocol } from './test-actors/protocols.ts';
-import { type Frame, frameCodec, linkRecords, OP, weigh } from './wire.ts';
+import { estimateSize, type Frame, frameCodec, linkRecords, OP } from './wire.ts';
 
 const codecs = () => [frameCodec([echoProtocol, callerProtocol]), frameCodec([callerProtocol, echoProtocol])] as const;
 
@@ -91,8 +91,8 @@ test('the weight of a message is the same before and after the hop', () => {
   const [sender, receiver] = codecs();
   const body = { list: [{ hash: new Uint8Array(32), tx: new Uint8Array(1000) }], data: new Uint8Array(500), n: 3n };
   const [arrived] = receiver.decode(sender.encode(frame([body]))).envelopes;
-  assert.equal(weigh(arrived?.body), weigh(body));
-  assert.ok(weigh(body) > 1532);
+  assert.equal(estimateSize(arrived?.body), estimateSize(body));
+  assert.ok(estimateSize(body) > 1532);
 });
 
 test('a link may speak of any number of shapes, over and over', () => {

@@ -120,7 +120,7 @@ const ENVELOPE_WEIGHT = 64;
  * What a message counts against the window, bytes: its binary payload found by looking at most three levels deep
  * (a list of records with binary fields), and a flat cost. Both ends compute it from the same content.
  */
-export function weigh(body: unknown): number {
+export function estimateSize(body: unknown): number {
   return ENVELOPE_WEIGHT + payload(body, 3);
 }
 

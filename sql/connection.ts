@@ -2,14 +2,14 @@ import type { Socket } from 'node:net';
 import postgres from 'postgres';
 import { LostConnection } from './errors.ts';
 import { monitorLogin } from './login-monitor.ts';
-import type { Endpoint, Server } from './server.ts';
+import type { DatabaseTarget, Endpoint } from './server.ts';
 import { openSocket, tlsError } from './socket.ts';
 
 export type TypeMap = Record<string, postgres.PostgresType>;
 export type Client<Types extends TypeMap> = ReturnType<typeof postgres<Types>>;
 
 export interface ConnectionOptions<Types extends TypeMap> {
-  readonly server: Server;
+  readonly server: DatabaseTarget;
   readonly endpoint: Endpoint;
   readonly application: string;
   readonly types: Types;
@@ -105,7 +105,7 @@ export class Connection<Types extends TypeMap> {
     this.destroy();
   }
 
-  async #dial(server: Server, endpoint: Endpoint): Promise<Socket> {
+  async #dial(server: DatabaseTarget, endpoint: Endpoint): Promise<Socket> {
     try {
       this.#abort.signal.throwIfAborted();
       const socket = await openSocket(server, endpoint, this.#abort.signal);

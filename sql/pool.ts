@@ -3,7 +3,7 @@ import type { Clock } from '../runtime/clock.ts';
 import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
 import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
-import { type Endpoint, serverOf } from './server.ts';
+import { type Endpoint, parseDatabaseUrl } from './server.ts';
 import type { SessionOptions } from './session.ts';
 
 export interface PoolOptions<Types extends TypeMap> {
@@ -34,7 +34,7 @@ export class Pool<Types extends TypeMap> {
 
   /** @throws DATABASE_URL_INVALID */
   constructor(options: PoolOptions<Types>) {
-    serverOf(options.url);
+    parseDatabaseUrl(options.url);
     this.#options = options;
     setMaxListeners(options.size + 1, this.#closing.signal);
   }
@@ -103,7 +103,7 @@ export class Pool<Types extends TypeMap> {
 
   /** Tries the hosts in turn. The URL is parsed again each time, so rotated certificates and password files take effect. */
   async #connect(): Promise<Connection<Types>> {
-    const server = serverOf(this.#options.url);
+    const server = parseDatabaseUrl(this.#options.url);
     const { signal } = this.#closing;
     const checksPoolMode = ![...this.#slots].some(({ connection }) => connection?.isUsable);
     const errors: unknown[] = [];

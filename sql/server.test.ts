@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { hasCode } from '../runtime/errors.ts';
-import { serverOf } from './server.ts';
+import { parseDatabaseUrl } from './server.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-url-'));
 after(() => rmSync(directory, { recursive: true }));
 
 function assertParsed(url: string, expected: object, environment: NodeJS.ProcessEnv = {}): void {
-  const server = serverOf(url, environment);
+  const server = parseDatabaseUrl(url, environment);
   const columns = (['host', 'address', 'port', 'password'] as const).map((key) => [
     key,
     server.endpoints.map((endpoint) => endpoint[key]),
@@ -21,7 +21,7 @@ function assertParsed(url: string, expected: object, environment: NodeJS.Process
 
 function assertRefused(url: string, reason: RegExp, environment: NodeJS.ProcessEnv = {}): void {
   assert.throws(
-    () => serverOf(url, environment),
+    () => parseDatabaseUrl(url, environment),
     (error: Error) =>
       hasCode(error, 'DATABASE_URL_INVALID') && reason.test(error.message) && !/secret/.test(error.message),
     url,
@@ -65,7 +65,7 @@ test('environment variables supply what the URL leaves out', () => {
     { port: [1], user: 'you', password: ['word'], tls: null },
     environment,
   );
-  assert.equal(serverOf('postgresql://db/chain', environment).tls?.isRequired, true);
+  assert.equal(parseDatabaseUrl('postgresql://db/chain', environment).tls?.isRequired, true);
 });
 
 test('a password file is searched for each host', () => {
@@ -76,7 +76,7 @@ test('a password file is searched for each host', () => {
 
 test('sslmode decides what is verified', () => {
   const summary = (query: string): boolean[] => {
-    const { isRequired, options } = serverOf(`postgresql://127.0.0.1/chain?${query}`, {}).tls!;
+    const { isRequired, options } = parseDatabaseUrl(`postgresql://127.0.0.1/chain?${query}`, {}).tls!;
     return [isRequired, options.rejectUnauthorized === true, options.checkServerIdentity === undefined];
   };
   assert.deepEqual(summary('sslmode=prefer'), [false, false, false]);

@@ -14,7 +14,7 @@ export interface Endpoint {
 }
 
 /** A parsed database URL. */
-export interface Server {
+export interface DatabaseTarget {
   readonly endpoints: readonly Endpoint[];
   readonly isRandomOrder: boolean;
   /** Skip standbys. */
@@ -46,7 +46,7 @@ const AUTH_METHODS = ['none', 'password', 'md5', 'scram-sha-256', 'gss', 'sspi',
 const INEFFECTIVE = ['keepalives_interval', 'keepalives_count', 'tcp_user_timeout'];
 
 /** Parses a URL as libpq does, and reads the files that it names. @throws DATABASE_URL_INVALID */
-export function serverOf(url: string, environment: NodeJS.ProcessEnv = process.env): Server {
+export function parseDatabaseUrl(url: string, environment: NodeJS.ProcessEnv = process.env): DatabaseTarget {
   const parameters = resolveParameters(splitUrl(url), environment);
   const user = parameters.get('user') ?? systemUser();
   const database = parameters.get('dbname') ?? user;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { errorCode, LostConnection, Refusal } from './errors.ts';
-import type { Endpoint, Server } from './server.ts';
+import type { DatabaseTarget, Endpoint } from './server.ts';
 import type { TlsPolicy } from './tls.ts';
 
 /** The SSLRequest message of the PostgreSQL protocol: its length, then the code 80877103. */
@@ -15,7 +15,7 @@ const CERTIFICATE_CODES = /CERT|CRL|^UNABLE_TO_/;
  * @param signal destroys the socket, also after this function has returned
  * @throws Refusal, LostConnection, or the system's error
  */
-export async function openSocket(server: Server, endpoint: Endpoint, signal: AbortSignal): Promise<Socket> {
+export async function openSocket(server: DatabaseTarget, endpoint: Endpoint, signal: AbortSignal): Promise<Socket> {
   const { address, port } = endpoint;
   const isUnix = address.startsWith('/');
   const socket = isUnix ? connect(`${address}/.s.PGSQL.${port}`) : connect({ host: address, port, noDelay: true });

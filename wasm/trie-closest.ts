@@ -1,8 +1,8 @@
 import { equalBytes } from './bytes.ts';
-import { LEAF_PREFIX, malformed } from './trie-encoding.ts';
+import { LEAF_PREFIX, malformedProofError } from './trie-encoding.ts';
 import { type CompactProof, compactProof, expandProof, type Proof } from './trie-proof.ts';
 import { bitAt, TOTALS_BYTES, type TrieSpec } from './trie-spec.ts';
-import { checkProof, type Question } from './trie-verify.ts';
+import { checkProof, type ProofCheck } from './trie-verify.ts';
 
 /**
  * That a leaf is the one that a walk along `path` ends at when it crosses to the other side wherever its own side is
@@ -39,24 +39,26 @@ export interface CompactClosestProof {
  * what the leaf holds, while the published one hashes it once more and so refuses honest proofs of hashed values.
  * @throws CodedError PROOF_MALFORMED
  */
-export function askClosest(spec: TrieSpec, proof: ClosestProof): Question {
+export function prepareClosestCheck(spec: TrieSpec, proof: ClosestProof): ProofCheck {
   const { path, depth, closestPath, closestValueHash, closestProof } = proof;
-  if (path.length !== spec.pathBytes) throw malformed(`its path is not ${spec.pathBytes} bytes long`);
+  if (path.length !== spec.pathBytes) throw malformedProofError(`its path is not ${spec.pathBytes} bytes long`);
   checkLevel(spec, depth, spec.pathBits);
   for (const flip of proof.flippedBits) checkLevel(spec, flip, depth);
   checkProof(spec, closestProof);
   if (closestValueHash === null) {
     return { proof: closestProof, path, leaf: null, isVoid: !isEmptyTrieProof(spec, proof) };
   }
-  if (closestPath.length !== spec.pathBytes) throw malformed(`its closest path is not ${spec.pathBytes} bytes long`);
-  if (spec.sum && closestValueHash.length < TOTALS_BYTES) throw malformed('its closest value has no weight and count');
+  if (closestPath.length !== spec.pathBytes)
+    throw malformedProofError(`its closest path is not ${spec.pathBytes} bytes long`);
+  if (spec.sum && closestValueHash.length < TOTALS_BYTES)
+    throw malformedProofError('its closest value has no weight and count');
   const leaf = [LEAF_PREFIX, closestPath, closestValueHash];
   return { proof: closestProof, path: closestPath, leaf, isVoid: !isHonestWalk(spec, proof) };
 }
 
 function checkLevel(spec: TrieSpec, level: number, max: number): void {
   if (!Number.isInteger(level) || level < 0 || level > max) {
-    throw malformed(`it names a level that is not within 0 to ${max} of ${spec.pathBits}`, { level });
+    throw malformedProofError(`it names a level that is not within 0 to ${max} of ${spec.pathBits}`, { level });
   }
 }
 
@@ -79,7 +81,8 @@ function isHonestWalk(spec: TrieSpec, proof: ClosestProof): boolean {
   const flipped = new Set(flippedBits);
   for (let level = 0; level < depth; level++) {
     const differs = bitAt(path, level) !== bitAt(closestPath, level);
-    if (differs !== flipped.has(level)) throw malformed('its flips do not lead to the closest path', { level });
+    if (differs !== flipped.has(level))
+      throw malformedProofError('its flips do not lead to the closest path', { level });
   }
   const sideNodes = proof.closestProof.sideNodes;
   if (depth !== sideNodes.length || proof.closestProof.nonMembershipLeafData !== null) return false;
@@ -118,6 +121,6 @@ function encodeLevel(level: number): Uint8Array {
 }
 
 function decodeLevel(spec: TrieSpec, bytes: Uint8Array): number {
-  if (bytes.length > encodeLevel(spec.pathBits).length) throw malformed('a level in it has too many bytes');
+  if (bytes.length > encodeLevel(spec.pathBits).length) throw malformedProofError('a level in it has too many bytes');
   return bytes.reduce((level, byte) => 256 * level + byte, 0);
 }

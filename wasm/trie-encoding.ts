@@ -52,7 +52,8 @@ export function encodeInner(spec: TrieSpec, left: Uint8Array, right: Uint8Array)
 /** @throws CodedError PROOF_MALFORMED */
 export function parseLeaf(spec: TrieSpec, encoding: Uint8Array): { path: Uint8Array; stored: Uint8Array } {
   const least = 1 + spec.pathBytes + (spec.sum ? TOTALS_BYTES : 0);
-  if (encoding[0] !== LEAF || encoding.length < least) throw malformed('the leaf data is not the encoding of a leaf');
+  if (encoding[0] !== LEAF || encoding.length < least)
+    throw malformedProofError('the leaf data is not the encoding of a leaf');
   return { path: encoding.subarray(1, 1 + spec.pathBytes), stored: encoding.subarray(1 + spec.pathBytes) };
 }
 
@@ -66,17 +67,18 @@ export function checkEncoding(spec: TrieSpec, encoding: Uint8Array): void {
       parseLeaf(spec, encoding);
       return;
     case INNER:
-      if (encoding.length !== innerBytes(spec)) throw malformed('the sibling data is an inner node of the wrong size');
+      if (encoding.length !== innerBytes(spec))
+        throw malformedProofError('the sibling data is an inner node of the wrong size');
       return;
     case EXTENSION: {
       const [, start, end] = encoding as unknown as [number, number, number];
       if (encoding.length !== extensionBytes(spec) || start >= end || end >= spec.pathBits) {
-        throw malformed('the sibling data is an extension of the wrong size or span');
+        throw malformedProofError('the sibling data is an extension of the wrong size or span');
       }
       return;
     }
     default:
-      throw malformed('the sibling data begins with an unknown prefix');
+      throw malformedProofError('the sibling data begins with an unknown prefix');
   }
 }
 
@@ -97,6 +99,6 @@ export function digestOf(spec: TrieSpec, hash: Uint8Array, ending: Uint8Array): 
   return digest;
 }
 
-export function malformed(reason: string, data: Record<string, unknown> = {}): CodedError {
+export function malformedProofError(reason: string, data: Record<string, unknown> = {}): CodedError {
   return new CodedError('PROOF_MALFORMED', `The proof is malformed: ${reason}.`, data);
 }

@@ -106,7 +106,7 @@ interface Views {
 }
 
 /** What a walk came to. The arrays are copies. */
-export interface Walked {
+export interface WalkResult {
   /** From the lowest up to the root's child. */
   readonly sideNodes: Uint8Array[];
   readonly siblingData: Uint8Array | null;
@@ -318,19 +318,19 @@ export class TrieKernel implements ProofHasher {
   }
 
   /** @throws CodedError TRIE_KEY_INVALID */
-  prove(root: number, key: Uint8Array): Walked {
+  prove(root: number, key: Uint8Array): WalkResult {
     this.#askKey(key);
     const found = this.#call('prove', (kernel) => kernel.prove(root)) !== 0;
     return this.#walked(found);
   }
 
-  proveClosest(root: number, path: Uint8Array): Walked {
+  proveClosest(root: number, path: Uint8Array): WalkResult {
     this.#askPath(path);
     this.#call('proveClosest', (kernel) => kernel.proveClosest(root));
     return this.#walked(false);
   }
 
-  #walked(found: boolean): Walked {
+  #walked(found: boolean): WalkResult {
     const { digestBytes } = this.spec;
     const { bytes, walked } = this.views;
     const [count, flips, leaf, sibling, siblingBytes] = walked as unknown as [number, number, number, number, number];

@@ -1,5 +1,5 @@
 import { equalBytes } from './bytes.ts';
-import { malformed } from './trie-encoding.ts';
+import { malformedProofError } from './trie-encoding.ts';
 import { bitAt, type TrieSpec } from './trie-spec.ts';
 
 /** That a key has a value, or that it has none. */
@@ -50,16 +50,16 @@ export function compactProof(spec: TrieSpec, proof: Proof): CompactProof {
 export function expandProof(spec: TrieSpec, compact: CompactProof): Proof {
   const { numSideNodes, bitMask } = compact;
   if (!Number.isInteger(numSideNodes) || numSideNodes < 0 || numSideNodes > spec.pathBits) {
-    throw malformed('its number of side nodes is out of range', { numSideNodes });
+    throw malformedProofError('its number of side nodes is out of range', { numSideNodes });
   }
-  if (bitMask.length !== Math.ceil(numSideNodes / 8)) throw malformed('its bit mask has the wrong length');
+  if (bitMask.length !== Math.ceil(numSideNodes / 8)) throw malformedProofError('its bit mask has the wrong length');
   const sideNodes: Uint8Array[] = [];
   let used = 0;
   for (let i = 0; i < numSideNodes; i++) {
     const node = bitAt(bitMask, i) === 1 ? spec.placeholder : compact.sideNodes[used++];
-    if (node === undefined) throw malformed('side nodes are missing');
+    if (node === undefined) throw malformedProofError('side nodes are missing');
     sideNodes.push(node);
   }
-  if (used !== compact.sideNodes.length) throw malformed('it has more side nodes than its bit mask declares');
+  if (used !== compact.sideNodes.length) throw malformedProofError('it has more side nodes than its bit mask declares');
   return { sideNodes, nonMembershipLeafData: compact.nonMembershipLeafData, siblingData: compact.siblingData };
 }

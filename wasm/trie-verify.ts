@@ -5,7 +5,7 @@ import {
   digestOf,
   EXTENSION,
   LEAF_PREFIX,
-  malformed,
+  malformedProofError,
   type ProofHasher,
   parseLeaf,
 } from './trie-encoding.ts';
@@ -13,7 +13,7 @@ import type { Claim, Proof } from './trie-proof.ts';
 import { firstDifference, requireKey, requireWeight, TOTALS_BYTES, type TrieSpec } from './trie-spec.ts';
 
 /** What is to be hashed and folded to know if a proof shows what it should. */
-export interface Question {
+export interface ProofCheck {
   readonly proof: Proof;
   readonly path: Uint8Array;
   /** The encoding of the leaf at the end of the path, in parts; null: the place is empty. */
@@ -28,10 +28,10 @@ export type Verdict = boolean | CodedError;
 const EMPTY = new Uint8Array(0);
 
 /** The questions that claims put, all keys and values hashed together; or what is malformed. */
-export function askClaims(
+export function prepareClaimChecks(
   hasher: ProofHasher,
   claims: readonly (Claim & { proof: Proof })[],
-): (Question | CodedError)[] {
+): (ProofCheck | CodedError)[] {
   const { spec } = hasher;
   const messages: (readonly Uint8Array[])[] = [];
   const problems = claims.map((claim) => attempt(() => checkClaim(spec, claim)));
@@ -64,11 +64,11 @@ function checkClaim(spec: TrieSpec, claim: Claim & { proof: Proof }): void {
   if (spec.sum) requireWeight(claim.weight ?? 0n);
 }
 
-function askAbsence(spec: TrieSpec, path: Uint8Array, proof: Proof): Question {
+function askAbsence(spec: TrieSpec, path: Uint8Array, proof: Proof): ProofCheck {
   const leafData = proof.nonMembershipLeafData;
   if (leafData === null) return { proof, path, leaf: null, isVoid: false };
   const leaf = parseLeaf(spec, leafData);
-  if (equalBytes(leaf.path, path)) throw malformed('its leaf data is the leaf of the queried key');
+  if (equalBytes(leaf.path, path)) throw malformedProofError('its leaf data is the leaf of the queried key');
   // A trie built by an adversary could hold a leaf in another leaf's place; such a leaf shows nothing about this key.
   const isVoid = firstDifference(leaf.path, path) < proof.sideNodes.length;
   return { proof, path, leaf: [leafData], isVoid };
@@ -88,19 +88,20 @@ function totalsOf({ weight = 0n, count = 1n }: Claim): Uint8Array {
  * @throws CodedError PROOF_MALFORMED
  */
 export function checkProof(spec: TrieSpec, { sideNodes, nonMembershipLeafData, siblingData }: Proof): void {
-  if (sideNodes.length > spec.pathBits) throw malformed('it has more side nodes than the trie has levels');
+  if (sideNodes.length > spec.pathBits) throw malformedProofError('it has more side nodes than the trie has levels');
   for (const node of sideNodes) {
-    if (node.length !== spec.digestBytes) throw malformed(`a side node is not ${spec.digestBytes} bytes long`);
+    if (node.length !== spec.digestBytes)
+      throw malformedProofError(`a side node is not ${spec.digestBytes} bytes long`);
   }
   if (nonMembershipLeafData !== null) parseLeaf(spec, nonMembershipLeafData);
   if (siblingData !== null && sideNodes.length > 0) checkEncoding(spec, siblingData);
 }
 
 /** The verdicts on proofs under one root: all leaves and siblings hashed together, then as many folds as there are lanes. */
-export function answer(
+export function runProofChecks(
   hasher: ProofHasher,
   root: Uint8Array,
-  questions: readonly (Question | CodedError)[],
+  questions: readonly (ProofCheck | CodedError)[],
 ): Verdict[] {
   const { spec } = hasher;
   const messages: (readonly Uint8Array[])[] = [];
@@ -123,7 +124,7 @@ export function answer(
     const sibling = hashedSibling(proof);
     const found = sibling === null ? climbed(hasher, proof) : nextDigest([sibling]);
     if (found !== null && !equalBytes(found, proof.sideNodes[0] as Uint8Array)) {
-      verdicts[index] = malformed('its sibling data is not the encoding of the lowest side node');
+      verdicts[index] = malformedProofError('its sibling data is not the encoding of the lowest side node');
     } else if (!isVoid) {
       folds.push({ index, path, digest, sideNodes: proof.sideNodes });
     }

@@ -8,16 +8,16 @@ import {
   type TrieEntry,
 } from './trie-batches.ts';
 import {
-  askClosest,
   type ClosestProof,
   type CompactClosestProof,
   compactClosestProof,
   expandClosestProof,
+  prepareClosestCheck,
 } from './trie-closest.ts';
 import { TrieKernel } from './trie-kernel.ts';
 import { type Claim, type CompactProof, compactProof, expandProof, type Proof } from './trie-proof.ts';
 import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './trie-spec.ts';
-import { answer, askClaims, type Verdict } from './trie-verify.ts';
+import { prepareClaimChecks, runProofChecks, type Verdict } from './trie-verify.ts';
 
 export type { ImportedLeaf, PackedEntries, TrieEntry } from './trie-batches.ts';
 export type { ClosestProof, CompactClosestProof } from './trie-closest.ts';
@@ -235,13 +235,13 @@ export class SparseMerkleTrie {
     options: TrieOptions | TrieKernel = {},
   ): Verdict[] {
     const kernel = kernelOf(options);
-    return answer(kernel, root, askClaims(kernel, claims));
+    return runProofChecks(kernel, root, prepareClaimChecks(kernel, claims));
   }
 
   /** @throws CodedError PROOF_MALFORMED */
   static verifyClosest(root: Uint8Array, proof: ClosestProof, options: TrieOptions | TrieKernel = {}): boolean {
     const kernel = kernelOf(options);
-    return certain(answer(kernel, root, [askClosest(kernel.spec, proof)]));
+    return certain(runProofChecks(kernel, root, [prepareClosestCheck(kernel.spec, proof)]));
   }
 
   static compact(proof: Proof, options: TrieOptions | TrieKernel = {}): CompactProof {

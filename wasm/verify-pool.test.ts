@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { publicKeyOf, sign } from './ed25519.ts';
 import { packSignatures, unpackSignatures } from './verify-format.ts';
-import { IN_PLACE_MAX, type SignedMessage, VerifyPool } from './verify-pool.ts';
+import { MAX_INLINE_BATCH, type SignedMessage, VerifyPool } from './verify-pool.ts';
 
 const seed = new Uint8Array(32).fill(7);
 const publicKey = publicKeyOf(seed);
@@ -55,13 +55,13 @@ test('verdicts come in order, whatever is wrong with some', async (context) => {
 
 test('a few signatures are verified in place', async (context) => {
   const pool = poolFor(context);
-  const items = Array.from({ length: IN_PLACE_MAX }, (_, i) => signed(i));
+  const items = Array.from({ length: MAX_INLINE_BATCH }, (_, i) => signed(i));
   assert.deepEqual(
     await pool.verifyBatch(items),
     items.map(() => true),
   );
   assert.deepEqual(await pool.verifyBatch([]), []);
-  assert.equal(pool.counts.inPlace, IN_PLACE_MAX);
+  assert.equal(pool.counts.inPlace, MAX_INLINE_BATCH);
 });
 
 test('a full queue refuses, and says so before', async (context) => {

@@ -12,7 +12,7 @@ export type { SignedMessage } from './verify-format.ts';
  * in place hold the actor up for less than 0.3 ms (one: 0.1 ms), which no consensus message notices and which saves
  * waking a thread, the first time starting one. Of sixteen, the hand-over is a fifth of the work or less.
  */
-export const IN_PLACE_MAX = 8;
+export const MAX_INLINE_BATCH = 8;
 
 /**
  * Signatures per task: a batch is shared among the threads, but in parts no smaller than this, for more of them together cost
@@ -92,7 +92,7 @@ export class VerifyPool {
    */
   async verifyBatch(items: readonly SignedMessage[]): Promise<boolean[]> {
     if (this.#closed) throw closed();
-    if (items.length <= IN_PLACE_MAX) {
+    if (items.length <= MAX_INLINE_BATCH) {
       this.#counts.inPlace += items.length;
       return verifyBatch(items);
     }

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { connection, node } from './data/live.ts';
-import { HOME, hrefOf, parseRoute, type Route } from './data/route.ts';
+import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
 import { copied } from './parts/copy.tsx';
 import { Problems } from './parts/problems.tsx';
 import { Search } from './parts/search.tsx';
@@ -87,7 +87,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
       <button type="button" class="skip" onClick={onSkip}>
         Skip to content
       </button>
-      <a class="brand" href={hrefOf(HOME)}>
+      <a class="brand" href={toHref(HOME)}>
         <svg viewBox="0 0 40 20" aria-hidden="true">
           <path d="M1 11h8l3-8 5 14" />
           <path class="again" d="M24 11h15" />
@@ -96,7 +96,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
       </a>
       <nav aria-label="Main">
         {LINKS.map(([name, view]) => (
-          <a key={view} href={hrefOf(view)} aria-current={part === view ? 'page' : undefined}>
+          <a key={view} href={toHref(view)} aria-current={part === view ? 'page' : undefined}>
             {name}
           </a>
         ))}
@@ -130,7 +130,7 @@ function Missing({ view }: Route) {
     <>
       <Title>Page not found</Title>
       <p class="lead">
-        There is no view named <code>{view}</code>. Go to <a href={hrefOf(HOME)}>Network</a>.
+        There is no view named <code>{view}</code>. Go to <a href={toHref(HOME)}>Network</a>.
       </p>
     </>
   );

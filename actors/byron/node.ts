@@ -3,15 +3,15 @@ import type { ActorStatus, Fault, GroupSpec } from '../../runtime/child-spec.ts'
 import { CodedError } from '../../runtime/errors.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { childSpec, intensityOf, restingGroup } from '../host/child-specs.ts';
-import { type Surroundings, supervisorOf } from '../host/supervisor.ts';
+import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
+import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
 import type { TelemetryConfig } from '../host/telemetry/config.ts';
 import type { ForgeStart } from './forge/config.ts';
 import { readGenesisFile } from './genesis-file.ts';
 import type { NetworkStart } from './network/config.ts';
 import type { StorageStart } from './storage/config.ts';
 
-export interface ByronNodeOptions extends Surroundings {
+export interface ByronNodeOptions extends ProcessContext {
   readonly config: ByronConfig;
   /** Settles when shutdown is requested, which aborts a start that is still waiting. */
   readonly stopping: Promise<void>;
@@ -36,7 +36,7 @@ export interface ByronNode {
 export async function startByronNode(options: ByronNodeOptions): Promise<ByronNode> {
   const { config, stopping } = options;
   shareKernels();
-  const supervisor = supervisorOf(groups(config, readGenesisText(config)), config, options);
+  const supervisor = createSupervisor(groups(config, readGenesisText(config)), config, options);
   let isStarting = true;
   void stopping.then(() => (isStarting ? supervisor.stop() : undefined));
   try {
@@ -76,7 +76,7 @@ function groups(config: ByronConfig, genesis: string): GroupSpec[] {
   ];
   const metrics = [childSpec(supervision, 'host/telemetry', telemetry satisfies TelemetryConfig)];
   return [
-    { name: 'chain', children: chain, intensity: intensityOf(supervision), exceeded: { action: 'escalate' } },
-    restingGroup(config, 'observation', metrics),
+    { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
+    backoffGroup(config, 'observation', metrics),
   ];
 }

@@ -49,14 +49,17 @@ export function childSpec(
 }
 
 /** A non-critical group. After too many crashes it backs off and retries instead of stopping the node. */
-export function restingGroup(
+export function backoffGroup(
   { supervision }: Pick<NodeConfig, 'supervision'>,
   name: string,
   children: readonly ChildSpec[],
 ): GroupSpec {
-  return { name, children, intensity: intensityOf(supervision), exceeded: { action: 'rest', rest_ms: REST_ms } };
+  return { name, children, intensity: restartIntensity(supervision), exceeded: { action: 'rest', rest_ms: REST_ms } };
 }
 
-export function intensityOf({ max_restarts, restart_period_ms }: NodeConfig['supervision']): GroupSpec['intensity'] {
+export function restartIntensity({
+  max_restarts,
+  restart_period_ms,
+}: NodeConfig['supervision']): GroupSpec['intensity'] {
   return { restarts: max_restarts, period_ms: restart_period_ms };
 }

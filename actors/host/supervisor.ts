@@ -4,20 +4,20 @@ import { homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import type { GroupSpec } from '../../runtime/child-spec.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { LogRelay } from '../../runtime/log-relay.ts';
+import type { LogForwarder } from '../../runtime/log-relay.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
 
 /** What the node process provides to its actors. */
-export interface Surroundings {
+export interface ProcessContext {
   /** Absolute path of the node's home. */
   readonly home: string;
   /** Version of this software. */
   readonly version: string;
   readonly log: Logger;
   /** Formats the log of all threads as text. If absent, each thread writes JSON lines to the configured destination. */
-  readonly relay?: LogRelay | undefined;
+  readonly relay?: LogForwarder | undefined;
 }
 
 /** Returns undefined if tracing is off. No tracing code is loaded in that case. */
@@ -28,10 +28,10 @@ function tracingOptions({ trace_sample }: NodeConfig['telemetry']): TracingOptio
 }
 
 /** Creates a node's supervisor, which writes its crash reports to the home. */
-export function supervisorOf(
+export function createSupervisor(
   groups: readonly GroupSpec[],
   { log: { level, file }, telemetry }: Pick<NodeConfig, 'log' | 'telemetry'>,
-  { home, version, log, relay }: Surroundings,
+  { home, version, log, relay }: ProcessContext,
 ): Supervisor {
   const { crashes, deadLetters } = homeLayout(home);
   return new Supervisor({

@@ -9,9 +9,9 @@ import { withoutPassword } from '../../runtime/secrets.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { childSpec, intensityOf, restingGroup } from '../host/child-specs.ts';
+import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
 import type { SignerStart } from '../host/signer/config.ts';
-import { type Surroundings, supervisorOf } from '../host/supervisor.ts';
+import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
 import type { TelemetryConfig } from '../host/telemetry/config.ts';
 import { type Genesis, genesisValidators, maxValidators } from './chain/state/genesis.ts';
 import type { ConsensusStart } from './consensus/config.ts';
@@ -22,7 +22,7 @@ import { relayGroups } from './relays.ts';
 import type { RpcStart } from './rpc/config.ts';
 import type { UtilityStart } from './utility/config.ts';
 
-export interface NodeOptions extends Surroundings {
+export interface NodeOptions extends ProcessContext {
   readonly config: NodeConfig;
   /** Resolves when shutdown is requested. A start that is still waiting is then aborted. */
   readonly stopping?: Promise<void>;
@@ -62,7 +62,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (url === '') clearLibpqEnvironment();
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
-  const supervisor = supervisorOf(groups(options, { genesisFile, databaseUrl }), config, options);
+  const supervisor = createSupervisor(supervisionGroups(options, { genesisFile, databaseUrl }), config, options);
   let isStarting = true;
   void options.stopping?.then(() => (isStarting ? supervisor.stop() : undefined));
   try {
@@ -111,7 +111,7 @@ async function checkKey({ key_file: path, password_file }: NodeConfig['signer'])
 }
 
 /** Inputs to the actors' configuration that do not come from config.json. */
-export interface Derived {
+export interface DerivedConfig {
   readonly genesisFile: GenesisFile;
   readonly databaseUrl: string;
 }
@@ -120,9 +120,9 @@ export interface Derived {
  * The supervision tree, in start order. An actor whose state derives from another is that actor's dependent. A failing API
  * or metrics server must not stop a validator, so these have their own groups, which back off and retry.
  */
-export function groups(
+export function supervisionGroups(
   { config, home, version }: NodeOptions,
-  { genesisFile: { text, genesis }, databaseUrl }: Derived,
+  { genesisFile: { text, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
   const relaysFrom = config.relays_from_height ?? null;
@@ -150,10 +150,10 @@ export function groups(
   const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes })];
   const observation = [child<TelemetryConfig>('host/telemetry', telemetry)];
   return [
-    { name: 'chain', children: chain, intensity: intensityOf(supervision), exceeded: { action: 'escalate' } },
-    restingGroup(config, 'api', api),
+    { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
+    backoffGroup(config, 'api', api),
     ...relayGroups(config, home),
-    restingGroup(config, 'observation', observation),
+    backoffGroup(config, 'observation', observation),
   ];
 }
 

@@ -3,8 +3,8 @@ import type { NodeConfig } from '../../config/schema.ts';
 import type { GroupSpec } from '../../runtime/child-spec.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { childSpec, restingGroup } from '../host/child-specs.ts';
-import { type Surroundings, supervisorOf } from '../host/supervisor.ts';
+import { backoffGroup, childSpec } from '../host/child-specs.ts';
+import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
 import type { TelemetryConfig } from '../host/telemetry/config.ts';
 import type { GatewayStart } from './gateway/config.ts';
 import type { MinerStart } from './miner/config.ts';
@@ -17,9 +17,9 @@ import type { ServicerStart } from './servicer/config.ts';
 const YOUNG_HEAP_mb = 96;
 
 /** A relay role. Its actors run inside a node or in a separate process. */
-export type RelayPart = 'servicer' | 'gateway';
+export type RelayRole = 'servicer' | 'gateway';
 
-export interface RelayPartOptions extends Surroundings {
+export interface RelayRoleOptions extends ProcessContext {
   readonly config: NodeConfig;
 }
 
@@ -30,7 +30,7 @@ export function relayGroups(config: NodeConfig, home: string): GroupSpec[] {
   return parts.map((part) => groupOf(part, true, config, layout));
 }
 
-function groupOf(part: RelayPart, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
+function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
   const place = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
   if (part === 'gateway') {
@@ -39,28 +39,28 @@ function groupOf(part: RelayPart, isBesideNode: boolean, config: NodeConfig, lay
       keys: layout.gatewayKeys,
       addressFile: layout.gatewayAddress,
     };
-    return restingGroup(config, part, [childSpec(supervision, 'pocket/gateway', start)]);
+    return backoffGroup(config, part, [childSpec(supervision, 'pocket/gateway', start)]);
   }
   const { node_url, password_file, claim_below_fee } = servicer;
   const common = { ...place, keys: layout.servicerKeys };
   const miner: MinerStart = { node_url, password_file, claim_below_fee, ...common, logs: layout.relays };
   const intake: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
   const intakeSpec = childSpec(supervision, 'pocket/servicer', intake);
-  return restingGroup(config, part, [
+  return backoffGroup(config, part, [
     childSpec(supervision, 'pocket/miner', miner),
     { ...intakeSpec, limits: { ...intakeSpec.limits, youngHeap_mb: YOUNG_HEAP_mb } },
   ]);
 }
 
 /** A servicer or a gateway that runs as this process. */
-export interface RunningPart {
+export interface RunningRelayRole {
   /** Resolves with the reason if the process cannot continue. */
   readonly failed: Promise<CodedError>;
   stop(): Promise<void>;
 }
 
 /** Starts a servicer or a gateway without a node. @throws the coded error of the actor that failed to start */
-export async function startRelayPart(part: RelayPart, options: RelayPartOptions): Promise<RunningPart> {
+export async function startRelayRole(part: RelayRole, options: RelayRoleOptions): Promise<RunningRelayRole> {
   const { config, home } = options;
   const layout = homeLayout(home);
   shareKernels();
@@ -69,8 +69,8 @@ export async function startRelayPart(part: RelayPart, options: RelayPartOptions)
     port: config[part].metrics_port,
     address_file: layout.partMetricsAddress(part),
   };
-  const observation = restingGroup(config, 'observation', [childSpec(config.supervision, 'host/telemetry', metrics)]);
-  const supervisor = supervisorOf([groupOf(part, false, config, layout), observation], config, options);
+  const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'host/telemetry', metrics)]);
+  const supervisor = createSupervisor([groupOf(part, false, config, layout), observation], config, options);
   await supervisor.start();
   return { failed: supervisor.failed, stop: () => supervisor.stop() };
 }

@@ -1,7 +1,7 @@
 import { type Genesis, readGenesis } from '../../actors/byron/chain/genesis.ts';
 import { digest } from '../../actors/byron/chain/hashes.ts';
 import { makeBlock, makeBoundaryBlock } from '../../actors/byron/chain/make-block.ts';
-import { type Maker, makeCertificate, makeGenesis } from '../../actors/byron/chain/make-genesis.ts';
+import { type GenesisDelegation, makeCertificate, makeGenesis } from '../../actors/byron/chain/make-genesis.ts';
 import { addressOfKey, makeTransaction } from '../../actors/byron/chain/make-transaction.ts';
 import { type Account, accountOf } from '../../cli/byron/localnet/accounts.ts';
 import { sign } from '../../wasm/ed25519.ts';
@@ -27,7 +27,7 @@ export interface ChainFiles {
  */
 export function makeChain(count: number, payments: number): ChainFiles {
   const accounts = Array.from({ length: ACCOUNTS }, (_, i) => account(i));
-  const makers = Array.from({ length: MAKERS }, (_, i): [Maker, Account] => {
+  const makers = Array.from({ length: MAKERS }, (_, i): [GenesisDelegation, Account] => {
     const [issuer, delegate] = [account(ACCOUNTS + 2 * i), account(ACCOUNTS + 2 * i + 1)];
     return [
       { genesisKey: issuer.key, delegate: delegate.key, sign: (message) => sign(issuer.seed, message) },
@@ -44,7 +44,7 @@ export function makeChain(count: number, payments: number): ChainFiles {
   let last = makeBoundaryBlock(MAGIC, genesis.hash, 0n, 0n);
   const blocks = [last.bytes];
   for (let i = 0; i < count; i++) {
-    const [maker, delegate] = makers[i % MAKERS] as [Maker, Account];
+    const [maker, delegate] = makers[i % MAKERS] as [GenesisDelegation, Account];
     const parts = {
       ...{ magic: MAGIC, slots: BigInt(10 * K), previous: last.hash, slot: BigInt(i), number: BigInt(i + 1) },
       ...{ genesisKey: maker.genesisKey, mandate: mandates[i % MAKERS] as Uint8Array, version: [0, 0, 0] as const },

@@ -1,11 +1,11 @@
 /** Validates stored blocks in a process that does nothing else, and says how much memory that has then: `memory.js GENESIS BLOCKS`. */
 import { readFileSync } from 'node:fs';
-import { cutBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../../actors/byron/ledger/core/replay.ts';
 
 const [genesis, blocks] = process.argv.slice(2) as [string, string];
 const ledger = new Ledger(readGenesis(readFileSync(genesis, 'utf8')));
-const objects = replay(ledger, cutBlocks(new Uint8Array(readFileSync(blocks)), true));
+const objects = replay(ledger, splitBlocks(new Uint8Array(readFileSync(blocks)), true));
 process.stdout.write(JSON.stringify({ objects, memory_mb: Math.round(process.memoryUsage.rss() / 1e6) }));

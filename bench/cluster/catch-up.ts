@@ -2,7 +2,7 @@ import { latestHeight } from '../../cli/block-hashes.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
-import { type Figures, started } from './loaded.ts';
+import { type LoadMetrics, startCluster } from './loaded.ts';
 import type { Accounts } from './payments.ts';
 import type { Validator } from './validator.ts';
 
@@ -18,8 +18,8 @@ export async function catchUp(
   validators: readonly Validator[],
   accounts: Accounts,
   blocks: number,
-): Promise<Pick<Figures, 'blocks_per_s'>> {
-  await started(validators);
+): Promise<Pick<LoadMetrics, 'blocks_per_s'>> {
+  await startCluster(validators);
   const [late, others] = [validators.at(-1)!, validators.slice(0, -1)];
   const driver = new LoadDriver({ ...accounts, urls: others.map(({ url }) => url), rate: RATE, remember: false });
   const client = new NodeClient(late.url);

@@ -32,7 +32,7 @@ export interface Load {
 }
 
 /** What a network did in the window; CPU and memory with the databases, without the load generator. */
-export interface Figures extends Partial<LoadFigures> {
+export interface LoadMetrics extends Partial<LoadFigures> {
   readonly blocks_per_s: number;
   /** All validators together. */
   readonly cores: number;
@@ -51,7 +51,7 @@ interface LoadFigures {
 }
 
 /** Resolves when all validators run and the first has a block. */
-export async function started(validators: readonly Validator[]): Promise<void> {
+export async function startCluster(validators: readonly Validator[]): Promise<void> {
   await Promise.all(validators.map((validator) => validator.start()));
   const client = new NodeClient(validators[0]!.url);
   const hasBlocks = async (): Promise<boolean> => (await latestHeight(client).catch(() => 0)) > 0;
@@ -60,12 +60,12 @@ export async function started(validators: readonly Validator[]): Promise<void> {
 }
 
 /** Gives a network its load, and looks at it for a while once it is warm. */
-export async function underLoad(
+export async function measureUnderLoad(
   validators: readonly Validator[],
   { rate, others }: Load,
   { accounts, payments, seconds }: { accounts: Accounts; payments: readonly SignedTransaction[]; seconds: number },
-): Promise<Figures> {
-  await started(validators);
+): Promise<LoadMetrics> {
+  await startCluster(validators);
   const urls = validators.map(({ url }) => url);
   const options = { ...accounts, urls, rate, remember: false };
   const driver = new LoadDriver(options, { source: supplyOf(payments), open: OPEN });
@@ -86,7 +86,7 @@ function endlessLoop() {
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
 }
 
-async function look(validators: readonly Validator[], driver: LoadDriver, seconds: number): Promise<Figures> {
+async function look(validators: readonly Validator[], driver: LoadDriver, seconds: number): Promise<LoadMetrics> {
   const pids = validators.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
   const read = async () => ({

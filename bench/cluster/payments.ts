@@ -27,7 +27,7 @@ export function accountsOf(layout: LocalnetLayout): Accounts {
 }
 
 /** Payments that are signed before the clock starts, on all cores; valid from genesis on. */
-export async function signedPayments(accounts: Accounts, count: number): Promise<SignedTransaction[]> {
+export async function signTransfers(accounts: Accounts, count: number): Promise<SignedTransaction[]> {
   const threads = availableParallelism();
   const workerData: SigningOrder = { accounts, count: Math.ceil(count / threads) };
   const parts = Array.from({ length: threads }, async () => {

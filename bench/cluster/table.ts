@@ -1,7 +1,7 @@
-import type { Figures } from './loaded.ts';
+import type { LoadMetrics } from './loaded.ts';
 
 /** What one system showed in one measurement, as far as that looks at it. */
-export interface Row extends Partial<Figures> {
+export interface Row extends Partial<LoadMetrics> {
   readonly measurement: string;
   readonly system: string;
 }
@@ -17,7 +17,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'largest node, MB': (row) => row.largest_node_mb?.toFixed(0),
 };
 
-export function tableOf(rows: readonly Row[]): string {
+export function formatTable(rows: readonly Row[]): string {
   const titles = ['', ...Object.keys(COLUMNS)];
   const body = rows.map((row) => {
     const cells = Object.values(COLUMNS).map((text) => text(row)?.replace('Infinity', '–') ?? '');
@@ -27,7 +27,7 @@ export function tableOf(rows: readonly Row[]): string {
 }
 
 /** Percent of the processor time by actor; helper threads and the processes of PostgreSQL are one part each. */
-export function sharesOf(rows: readonly Row[]): string {
+export function computeCpuShares(rows: readonly Row[]): string {
   const partOf = (thread: string): string => thread.split(' ')[0]!;
   const profiled = rows.filter(({ threads }) => threads !== undefined);
   const parts = [...new Set(profiled.flatMap(({ threads = {} }) => Object.keys(threads).map(partOf)))].sort();
@@ -44,7 +44,7 @@ function markdown(titles: readonly string[], body: readonly string[][]): string 
 }
 
 /** Cores by thread, of all nodes together; what uses almost nothing is left out. */
-export function profileOf({ threads = {}, cores = 0 }: Row): string {
+export function formatProfile({ threads = {}, cores = 0 }: Row): string {
   return Object.entries(threads)
     .filter(([, used]) => used > cores / 200)
     .map(([name, used]) => `${name.padEnd(32)}${used.toFixed(3)} ${((100 * used) / cores).toFixed(1).padStart(6)} %\n`)

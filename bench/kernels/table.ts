@@ -1,4 +1,4 @@
-import { inWords, type Machine } from '../measure.ts';
+import { describeMachine, type Machine } from '../measure.ts';
 import type { Row } from './row.ts';
 
 export interface KernelResult {
@@ -8,10 +8,10 @@ export interface KernelResult {
 }
 
 /** The result for people: a table of ratios, then all that was measured side by side. */
-export function markdown({ date, machine, rows }: KernelResult): string {
+export function formatKernelReport({ date, machine, rows }: KernelResult): string {
   return `# Kernels, ${date}
 
-${inWords(machine)}, one core.
+${describeMachine(machine)}, one core.
 
 The ratio is the speedup over the baseline in the same run. Published Go figures are scaled by the speed of \`createHash\` in
 this run. Missed targets are marked.

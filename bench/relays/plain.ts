@@ -3,8 +3,8 @@
  * and does nothing else. Prints its URL once it listens.
  */
 
-import { HttpOrigin } from '../../http/origin.ts';
-import { createRelayServer, type ServerAnswer } from '../../http/server.ts';
+import { HttpClient } from '../../http/origin.ts';
+import { createRelayServer, type ServerReply } from '../../http/server.ts';
 import { listenHttp } from '../../runtime/listen.ts';
 import { createLog } from '../../runtime/logging.ts';
 
@@ -13,16 +13,16 @@ const JSON_TYPE = ['content-type', 'application/json'];
 const ANSWER = Buffer.from('{"jsonrpc":"2.0","id":1,"result":"0x1b4f3c2"}');
 
 const [target] = process.argv.slice(2);
-const origin = target === undefined ? undefined : new HttpOrigin(target, { connections: 64, maxBytes: 2 ** 20 });
+const origin = target === undefined ? undefined : new HttpClient(target, { connections: 64, maxBytes: 2 ** 20 });
 
-async function answer(body: Uint8Array): Promise<ServerAnswer> {
+async function answer(body: Uint8Array): Promise<ServerReply> {
   if (origin === undefined) return { status: 200, headers: JSON_TYPE, body: ANSWER };
   const call = { method: 'POST', path: '/', headers: JSON_TYPE, body, timeout_ms: 10_000 };
   const { status, body: received } = await origin.call(call);
   return { status, headers: JSON_TYPE, body: received };
 }
 
-const refuse = (error: unknown): ServerAnswer => ({ status: 500, headers: [], body: Buffer.from(String(error)) });
+const refuse = (error: unknown): ServerReply => ({ status: 500, headers: [], body: Buffer.from(String(error)) });
 const server = createRelayServer(
   LIMITS,
   { answer: (_request, body) => answer(body), refuse },

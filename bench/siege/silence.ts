@@ -5,7 +5,7 @@ const HOST = '127.0.0.2';
 const REST_ms = 10_000;
 
 /** Connections that say nothing; each that is closed is opened again a while later. */
-export class Silence {
+export class IdleConnections {
   readonly #lines = new Set<Socket>();
   readonly #pending = new Set<NodeJS.Timeout>();
   /** How many were closed by the node. */

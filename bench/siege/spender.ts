@@ -22,7 +22,7 @@ const answerSchema = z.object({ results: z.array(z.object({ code: z.int() })) })
  * Promises its money twice: many payments to one node, and meanwhile one of all that it has to another. It does so when that one has
  * just proposed a block: the next is of another node and spends all, and the many cannot be paid any more.
  */
-export class Spender {
+export class DoubleSpender {
   readonly #networkId: string;
   readonly #nodes: readonly [NodeClient, NodeClient];
   /** Address of the first node's validator. */
@@ -63,13 +63,13 @@ export class Spender {
     const [one, other] = this.#nodes;
     const [from, to] = this.#seeds;
     const address = toHex(addressOf(publicKeyOf(from)));
-    const { balance } = await one.ask('/v1/query/balance', { address }, balanceSchema);
+    const { balance } = await one.requestJson('/v1/query/balance', { address }, balanceSchema);
     const share = balance / BigInt(BATCH) - FEE_uPOKT;
     if (share <= 0n) {
       this.#seeds = [to, from];
       return;
     }
-    const { blocks } = await one.ask('/v1/query/blocks', { per_page: 1, sort: 'desc' }, latestSchema);
+    const { blocks } = await one.requestJson('/v1/query/blocks', { per_page: 1, sort: 'desc' }, latestSchema);
     const { height, proposer } = blocks[0];
     if (proposer !== this.#besieged) return;
     const pay = (amount: bigint) => this.#payment(amount, height + WINDOW_BLOCKS);
@@ -94,7 +94,7 @@ export class Spender {
 
   async #submit(node: NodeClient, transactions: readonly string[]): Promise<number> {
     const body = { raw_hex_bytes: transactions };
-    const { results } = await node.ask('/v1/client/broadcast_txs_sync', body, answerSchema);
+    const { results } = await node.requestJson('/v1/client/broadcast_txs_sync', body, answerSchema);
     return results.filter(({ code }) => code === 0).length;
   }
 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** What a process, or several together, hold of the system. */
-export interface Holdings {
+export interface ResourceUsage {
   /** Memory of its own plus its share of what several processes use: proportional set size, MB. */
   readonly pss_mb: number;
   /** Resident set size, MB: with all of what is shared. */
@@ -16,7 +16,7 @@ export interface Holdings {
   readonly ports: readonly number[];
 }
 
-export const NOTHING: Holdings = {
+export const ZERO_USAGE: ResourceUsage = {
   pss_mb: 0,
   rss_mb: 0,
   threads: 0,
@@ -43,7 +43,7 @@ export function listeners(): Listeners {
 }
 
 /** Of one process; undefined if it is gone. */
-export function holdingsOf(pid: number, listening: Listeners): Holdings | undefined {
+export function readResourceUsage(pid: number, listening: Listeners): ResourceUsage | undefined {
   const status = textOf(`/proc/${pid}/status`);
   // A process that ended and was not waited for has no memory.
   if (!status.includes('VmRSS')) return undefined;
@@ -67,7 +67,7 @@ export function pss_mb(pid: number): number {
   return kilobytes(textOf(`/proc/${pid}/smaps_rollup`), 'Pss');
 }
 
-export function together(all: readonly Holdings[]): Holdings {
+export function sumUsage(all: readonly ResourceUsage[]): ResourceUsage {
   return all.reduce(
     (a, b) => ({
       pss_mb: tenths(a.pss_mb + b.pss_mb),
@@ -79,7 +79,7 @@ export function together(all: readonly Holdings[]): Holdings {
       others: a.others + b.others,
       ports: [...a.ports, ...b.ports],
     }),
-    NOTHING,
+    ZERO_USAGE,
   );
 }
 

@@ -1,4 +1,4 @@
-import { inWords, type Machine } from '../measure.ts';
+import { describeMachine, type Machine } from '../measure.ts';
 import type { Slope } from '../slope.ts';
 import type { Change, CountName, ProcessSummary, Summary } from './summary.ts';
 
@@ -15,13 +15,13 @@ export interface SoakResult {
 
 const COUNTS: readonly CountName[] = ['threads', 'sockets', 'files', 'pipes', 'others', 'ports', 'processes'];
 
-export function markdown(result: SoakResult, chart: string): string {
+export function formatSoakReport(result: SoakResult, chart: string): string {
   const { date, command, every_s, report, summary, storm_per_minute } = result;
   const { restarts, processes, nodes } = summary;
   const minutes = (summary.length_s / 60).toFixed(0);
   return `# Soak, ${date}
 
-\`${command}\` for ${minutes} minutes on ${inWords(result.machine)}. All processes share this machine. An external process took ${summary.samples}
+\`${command}\` for ${minutes} minutes on ${describeMachine(result.machine)}. All processes share this machine. An external process took ${summary.samples}
 samples, one every ${every_s} s.
 
 ${report === null ? 'The command was stopped before it wrote its report.' : reportTable(report)}

@@ -1,17 +1,17 @@
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../cli/localnet/files.ts';
-import { sumOf } from '../../cli/localnet/observe.ts';
+import { sumMetric } from '../../cli/localnet/observe.ts';
 import { homeLayout } from '../../config/home.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
 import { ProcessTable } from '../processes.ts';
-import { type Holdings, holdingsOf, type Listeners, listeners, together } from './holdings.ts';
+import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './holdings.ts';
 
 /** A node that is busy being killed does not answer; the next sample will have it. */
 const ANSWER_TIMEOUT_ms = 3_000;
 
 /** One process at one moment; a database server counts with all of its backends. */
-export interface ProcessSample extends Holdings {
+export interface ProcessSample extends ResourceUsage {
   /** `driver`: the command with the load generator. */
   readonly name: string;
   readonly pid: number;
@@ -69,11 +69,11 @@ function processSample(
   table: ProcessTable,
   listening: Listeners,
 ): ProcessSample[] {
-  const held = pids.flatMap((pid) => holdingsOf(pid, listening) ?? []);
+  const held = pids.flatMap((pid) => readResourceUsage(pid, listening) ?? []);
   const [first] = pids;
   const age_s = first === undefined ? undefined : table.ageOf(first);
   if (first === undefined || age_s === undefined || held.length === 0) return [];
-  return [{ name, pid: first, age_s: Math.round(age_s), processes: held.length, ...together(held) }];
+  return [{ name, pid: first, age_s: Math.round(age_s), processes: held.length, ...sumUsage(held) }];
 }
 
 /** The newest server of a node first, then its backends. */
@@ -108,7 +108,7 @@ async function nodeSample(node: NodeStatus): Promise<NodeSample> {
     state: node.state,
     pid: node.pid,
     height: height === null ? null : (JSON.parse(height) as { height: number }).height,
-    actor_restarts: metrics === null ? null : sumOf(metrics, 'potoroo_actor_restarts_total'),
+    actor_restarts: metrics === null ? null : sumMetric(metrics, 'potoroo_actor_restarts_total'),
     crash_reports: namesIn(crashes).length,
     dead_letters: namesIn(deadLetters).length,
     logs_mb: megabytesIn(logs),

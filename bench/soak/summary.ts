@@ -1,4 +1,4 @@
-import { commonSlope, type Point, type Slope, slopeOf } from '../slope.ts';
+import { fitCommonSlope, fitSlope, type Point, type Slope } from '../slope.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 
 /** A process that is younger has not taken its place yet: it is left out everywhere. */
@@ -61,7 +61,7 @@ export interface Summary {
 }
 
 /** @param storm_per_minute actor restarts in a minute, all nodes together, beyond which it counts as a storm */
-export function summaryOf(samples: readonly Sample[], storm_per_minute: number): Summary {
+export function summarize(samples: readonly Sample[], storm_per_minute: number): Summary {
   const names = [...new Set(samples.flatMap(({ processes }) => processes.map(({ name }) => name)))];
   const numbers = [...new Set(samples.flatMap(({ nodes }) => nodes.map(({ node }) => node)))];
   return {
@@ -95,7 +95,7 @@ function processSummary(name: string, samples: readonly Sample[]): ProcessSummar
     lives,
     longest_life_s: Math.max(...all.map(({ age_s }) => age_s)),
     memory_mb: over(memoryOf),
-    slope: enough(lives === 1 ? slopeOf(settled.map(pointOf)) : ofManyLives(settled)),
+    slope: enough(lives === 1 ? fitSlope(settled.map(pointOf)) : ofManyLives(settled)),
     counts: Object.fromEntries(COUNTS.map((key) => [key, count(key)])) as Record<CountName, Change>,
   };
 }
@@ -125,7 +125,7 @@ function ofManyLives(looks: readonly Looked[]): Slope | null {
     const key = Math.floor(Math.log2(look.age_s / YOUNG_s));
     classes.set(key, [...(classes.get(key) ?? []), pointOf(look)]);
   }
-  return commonSlope([...classes.values()]);
+  return fitCommonSlope([...classes.values()]);
 }
 
 function pointOf(look: Looked): Point {

@@ -1,11 +1,17 @@
 import { Command } from 'commander';
 import { CodedError } from '../../runtime/errors.ts';
-import { crashReportSchema, deadLetterSchema, type Filed, readRecord, readRecords } from '../../runtime/records.ts';
-import { homeOf, type PlaceFlags, withNode } from '../places.ts';
+import {
+  crashReportSchema,
+  deadLetterSchema,
+  readRecord,
+  readRecords,
+  type StoredEntry,
+} from '../../runtime/records.ts';
+import { resolveHome, type TargetFlags, withNode } from '../places.ts';
 import { note, print, printJson } from '../terminal.ts';
-import { crashLines, crashListLines, letterLines, letterListLines } from './record-lines.ts';
+import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './record-lines.ts';
 
-interface Flags extends PlaceFlags {
+interface Flags extends TargetFlags {
   json: boolean;
 }
 interface ReportFlags extends Flags {
@@ -30,8 +36,9 @@ Examples:
 }
 
 function showReports(actor: string | undefined, flags: ReportFlags): void {
-  const { crashes } = homeOf(flags);
-  const single = (filed: Parameters<typeof crashLines>[0]): void => show(filed, crashLines(filed), flags.json);
+  const { crashes } = resolveHome(flags);
+  const single = (filed: Parameters<typeof formatCrashReport>[0]): void =>
+    show(filed, formatCrashReport(filed), flags.json);
   if (flags.id !== undefined) {
     single(readRecord(crashes, flags.id, crashReportSchema));
     return;
@@ -47,7 +54,7 @@ function showReports(actor: string | undefined, flags: ReportFlags): void {
         return { id, time, actor: name, incarnation, code: reason.code, message: reason.message, decision };
       }),
     );
-  } else for (const line of crashListLines(records)) print(line);
+  } else for (const line of formatCrashList(records)) print(line);
 }
 
 export function deadLettersCommand(): Command {
@@ -57,14 +64,14 @@ export function deadLettersCommand(): Command {
     .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo actor dead-letters --node 1\n')
     .action((id: string | undefined, flags: Flags) => {
-      const { deadLetters } = homeOf(flags);
+      const { deadLetters } = resolveHome(flags);
       if (id !== undefined) {
         const letter = readRecord(deadLetters, id, deadLetterSchema);
-        show(letter, letterLines(letter), flags.json);
+        show(letter, formatDeadLetter(letter), flags.json);
         return;
       }
       const letters = readable(deadLetters, deadLetterSchema);
-      if (!flags.json) for (const line of letterListLines(letters)) print(line);
+      if (!flags.json) for (const line of formatDeadLetterList(letters)) print(line);
       else printJson(letters.map(({ id, content: { body: _body, text: _text, ...rest } }) => ({ ...rest, id })));
     });
 }
@@ -73,13 +80,13 @@ export function deadLettersCommand(): Command {
 function readable<T extends { time: string }>(
   directory: string,
   schema: Parameters<typeof readRecords<T>>[1],
-): Filed<T>[] {
+): StoredEntry<T>[] {
   const { records, broken } = readRecords(directory, schema);
   for (const { code, message } of broken) note(`warning ${code}: ${message}`);
   return records;
 }
 
-function show<T extends object>({ id, content }: Filed<T>, lines: readonly string[], json: boolean): void {
+function show<T extends object>({ id, content }: StoredEntry<T>, lines: readonly string[], json: boolean): void {
   if (json) printJson({ ...content, id });
   else for (const line of lines) print(line);
 }

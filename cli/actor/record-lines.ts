@@ -1,13 +1,13 @@
 import type { CrashReport } from '../../runtime/crash-report.ts';
-import type { Filed } from '../../runtime/records.ts';
+import type { StoredEntry } from '../../runtime/records.ts';
 import type { DeadLetter } from '../../runtime/supervision/dead-letters.ts';
-import { columnLines } from '../columns.ts';
-import { duration, megabytes } from './status-lines.ts';
+import { formatColumns } from '../columns.ts';
+import { formatDuration, formatMegabytes } from './status-lines.ts';
 
 /** Bodies may be blocks of megabytes; the whole is in the file and in `--json`. */
 const MAX_BODY_CHARACTERS = 4_000;
 
-export function crashListLines(reports: readonly Filed<CrashReport>[]): string[] {
+export function formatCrashList(reports: readonly StoredEntry<CrashReport>[]): string[] {
   if (reports.length === 0) return ['no crash reports'];
   const rows = reports.map(({ id, content: { time, actor, reason, decision } }) => [
     time,
@@ -16,21 +16,24 @@ export function crashListLines(reports: readonly Filed<CrashReport>[]): string[]
     decision,
     id,
   ]);
-  return columnLines([['time', 'actor', 'reason', 'decision', 'id'], ...rows], [0, 1, 2, 3, 4]);
+  return formatColumns([['time', 'actor', 'reason', 'decision', 'id'], ...rows], [0, 1, 2, 3, 4]);
 }
 
-export function crashLines({ path, content: report }: Filed<CrashReport>): string[] {
+export function formatCrashReport({ path, content: report }: StoredEntry<CrashReport>): string[] {
   const { reason, memory } = report;
   const data = Object.keys(reason.data).length === 0 ? [] : [['', JSON.stringify(reason.data)] as const];
   return [
     ...fields([
       ['actor', `${report.actor}, incarnation ${report.incarnation}, software ${report.software}`],
-      ['died', `${report.time}, after ${duration(report.lived_ms)}, silent for ${duration(report.silent_ms)}`],
+      [
+        'died',
+        `${report.time}, after ${formatDuration(report.lived_ms)}, silent for ${formatDuration(report.silent_ms)}`,
+      ],
       ['reason', `${reason.code}: ${reason.message}`],
       ...data,
       ['decision', report.decision],
       ['blamed', report.blamed ?? '-'],
-      ['CPU', duration(report.cpu_s * 1_000)],
+      ['CPU', formatDuration(report.cpu_s * 1_000)],
       ['memory', memoryText(memory)],
       ['file', path],
     ]),
@@ -40,17 +43,17 @@ export function crashLines({ path, content: report }: Filed<CrashReport>): strin
 }
 
 function memoryText(memory: CrashReport['memory']): string {
-  const heap = `heap ${megabytes(memory.heap_bytes)} of ${megabytes(memory.heap_limit_bytes)}`;
-  return `${heap}, external ${megabytes(memory.external_bytes)}, process ${megabytes(memory.process_rss_bytes)}`;
+  const heap = `heap ${formatMegabytes(memory.heap_bytes)} of ${formatMegabytes(memory.heap_limit_bytes)}`;
+  return `${heap}, external ${formatMegabytes(memory.external_bytes)}, process ${formatMegabytes(memory.process_rss_bytes)}`;
 }
 
 function messageLines({ messages }: CrashReport): string[] {
   if (messages.length === 0) return [];
   const rows = messages.map(({ at, from, message, inHand }) => ['', at, from, message, inHand ? 'in progress' : '']);
-  return ['last messages, newest last', ...columnLines(rows, [0, 1, 2, 3, 4])];
+  return ['last messages, newest last', ...formatColumns(rows, [0, 1, 2, 3, 4])];
 }
 
-export function letterListLines(letters: readonly Filed<DeadLetter>[]): string[] {
+export function formatDeadLetterList(letters: readonly StoredEntry<DeadLetter>[]): string[] {
   if (letters.length === 0) return ['no dead letters'];
   const rows = letters.map(({ id, content: { time, actor, from, message, deaths } }) => [
     time,
@@ -61,10 +64,10 @@ export function letterListLines(letters: readonly Filed<DeadLetter>[]): string[]
     id,
   ]);
   const head = ['time', 'actor', 'from', 'message', 'deaths', 'id'];
-  return columnLines([head, ...rows], [0, 1, 2, 3, 4, 5]);
+  return formatColumns([head, ...rows], [0, 1, 2, 3, 4, 5]);
 }
 
-export function letterLines({ path, content: letter }: Filed<DeadLetter>): string[] {
+export function formatDeadLetter({ path, content: letter }: StoredEntry<DeadLetter>): string[] {
   return [
     ...fields([
       ['id', letter.id],

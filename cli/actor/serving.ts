@@ -16,7 +16,7 @@ export function findActor(actors: readonly ActorStatus[], name: string): ActorSt
  * Waits until a later life of an actor serves.
  * @throws ACTOR_NOT_RECOVERED, and whatever the node's death brings
  */
-export async function untilServing(
+export async function waitUntilRunning(
   admin: AdminClient,
   name: string,
   options: { after: number; limit_ms: number },

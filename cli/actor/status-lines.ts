@@ -1,5 +1,5 @@
 import type { ActorStatus } from '../../runtime/child-spec.ts';
-import { columnLines } from '../columns.ts';
+import { formatColumns } from '../columns.ts';
 
 const COLUMNS = [
   'actor',
@@ -17,8 +17,8 @@ const COLUMNS = [
 const WORDS = ['actor', 'group', 'state', 'last death'].map((name) => COLUMNS.indexOf(name));
 
 /** A table of actors, one line each. */
-export function listLines(actors: readonly ActorStatus[]): string[] {
-  return columnLines([COLUMNS, ...actors.map(cells)], WORDS);
+export function formatActorList(actors: readonly ActorStatus[]): string[] {
+  return formatColumns([COLUMNS, ...actors.map(cells)], WORDS);
 }
 
 function cells(actor: ActorStatus): string[] {
@@ -27,18 +27,18 @@ function cells(actor: ActorStatus): string[] {
     actor.group,
     actor.phase,
     String(actor.restarts),
-    duration(actor.uptime_ms),
+    formatDuration(actor.uptime_ms),
     actor.lastDeath?.code ?? '-',
-    duration(actor.recovery_ms),
-    duration(actor.silent_ms),
-    duration(actor.cpu_s === null ? null : actor.cpu_s * 1_000),
-    megabytes(actor.heap_bytes),
-    megabytes(actor.external_bytes),
+    formatDuration(actor.recovery_ms),
+    formatDuration(actor.silent_ms),
+    formatDuration(actor.cpu_s === null ? null : actor.cpu_s * 1_000),
+    formatMegabytes(actor.heap_bytes),
+    formatMegabytes(actor.external_bytes),
   ];
 }
 
 /** Groups, their actors in start order, and below each who is replaced with it. */
-export function treeLines(actors: readonly ActorStatus[]): string[] {
+export function formatActorTree(actors: readonly ActorStatus[]): string[] {
   const groups = new Map<string, ActorStatus[]>();
   for (const actor of actors) groups.set(actor.group, [...(groups.get(actor.group) ?? []), actor]);
   return [...groups].flatMap(([group, members]) => [
@@ -59,7 +59,7 @@ function branch(actor: ActorStatus, isLast: boolean): string[] {
 }
 
 /** Three digits and a unit; a dash for what is not known. */
-export function duration(value_ms: number | null): string {
+export function formatDuration(value_ms: number | null): string {
   if (value_ms === null) return '-';
   if (value_ms < 1_000) return `${Math.round(value_ms)} ms`;
   const seconds = value_ms / 1_000;
@@ -68,12 +68,12 @@ export function duration(value_ms: number | null): string {
   return seconds < 360_000 ? `${(seconds / 3_600).toFixed(1)} h` : `${(seconds / 86_400).toFixed(1)} d`;
 }
 
-export function megabytes(bytes: number | null): string {
+export function formatMegabytes(bytes: number | null): string {
   return bytes === null ? '-' : `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
 }
 
 /** As `--json` says it. */
-export function answerOf({ phase, lastDeath, ...actor }: ActorStatus) {
+export function toActorJson({ phase, lastDeath, ...actor }: ActorStatus) {
   const death = lastDeath && {
     time: new Date(lastDeath.at_ms).toISOString(),
     code: lastDeath.code,

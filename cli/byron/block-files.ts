@@ -1,11 +1,11 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { cutBlocks, STORED_BLOCK_BYTES } from '../../actors/byron/chain/block-run.ts';
+import { STORED_BLOCK_BYTES, splitBlocks } from '../../actors/byron/chain/block-run.ts';
 import { CodedError } from '../../runtime/errors.ts';
 
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 
 /** Yields the stored blocks of a file of any size, reading it in chunks. */
-export function* blocksOf(path: string): Generator<Uint8Array> {
+export function* readBlockFile(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r');
   try {
     let rest: Uint8Array = new Uint8Array();
@@ -16,7 +16,7 @@ export function* blocksOf(path: string): Generator<Uint8Array> {
       if (isFirst && filled === 0) throw new CodedError('BYRON_MALFORMED', `${path} is empty.`, { path });
       isLast = filled < piece.length;
       let taken = 0;
-      for (const block of cutBlocks(piece.subarray(0, filled), isLast)) {
+      for (const block of splitBlocks(piece.subarray(0, filled), isLast)) {
         taken += block.length;
         yield block;
       }

@@ -3,7 +3,7 @@ import { localnetLayout } from '../localnet/files.ts';
 import { wholeNumber } from '../numbers.ts';
 import { SCRIPT } from '../script.ts';
 import { print, printJson } from '../terminal.ts';
-import { giveOrder } from './localnet/control.ts';
+import { sendCommand } from './localnet/control.ts';
 
 const MAX_NODES = 32;
 const MAX_PAYMENTS = 8;
@@ -70,7 +70,7 @@ function payCommand(): Command {
     .action(async (from: number, to: number, lovelace: number, _flags: unknown, self: Command) => {
       const { node, dir, json } = self.optsWithGlobals() as { node: number; dir: string; json: boolean };
       const order = { action: 'pay' as const, node, from, to, lovelace: lovelace.toString() };
-      const transaction = await giveOrder(localnetLayout(dir), order);
+      const transaction = await sendCommand(localnetLayout(dir), order);
       if (json) printJson({ transaction });
       else print(`transaction ${transaction} is in the mempool of node ${node}`);
     });
@@ -95,7 +95,7 @@ function nodeCommand(): Command {
       .action(async (node: number, _flags: unknown, self: Command) => {
         // `localnet` has the same two options, and consumes those that precede the subcommand.
         const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };
-        await giveOrder(localnetLayout(dir), { action, node });
+        await sendCommand(localnetLayout(dir), { action, node });
         if (json) printJson({ node, [done]: true });
         else print(`node ${node} ${done}`);
       });

@@ -1,7 +1,7 @@
 import type { ByronNode, ByronNodeOptions } from '../../actors/byron/node.ts';
 import { type ByronConfig, loadByronConfig } from '../../config/byron.ts';
 import { httpUrl } from '../../runtime/listen.ts';
-import { type NodeKind, published } from '../node-process.ts';
+import { type NodeKind, readPublishedUrl } from '../node-process.ts';
 
 /** The Byron node kind. @param start passed in because actors/byron/node.ts is slow to load */
 export function byronNode(start: (options: ByronNodeOptions) => Promise<ByronNode>): NodeKind<ByronConfig, ByronNode> {
@@ -9,7 +9,7 @@ export function byronNode(start: (options: ByronNodeOptions) => Promise<ByronNod
     load: loadByronConfig,
     start,
     places({ metricsAddress }, { network: { host, port, socket } }) {
-      const metrics = published(metricsAddress);
+      const metrics = readPublishedUrl(metricsAddress);
       const address = new URL(httpUrl(host, port)).host;
       return {
         file: { address, socket: socket || null, metrics_url: metrics },

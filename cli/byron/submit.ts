@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { localSubmission } from '../../actors/byron/network/core/protocols/local-submission.ts';
 import { encodeItem } from '../../actors/byron/network/core/protocols/transaction-form.ts';
 import { Connection } from '../../actors/byron/network/io/link/connection.ts';
-import { introduce } from '../../actors/byron/network/io/link/handshake.ts';
+import { initiateHandshake } from '../../actors/byron/network/io/link/handshake.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { toHex } from '../../wasm/bytes.ts';
@@ -14,7 +14,7 @@ import { toHex } from '../../wasm/bytes.ts';
 export async function submitTransaction(socket: string, magic: number, bytes: Uint8Array): Promise<void> {
   const connection = new Connection(connect(socket), systemClock, { moved: () => undefined });
   try {
-    await introduce(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
+    await initiateHandshake(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
     const channel = connection.open(localSubmission, 'client');
     await channel.send({ type: 'submit', item: encodeItem({ kind: 0, bytes }, 'kind') });
     const answer = await channel.receive();

@@ -19,7 +19,7 @@ import {
 import { createHome, homeLayout } from '../../config/home.ts';
 import { encodeKeyFile } from '../../config/key-format.ts';
 import { type Outcome, potoroo } from '../../test/support/command.ts';
-import { takeHome } from '../lock.ts';
+import { lockHome } from '../lock.ts';
 
 const GENESIS = testGenesis({ window: 6 });
 const BLOCKS = 6;
@@ -58,7 +58,7 @@ describe('the chain of a stopped node', () => {
   });
 
   it('is checked and copied while its node runs, but not taken back', async () => {
-    const release = await takeHome(homeLayout(own));
+    const release = await lockHome(homeLayout(own));
     const embedded = await startEmbedded({ home: own, log: silent });
     try {
       const actor = await startActor(embedded.url, { genesis: GENESIS });

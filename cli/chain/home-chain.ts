@@ -14,9 +14,9 @@ import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { parseJson } from '../../runtime/input/text.ts';
 import { clearLibpqEnvironment } from '../../sql/parameters.ts';
-import { takeHome } from '../lock.ts';
+import { lockHome } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';
-import { homeOf, type PlaceFlags } from '../places.ts';
+import { resolveHome, type TargetFlags } from '../places.ts';
 
 /** One connection writes, one reads. */
 const CONNECTIONS = 2;
@@ -31,7 +31,7 @@ export interface HomeChain {
   readonly relays: RelayRules | null;
   readonly database: Database;
 }
-interface Options extends PlaceFlags {
+interface Options extends TargetFlags {
   /** The work is read-only, so the node may be running. Otherwise the home is locked and no node can start. */
   readonly mayRun?: boolean;
   /** Write the genesis state if there is no chain yet. */
@@ -44,12 +44,12 @@ interface Options extends PlaceFlags {
  */
 export async function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
   const { mayRun = false, mayBeNew = false, ...place } = options;
-  const layout = homeOf(place);
+  const layout = resolveHome(place);
   const { database: config, genesis_file, relays_from_height } = loadConfig(layout.home);
   const { genesis } = readGenesis(genesis_file);
   const relays = relayRulesOf(genesis, relays_from_height ?? null);
   const { log } = openNodeLog({ level: 'warn', file: '', format: 'text' });
-  const release = await takeHome(layout).catch((error: unknown) => {
+  const release = await lockHome(layout).catch((error: unknown) => {
     if (mayRun && hasCode(error, 'HOME_IN_USE')) return null;
     throw error;
   });

@@ -5,13 +5,13 @@ import { parseConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { choosePorts, type NodePorts } from '../localnet/ports.ts';
 import { usageError } from '../terminal.ts';
-import { isOwn, multiaddrOf } from './peers.ts';
-import { type KeyProtection, validatorKey } from './validator-key.ts';
+import { isLocalAddress, parsePeerAddress } from './peers.ts';
+import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';
 
 /** The documented ports. Firewall rules refer to them, so they are used whenever they are free. */
 const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
 
-export interface HomeParts {
+export interface HomeOptions {
   /** Text of the genesis file. */
   readonly genesis: string;
   /** As in the configuration; null: left out. */
@@ -23,21 +23,21 @@ export interface HomeParts {
 }
 
 /** Creates the home and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
-export async function makeHome(layout: HomeLayout, parts: HomeParts): Promise<KeyInfo> {
+export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Promise<KeyInfo> {
   requireNoHome(layout, parts.genesis);
   // More nodes may join a network that runs on one machine, so each gets its own ports.
-  const isLocal = parts.peers.length > 0 && parts.peers.every(isOwn);
+  const isLocal = parts.peers.length > 0 && parts.peers.every(isLocalAddress);
   const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);
   const config = configOf(ports!, parts);
   parseConfig(JSON.stringify(config));
   // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
   mkdirSync(layout.home, { recursive: true });
-  const key = await validatorKey(layout, parts.protection);
+  const key = await ensureValidatorKey(layout, parts.protection);
   createHome(layout.home, { config, genesis: parts.genesis });
   return key;
 }
 
-function configOf(ports: NodePorts, { peers, announce, protection, relaysFrom }: HomeParts): NodeConfigInput {
+function configOf(ports: NodePorts, { peers, announce, protection, relaysFrom }: HomeOptions): NodeConfigInput {
   const listen = `/ip4/${announce === undefined ? '127.0.0.1' : '0.0.0.0'}/tcp/${ports.p2p}`;
   return {
     version: 1,
@@ -56,10 +56,10 @@ function configOf(ports: NodePorts, { peers, announce, protection, relaysFrom }:
 /** @throws USAGE */
 function announced(host: string, port: number): string {
   const hasPort = /^[^:]+:\d+$|\]:\d+$/.test(host);
-  const address = multiaddrOf(
+  const address = parsePeerAddress(
     hasPort ? host : `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`,
   );
-  if (isOwn(address))
+  if (isLocalAddress(address))
     throw usageError(`--announce must be an address that other machines can reach, but ${host} is local`);
   return address;
 }

@@ -15,24 +15,24 @@ const peerSchema = z.object({ connected: z.boolean(), addresses: z.array(z.strin
 const peersSchema = z.object({ self: peerSchema, peers: z.array(peerSchema) });
 
 /** The announced addresses of a node and its peers that this machine can dial. @throws NODE_ANSWER, and the other errors of nodes */
-export async function peersOf(client: NodeClient): Promise<string[]> {
+export async function fetchPeerAddresses(client: NodeClient): Promise<string[]> {
   const answer = peersSchema.safeParse(await client.getJson('/v1/p2p/peers'));
   if (!answer.success)
     throw new CodedError('NODE_ANSWER', `${client.url}/v1/p2p/peers returned an unexpected response`);
   const { self, peers } = answer.data;
   const told = [self, ...peers].filter(({ connected }) => connected).flatMap(({ addresses }) => addresses);
-  return dialable(told, client.url);
+  return filterDialable(told, client.url);
 }
 
 /** Keeps the addresses that this machine can dial. @param url of the reporting node; loopback counts only if it is local */
-export function dialable(told: readonly string[], url: string): string[] {
+export function filterDialable(told: readonly string[], url: string): string[] {
   const isHere = OWN.test(new URL(url).hostname.replace(/^\[|\]$/g, ''));
   const plain = told.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);
-  return [...new Set(plain)].filter((address) => isHere || !isOwn(address)).slice(0, MAX_PEERS);
+  return [...new Set(plain)].filter((address) => isHere || !isLocalAddress(address)).slice(0, MAX_PEERS);
 }
 
 /** True for an address that leads to the machine that dials it. */
-export function isOwn(address: string): boolean {
+export function isLocalAddress(address: string): boolean {
   return OWN.test(hostAndPort(address)?.host ?? '');
 }
 
@@ -43,7 +43,7 @@ export function hostAndPort(address: string): { host: string; port: string } | n
 }
 
 /** The multiaddr of `host:port`; one that is a multiaddr already stays as it is. @throws USAGE */
-export function multiaddrOf(text: string): string {
+export function parsePeerAddress(text: string): string {
   if (text.startsWith('/')) return text;
   const [, six, name, port] = /^(?:\[([0-9a-f:]+)\]|([a-z0-9._-]+)):(\d{1,5})$/i.exec(text) ?? [];
   const host = six ?? name;

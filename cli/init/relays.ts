@@ -8,10 +8,10 @@ const FIRST_PARAM = 'session_grace';
 const paramSchema = z.object({ height: z.int().min(1) });
 
 /** First height with relays of a network whose genesis file does not say it; null where there are none yet. */
-export async function relaysFromOf(client: NodeClient, { hasRelays }: Genesis): Promise<number | null> {
+export async function fetchRelaysStartHeight(client: NodeClient, { hasRelays }: Genesis): Promise<number | null> {
   if (hasRelays) return null;
   try {
-    return (await client.ask('/v1/query/param', { param_name: FIRST_PARAM }, paramSchema)).height;
+    return (await client.requestJson('/v1/query/param', { param_name: FIRST_PARAM }, paramSchema)).height;
   } catch (error) {
     // Nodes of earlier releases have no such route.
     if (hasCode(error, 'PARAM_NOT_FOUND') || hasCode(error, 'ROUTE_NOT_FOUND')) return null;

@@ -8,7 +8,7 @@ import { usageError } from '../terminal.ts';
 export type KeyProtection = { readonly passwordFile: string } | { readonly unencrypted: true };
 
 /** @throws USAGE */
-export function protectionOf(flags: { passwordFile?: string; unencrypted: boolean }): KeyProtection {
+export function parseKeyProtection(flags: { passwordFile?: string; unencrypted: boolean }): KeyProtection {
   const { passwordFile, unencrypted } = flags;
   if (unencrypted === (passwordFile !== undefined)) {
     throw usageError(
@@ -22,7 +22,7 @@ export function protectionOf(flags: { passwordFile?: string; unencrypted: boolea
  * Creates the validator key of a new home, or checks the one that is already there.
  * @throws KEY_FILE_*, KEY_PASSWORD_*
  */
-export async function validatorKey(
+export async function ensureValidatorKey(
   { keys, validatorKey: path }: HomeLayout,
   protection: KeyProtection,
 ): Promise<KeyInfo> {

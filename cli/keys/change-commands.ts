@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import { deleteKey, protectKey, renameKey } from '../../config/keystore.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { type PasswordFlags, protectionOf } from '../password.ts';
-import { findKey, type PlaceFlags, unlockKey, withKeys } from '../places.ts';
+import { chooseProtection, type PasswordFlags } from '../password.ts';
+import { findKey, type TargetFlags, unlockKey, withKeys } from '../places.ts';
 import { confirm, print, printJson, usageError } from '../terminal.ts';
 import { showKey } from './show.ts';
-import { checkUnused, noteOfHome, validatorHome } from './validator-home.ts';
+import { checkUnused, findValidatorHome, warnIfValidatorKey } from './validator-home.ts';
 
-interface Flags extends PlaceFlags, PasswordFlags {
+interface Flags extends TargetFlags, PasswordFlags {
   json: boolean;
 }
 interface DeleteFlags extends Flags {
@@ -37,8 +37,8 @@ Examples:
       const { value: key } = await unlockKey(wanted, flags);
       // Without a new password, the present one would be given again.
       const { passwordFile: _, ...given } = flags;
-      showKey(await protectKey(key, await protectionOf(given)), flags.json);
-      await noteOfHome(key, ({ home, passwordFile }) => {
+      showKey(await protectKey(key, await chooseProtection(given)), flags.json);
+      await warnIfValidatorKey(key, ({ home, passwordFile }) => {
         const where = passwordFile === '' ? 'a file that signer.password_file names' : passwordFile;
         return `This is the validator key of ${home}. Before the node restarts, write the new password to ${where}.`;
       });
@@ -54,7 +54,7 @@ export function renameCommand(): Command {
     .addHelpText('after', '\nExample:\n  $ potoroo keys rename alice treasury\n')
     .action(async (wanted: string, name: string, flags: Flags) => {
       const key = await findKey(wanted, flags);
-      const validator = await validatorHome(key);
+      const validator = await findValidatorHome(key);
       if (validator !== null) {
         const message = `${validator.home} signs with ${key.path}, and would not find it under another name. Rename a copy instead`;
         throw new CodedError('KEY_OF_VALIDATOR', message, { home: validator.home });
@@ -82,7 +82,7 @@ Examples:
     )
     .action(async (wanted: string, flags: DeleteFlags) => {
       const key = await findKey(wanted, flags);
-      const validator = await validatorHome(key);
+      const validator = await findValidatorHome(key);
       checkUnused(key, validator);
       if (validator !== null && !flags.validator) {
         const signed = validator.height === null ? '' : `, and has signed up to height ${validator.height}`;

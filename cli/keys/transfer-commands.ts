@@ -1,18 +1,18 @@
 import { Command, Option } from 'commander';
-import { childSeed, MAX_CHILD_INDEX } from '../../config/derive-key.ts';
+import { deriveChildSeed, MAX_CHILD_INDEX } from '../../config/derive-key.ts';
 import { createKey, writeSecretFile } from '../../config/keystore.ts';
 import { PORTABLE_FORMATS, type PortableFormat, portableKey, readPortableKey } from '../../config/portable-key.ts';
 import { readText } from '../../runtime/input/file.ts';
-import { opened, type PasswordFlags, protectionOf } from '../password.ts';
-import { keysDirectory, type PlaceFlags, unlockKey, withKeys } from '../places.ts';
+import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../password.ts';
+import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../places.ts';
 import { note, print, printJson, usageError } from '../terminal.ts';
 import { showKey } from './show.ts';
-import { noteOfHome } from './validator-home.ts';
+import { warnIfValidatorKey } from './validator-home.ts';
 
 /** A key file has some 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
 
-interface Flags extends PlaceFlags, PasswordFlags {
+interface Flags extends TargetFlags, PasswordFlags {
   json: boolean;
 }
 interface NewKeyFlags extends Flags {
@@ -44,7 +44,7 @@ Examples:
     )
     .action(async (file: string, flags: NewKeyFlags) => {
       const text = readText({ name: file, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
-      const { value: seed, typed } = await opened(flags, file, (...passwords) =>
+      const { value: seed, typed } = await unlockWithPassword(flags, file, (...passwords) =>
         readPortableKey(text, file, passwords),
       );
       await addKey(seed, flags, typed);
@@ -83,7 +83,7 @@ Examples:
       await writeSecretFile(out, await exportedText(key.seed, flags, typed));
       if (flags.json) printJson({ out, format, address: key.address });
       else print(`${out}: the private key of ${key.address}${format === 'raw' ? ', unencrypted' : ''}`);
-      await noteOfHome(
+      await warnIfValidatorKey(
         key,
         ({ home }) =>
           `This is the validator key of ${home}. Two signers with one key can fork the chain. See docs/operate/signer.md.`,
@@ -93,7 +93,7 @@ Examples:
 
 async function exportedText(seed: Uint8Array, flags: ExportFlags, typed: string | undefined): Promise<string> {
   if (flags.format === 'raw') return portableKey(seed, 'raw');
-  const protection = await protectionOf(flags, typed);
+  const protection = await chooseProtection(flags, typed);
   return portableKey(seed, 'json', 'password' in protection ? protection.password : '');
 }
 
@@ -112,11 +112,14 @@ export function deriveCommand(): Command {
       const index = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
       if (!(index <= MAX_CHILD_INDEX)) throw usageError(`<index> must be a whole number from 0 to ${MAX_CHILD_INDEX}`);
       const { value: key, typed } = await unlockKey(wanted, flags);
-      await addKey(childSeed(key.seed, index), flags, typed);
+      await addKey(deriveChildSeed(key.seed, index), flags, typed);
     });
 }
 
 async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
   const named = flags.name === undefined ? {} : { name: flags.name };
-  showKey(await createKey(keysDirectory(flags), { ...(await protectionOf(flags, typed)), ...named, seed }), flags.json);
+  showKey(
+    await createKey(keysDirectory(flags), { ...(await chooseProtection(flags, typed)), ...named, seed }),
+    flags.json,
+  );
 }

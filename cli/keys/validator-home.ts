@@ -7,7 +7,7 @@ import type { KeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { ProcessIdentity } from '../../runtime/process-identity.ts';
-import { otherHost, processName, recordUser } from '../lock.ts';
+import { findRecordHolder, formatProcess, remoteHostName } from '../lock.ts';
 import { note } from '../terminal.ts';
 
 /** A home that uses a key as its validator key. */
@@ -22,7 +22,7 @@ export interface ValidatorHome {
 }
 
 /** Null for a key that no home beside it signs with. @throws CONFIG_*, SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO */
-export async function validatorHome({ path, address }: KeyInfo): Promise<ValidatorHome | null> {
+export async function findValidatorHome({ path, address }: KeyInfo): Promise<ValidatorHome | null> {
   const file = realpathSync(path);
   const layout = homeLayout(dirname(dirname(file)));
   if (!existsSync(layout.config)) return null;
@@ -34,15 +34,15 @@ export async function validatorHome({ path, address }: KeyInfo): Promise<Validat
   return {
     home: layout.home,
     height: hasSigned ? record.state.height : null,
-    usedBy: await recordUser(record_file, layout),
+    usedBy: await findRecordHolder(record_file, layout),
     passwordFile: isConfigured ? password_file : '',
   };
 }
 
 /** Prints a note if the key is a validator key. A damaged home must not block access to the key, so errors are only noted. */
-export async function noteOfHome(key: KeyInfo, text: (validator: ValidatorHome) => string): Promise<void> {
+export async function warnIfValidatorKey(key: KeyInfo, text: (validator: ValidatorHome) => string): Promise<void> {
   try {
-    const validator = await validatorHome(key);
+    const validator = await findValidatorHome(key);
     if (validator !== null) note(text(validator));
   } catch (error) {
     note(`warning: cannot inspect the home of ${key.path}: ${toErrorRecord(error).message}`);
@@ -55,7 +55,7 @@ export function checkUnused({ name }: KeyInfo, validator: ValidatorHome | null):
   if (!user) return;
   throw new CodedError(
     'KEY_OF_VALIDATOR',
-    `${processName(user.pid, otherHost(user))} signs with ${name} for ${validator.home}: stop it first`,
+    `${formatProcess(user.pid, remoteHostName(user))} signs with ${name} for ${validator.home}: stop it first`,
     { home: validator.home, pid: user.pid },
   );
 }

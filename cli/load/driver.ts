@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { NodeClient } from '../node-client.ts';
-import { Follower } from './follower.ts';
-import { Ledger, type LedgerFigures } from './ledger.ts';
+import { BlockFollower } from './follower.ts';
+import { type TransactionStats, TransactionTracker } from './ledger.ts';
 import { type SignedTransaction, TransactionSource } from './transactions.ts';
 
 /** Transactions of one request: it travels in about 150 KB and is admitted in some ms. */
@@ -55,7 +55,7 @@ export interface LoadSupply {
   readonly open?: number;
 }
 
-export interface LoadFigures extends LedgerFigures {
+export interface LoadStats extends TransactionStats {
   /** Transactions that were due and not sent, because too many were uncommitted. */
   readonly skipped: number;
 }
@@ -63,7 +63,7 @@ export interface LoadFigures extends LedgerFigures {
 interface Target {
   readonly index: number;
   readonly client: NodeClient;
-  readonly follower: Follower;
+  readonly follower: BlockFollower;
   inFlight: number;
   /** Not before, ms. */
   resume_ms: number;
@@ -73,7 +73,7 @@ interface Target {
 /** Sends transactions to all nodes in turn and keeps the books about them. */
 export class LoadDriver {
   readonly #options: LoadOptions;
-  readonly #ledger: Ledger;
+  readonly #ledger: TransactionTracker;
   readonly #source: NonNullable<LoadSupply['source']>;
   readonly #open: number;
   readonly #targets: Target[];
@@ -94,13 +94,13 @@ export class LoadDriver {
 
   constructor(options: LoadOptions, supply: LoadSupply = {}) {
     this.#options = options;
-    this.#ledger = new Ledger({ remember: options.remember });
+    this.#ledger = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
     this.#ahead = options.rate === 'max' ? MAX_AHEAD : Math.min(MAX_AHEAD, Math.ceil(options.rate * AHEAD_s));
     this.#targets = options.urls.map((url, index) => {
       const client = new NodeClient(url, { connections: CONCURRENCY + 1 });
-      const follower = new Follower(client, (height, hashes) => this.#onBlock(index, height, hashes));
+      const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
       return { index, client, follower, inFlight: 0, resume_ms: 0, backoff_ms: 0 };
     });
   }
@@ -124,7 +124,7 @@ export class LoadDriver {
     return this.#height;
   }
 
-  figures(): LoadFigures {
+  figures(): LoadStats {
     return { ...this.#ledger.figures(), skipped: this.#skipped };
   }
 

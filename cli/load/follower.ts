@@ -11,7 +11,7 @@ const RETRY_ms = 250;
 const START_TIMEOUT_ms = 60_000;
 
 /** Follows the blocks of one node and says which transactions became durable there. */
-export class Follower {
+export class BlockFollower {
   readonly #client: NodeClient;
   readonly #onBlock: (height: number, hashes: readonly string[]) => void;
   #next: number | null = null;

@@ -13,7 +13,7 @@ interface Entry {
 /** 64 MB of hashes; a run of this length has shown what it can. */
 const MAX_REMEMBERED = 2_000_000;
 
-export interface LedgerFigures {
+export interface TransactionStats {
   /** Distinct transactions that a node answered with accepted, known or committed. */
   readonly submitted: number;
   /** Of these: in a durable block of the node that accepted them. */
@@ -28,7 +28,7 @@ export interface LedgerFigures {
 }
 
 /** Whether all that was sent is answered, and all that was accepted is committed. */
-export function isSettled({ submitted, committed, unanswered }: LedgerFigures): boolean {
+export function isSettled({ submitted, committed, unanswered }: TransactionStats): boolean {
   return unanswered === 0 && submitted === committed;
 }
 
@@ -36,7 +36,7 @@ export function isSettled({ submitted, committed, unanswered }: LedgerFigures): 
  * The books of a load: what was sent, who accepted it, when it was durable there. Transactions leave the books
  * when they are committed or refused, so a load may run for ever; only with `remember` the hashes are kept.
  */
-export class Ledger {
+export class TransactionTracker {
   readonly #remember: boolean;
   readonly #open = new Map<string, Entry>();
   readonly #accepted: string[] = [];
@@ -104,7 +104,7 @@ export class Ledger {
     this.#latency.record(Math.max(1, Math.round((now_ms - entry.sent_ms) * 1_000)));
   }
 
-  figures(): LedgerFigures {
+  figures(): TransactionStats {
     const empty = this.#latency.count === 0;
     return {
       submitted: this.#submitted,

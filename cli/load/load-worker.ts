@@ -1,16 +1,16 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { LoadDriver, type LoadOptions } from './driver.ts';
-import type { LoadNotice, LoadOrder } from './load.ts';
+import type { LoadCommand, LoadEvent } from './load.ts';
 
 /** The thread that generates load: signing takes time that the live table and the control socket need. */
 const PROGRESS_ms = 500;
 
 const port = parentPort!;
 const driver = new LoadDriver(workerData as LoadOptions);
-const say = (notice: LoadNotice): void => port.postMessage(notice);
+const say = (notice: LoadEvent): void => port.postMessage(notice);
 
-port.on('message', (order: LoadOrder) => {
+port.on('message', (order: LoadCommand) => {
   if (order === 'halt') driver.halt();
   else {
     clearInterval(timer);

@@ -7,7 +7,7 @@ import { decodeTransaction, signedBytes, transactionHash } from '../../actors/po
 import { until } from '../../test/support/command.ts';
 import { verify } from '../../wasm/ed25519.ts';
 import { LoadDriver } from './driver.ts';
-import { isSettled, Ledger } from './ledger.ts';
+import { isSettled, TransactionTracker } from './ledger.ts';
 import { TransactionSource } from './transactions.ts';
 
 const SEED = new Uint8Array(32).fill(7);
@@ -15,7 +15,7 @@ const NETWORK = { seed: SEED, networkId: 'test', txWindowBlocks: 1_000 };
 
 describe('the books of a load', () => {
   it('count a transaction once, from first sending to the receiver’s block', () => {
-    const ledger = new Ledger({ remember: true });
+    const ledger = new TransactionTracker({ remember: true });
     ledger.sending('a', 1_000);
     ledger.accepted('a', 1);
     ledger.accepted('a', 2);
@@ -31,7 +31,7 @@ describe('the books of a load', () => {
   });
 
   it('know a block that came before the answer', () => {
-    const ledger = new Ledger({ remember: false });
+    const ledger = new TransactionTracker({ remember: false });
     ledger.sending('a', 0);
     ledger.seen('a', 0, 400);
     ledger.accepted('a', 0);
@@ -41,7 +41,7 @@ describe('the books of a load', () => {
   });
 
   it('do not count what was refused, and never forget what was accepted', () => {
-    const ledger = new Ledger({ remember: true });
+    const ledger = new TransactionTracker({ remember: true });
     ledger.sending('a', 0);
     ledger.sending('b', 0);
     ledger.refused('a', 'TX_EXPIRED');

@@ -1,15 +1,15 @@
 import { Worker } from 'node:worker_threads';
 import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
-import type { LoadFigures, LoadOptions } from './driver.ts';
+import type { LoadOptions, LoadStats } from './driver.ts';
 import { isSettled } from './ledger.ts';
 
-export type LoadOrder = 'halt' | 'finish';
-export type LoadNotice =
-  | { kind: 'progress'; figures: LoadFigures }
-  | { kind: 'result'; figures: LoadFigures; accepted: readonly string[] }
+export type LoadCommand = 'halt' | 'finish';
+export type LoadEvent =
+  | { kind: 'progress'; figures: LoadStats }
+  | { kind: 'result'; figures: LoadStats; accepted: readonly string[] }
   | { kind: 'failed'; error: ErrorRecord };
 
-const NOTHING: LoadFigures = {
+const NOTHING: LoadStats = {
   submitted: 0,
   committed: 0,
   unanswered: 0,
@@ -30,8 +30,8 @@ export class Load {
   /** Settles when the thread failed; stays open otherwise. */
   readonly failed: Promise<CodedError>;
   readonly #worker: Worker;
-  readonly #result: Promise<{ figures: LoadFigures; accepted: readonly string[] }>;
-  #figures: LoadFigures = NOTHING;
+  readonly #result: Promise<{ figures: LoadStats; accepted: readonly string[] }>;
+  #figures: LoadStats = NOTHING;
 
   constructor(options: LoadOptions) {
     this.#worker = new Worker(new URL(`./load-worker${EXTENSION}`, import.meta.url), {
@@ -43,7 +43,7 @@ export class Load {
       fail = resolve;
     });
     this.#result = new Promise((resolve) => {
-      this.#worker.on('message', (notice: LoadNotice) => {
+      this.#worker.on('message', (notice: LoadEvent) => {
         if (notice.kind === 'failed') fail(fromErrorRecord(notice.error));
         else {
           this.#figures = notice.figures;
@@ -55,7 +55,7 @@ export class Load {
   }
 
   /** As of half a second ago at most. */
-  get figures(): LoadFigures {
+  get figures(): LoadStats {
     return this.#figures;
   }
 
@@ -70,7 +70,7 @@ export class Load {
   }
 
   /** Ends the thread; its last figures and the hashes of all that was accepted. @throws what the thread failed with */
-  finish(): Promise<{ figures: LoadFigures; accepted: readonly string[] }> {
+  finish(): Promise<{ figures: LoadStats; accepted: readonly string[] }> {
     this.#order('finish');
     return Promise.race([this.#result, this.failed.then((error) => Promise.reject(error))]);
   }
@@ -79,7 +79,7 @@ export class Load {
     await this.#worker.terminate();
   }
 
-  #order(order: LoadOrder): void {
+  #order(order: LoadCommand): void {
     this.#worker.postMessage(order);
   }
 }

@@ -1,5 +1,5 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import { CHAOS_ACTORS, type ChaosAct } from './chaos-plan.ts';
+import { CHAOS_ACTORS, type ChaosAction } from './chaos-plan.ts';
 
 interface RecoveryFigures {
   readonly p50: number;
@@ -8,7 +8,7 @@ interface RecoveryFigures {
 }
 
 /** What chaos did, for the report. Names and order are an interface. */
-export interface ChaosFigures {
+export interface ChaosStats {
   readonly seed: number;
   readonly actor_kills: number;
   /** Processes that were ended; a suspended one is none. */
@@ -25,7 +25,7 @@ export interface ChaosFigures {
 const NODE = 'node';
 
 /** Keeps account of the acts of chaos, however long it lasts. */
-export class ChaosBooks {
+export class ChaosRecorder {
   readonly #seed: number;
   readonly #by = new Map<string, number>();
   readonly #recovery_ms = new Map<string, RecordableHistogram>();
@@ -36,17 +36,17 @@ export class ChaosBooks {
     this.#seed = seed;
   }
 
-  actorHit(actor: string, by: ChaosAct['by'], recovery_ms: number): void {
+  actorHit(actor: string, by: ChaosAction['by'], recovery_ms: number): void {
     this.#actorKills++;
     this.#note(actor, by, recovery_ms);
   }
 
-  nodeHit(by: ChaosAct['by'], recovery_ms: number): void {
+  nodeHit(by: ChaosAction['by'], recovery_ms: number): void {
     if (by !== 'SIGSTOP') this.#nodeKills++;
     this.#note(NODE, by, recovery_ms);
   }
 
-  figures(): ChaosFigures {
+  figures(): ChaosStats {
     const rows = [...CHAOS_ACTORS, NODE].flatMap((name): [string, RecoveryFigures][] => {
       const values = this.#recovery_ms.get(name);
       return values === undefined ? [] : [[name, recoveryFigures(values)]];

@@ -3,12 +3,12 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import {
   ACTOR_FAULTS,
-  actText,
   CHAOS_ACTORS,
   CHAOS_MODES,
-  type ChaosAct,
+  type ChaosAction,
   type ChaosMode,
-  chaosPlan,
+  createChaosPlan,
+  formatChaosAction,
   NODE_FAULTS,
 } from './chaos-plan.ts';
 
@@ -19,8 +19,8 @@ const seeds = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const sizes = fc.integer({ min: 1, max: 32 });
 const modes = fc.constantFrom(...CHAOS_MODES);
 
-function actsOf(mode: ChaosMode, nodes: number, seed: number): { covering: ChaosAct[]; all: ChaosAct[] } {
-  const { coverage, acts } = chaosPlan(mode, nodes, seed);
+function actsOf(mode: ChaosMode, nodes: number, seed: number): { covering: ChaosAction[]; all: ChaosAction[] } {
+  const { coverage, acts } = createChaosPlan(mode, nodes, seed);
   const all = Array.from({ length: LENGTH }, () => acts.next().value);
   return { covering: all.slice(0, coverage), all };
 }
@@ -74,8 +74,14 @@ describe('the plan of chaos', () => {
   });
 
   it('is told in words', () => {
-    assert.equal(actText({ kind: 'actor', node: 2, actor: 'consensus', by: 'loop' }), 'node 2 consensus by loop');
-    assert.equal(actText({ kind: 'node', node: 1, by: 'SIGKILL' }), 'node 1 by SIGKILL');
-    assert.equal(actText({ kind: 'node', node: 1, by: 'SIGSTOP', for_ms: 4_210 }), 'node 1 by SIGSTOP for 4.2 s');
+    assert.equal(
+      formatChaosAction({ kind: 'actor', node: 2, actor: 'consensus', by: 'loop' }),
+      'node 2 consensus by loop',
+    );
+    assert.equal(formatChaosAction({ kind: 'node', node: 1, by: 'SIGKILL' }), 'node 1 by SIGKILL');
+    assert.equal(
+      formatChaosAction({ kind: 'node', node: 1, by: 'SIGSTOP', for_ms: 4_210 }),
+      'node 1 by SIGSTOP for 4.2 s',
+    );
   });
 });

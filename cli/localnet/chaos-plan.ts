@@ -10,7 +10,7 @@ export const NODE_FAULTS = ['SIGKILL', 'SIGSTOP', 'SIGTERM'] as const;
 export const CHAOS_MODES = ['actors', 'nodes', 'all'] as const;
 export type ChaosMode = (typeof CHAOS_MODES)[number];
 
-export type ChaosAct =
+export type ChaosAction =
   | { readonly kind: 'actor'; readonly node: number; readonly actor: string; readonly by: Fault }
   | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGKILL' | 'SIGTERM' }
   | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGSTOP'; readonly for_ms: number };
@@ -19,7 +19,7 @@ export interface ChaosPlan {
   /** The first so many acts cover everything: the run may end after them. */
   readonly coverage: number;
   /** Without an end. */
-  readonly acts: Generator<ChaosAct, never>;
+  readonly acts: Generator<ChaosAction, never>;
 }
 
 /** The coverage has at least so many deaths of actors. */
@@ -35,7 +35,7 @@ const NODE_SHARE = 0.2;
  * use every fault of the mode; they come in random order, and what follows is random altogether.
  * @param seed a non-negative integer: the same seed, mode and number of nodes give the same plan
  */
-export function chaosPlan(mode: ChaosMode, nodes: number, seed: number): ChaosPlan {
+export function createChaosPlan(mode: ChaosMode, nodes: number, seed: number): ChaosPlan {
   const random = seededRandom(BigInt(seed));
   const covering = shuffled(random, [
     ...(mode === 'nodes' ? [] : coveringActors(random, nodes)),
@@ -48,8 +48,8 @@ function* actsOf(
   mode: ChaosMode,
   nodes: number,
   random: Random,
-  covering: readonly ChaosAct[],
-): Generator<ChaosAct, never> {
+  covering: readonly ChaosAction[],
+): Generator<ChaosAction, never> {
   yield* covering;
   for (;;) {
     const isNode = mode === 'nodes' || (mode === 'all' && random.fraction() < NODE_SHARE);
@@ -58,7 +58,7 @@ function* actsOf(
   }
 }
 
-function coveringActors(random: Random, nodes: number): ChaosAct[] {
+function coveringActors(random: Random, nodes: number): ChaosAction[] {
   const actors = filledUp(random, CHAOS_ACTORS);
   const faults = shuffled(random, filledUp<Fault>(random, ACTOR_FAULTS));
   return actors.map((actor, index) => onActor(random, nodes, actor, faults[index]!));
@@ -70,11 +70,11 @@ function filledUp<T>(random: Random, all: readonly T[]): T[] {
   return [...all, ...Array.from({ length: more }, () => pick(random, all))];
 }
 
-function onActor(random: Random, nodes: number, actor: string, by: Fault): ChaosAct {
+function onActor(random: Random, nodes: number, actor: string, by: Fault): ChaosAction {
   return { kind: 'actor', node: anyNode(random, nodes), actor, by };
 }
 
-function onNode(random: Random, nodes: number, by: (typeof NODE_FAULTS)[number]): ChaosAct {
+function onNode(random: Random, nodes: number, by: (typeof NODE_FAULTS)[number]): ChaosAction {
   const node = anyNode(random, nodes);
   if (by !== 'SIGSTOP') return { kind: 'node', node, by };
   const for_ms = Math.round(MIN_STOP_ms + random.fraction() * (MAX_STOP_ms - MIN_STOP_ms));
@@ -101,7 +101,7 @@ function shuffled<T>(random: Random, all: readonly T[]): T[] {
 }
 
 /** What is done to whom, for people. */
-export function actText(act: ChaosAct): string {
+export function formatChaosAction(act: ChaosAction): string {
   if (act.kind === 'actor') return `node ${act.node} ${act.actor} by ${act.by}`;
   return `node ${act.node} by ${act.by}${act.by === 'SIGSTOP' ? ` for ${(act.for_ms / 1_000).toFixed(1)} s` : ''}`;
 }

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../runtime/errors.ts';
 import { Chaos, type ChaosOptions } from './chaos.ts';
-import { ChaosBooks } from './chaos-books.ts';
-import { type ChaosMode, chaosPlan } from './chaos-plan.ts';
+import { ChaosRecorder } from './chaos-books.ts';
+import { type ChaosMode, createChaosPlan } from './chaos-plan.ts';
 import { localnetLayout } from './files.ts';
 import { Localnet } from './localnet.ts';
 import { prepareNetwork } from './network.ts';
@@ -125,12 +125,12 @@ describe('chaos', () => {
 
 /** A seed whose plan begins with a suspension. */
 function seedOfSuspension(): number {
-  for (let seed = 0; ; seed++) if (chaosPlan('nodes', 2, seed).acts.next().value.by === 'SIGSTOP') return seed;
+  for (let seed = 0; ; seed++) if (createChaosPlan('nodes', 2, seed).acts.next().value.by === 'SIGSTOP') return seed;
 }
 
 describe('the books of chaos', () => {
   it('count by fault, and measure by actor', () => {
-    const books = new ChaosBooks(9);
+    const books = new ChaosRecorder(9);
     for (const ms of [10, 30, 20.4]) books.actorHit('rpc', 'loop', ms);
     books.actorHit('signer', 'exit', 5);
     books.nodeHit('SIGSTOP', 100);

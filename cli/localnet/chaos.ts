@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ActorStatus } from '../../runtime/child-spec.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
 import { findActor } from '../actor/serving.ts';
-import { duration } from '../actor/status-lines.ts';
-import { ChaosBooks, type ChaosFigures } from './chaos-books.ts';
-import { actText, type ChaosAct, type ChaosMode, chaosPlan } from './chaos-plan.ts';
+import { formatDuration } from '../actor/status-lines.ts';
+import { ChaosRecorder, type ChaosStats } from './chaos-books.ts';
+import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './chaos-plan.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Localnet, Member } from './localnet.ts';
 
@@ -25,8 +25,8 @@ export interface ChaosOptions {
   readonly limit_ms?: number;
 }
 
-type ActorAct = Extract<ChaosAct, { kind: 'actor' }>;
-type NodeAct = Extract<ChaosAct, { kind: 'node' }>;
+type ActorAct = Extract<ChaosAction, { kind: 'actor' }>;
+type NodeAct = Extract<ChaosAction, { kind: 'node' }>;
 
 /** Kills one thing of a running network after the other, each when the one before has recovered. */
 export class Chaos {
@@ -34,7 +34,7 @@ export class Chaos {
   readonly failed: Promise<CodedError>;
   readonly #network: Localnet;
   readonly #options: ChaosOptions;
-  readonly #books: ChaosBooks;
+  readonly #books: ChaosRecorder;
   readonly #work: Promise<void>;
   /** No further act. */
   readonly #enough = new AbortController();
@@ -45,7 +45,7 @@ export class Chaos {
   constructor(network: Localnet, options: ChaosOptions) {
     this.#network = network;
     this.#options = options;
-    this.#books = new ChaosBooks(options.seed);
+    this.#books = new ChaosRecorder(options.seed);
     this.#work = this.#run();
     this.failed = new Promise((resolve) => {
       this.#work.catch((error: CodedError) => {
@@ -59,7 +59,7 @@ export class Chaos {
     return this.#covered;
   }
 
-  get figures(): ChaosFigures {
+  get figures(): ChaosStats {
     return this.#books.figures();
   }
 
@@ -77,19 +77,19 @@ export class Chaos {
 
   async #run(): Promise<void> {
     const { mode, seed, print, pause_ms = PAUSE_ms } = this.#options;
-    const { coverage, acts } = chaosPlan(mode, this.#network.status.validators, seed);
+    const { coverage, acts } = createChaosPlan(mode, this.#network.status.validators, seed);
     for (let number = 1; ; number++) {
       await sleep(pause_ms, undefined, { signal: this.#enough.signal }).catch(() => undefined);
       if (this.#enough.signal.aborted) return;
       const act = acts.next().value;
-      const outcome = await this.#perform(act, `chaos ${number}: ${actText(act)}`);
+      const outcome = await this.#perform(act, `chaos ${number}: ${formatChaosAction(act)}`);
       if (this.#over.signal.aborted) return;
-      print(`chaos ${number}: ${actText(act)}, ${outcome}`);
+      print(`chaos ${number}: ${formatChaosAction(act)}, ${outcome}`);
       this.#covered ||= number >= coverage;
     }
   }
 
-  #perform(act: ChaosAct, name: string): Promise<string> {
+  #perform(act: ChaosAction, name: string): Promise<string> {
     const member = this.#network.member(act.node);
     return act.kind === 'actor' ? this.#hitActor(member, act, name) : this.#hitNode(member, act, name);
   }
@@ -116,8 +116,8 @@ export class Chaos {
     const isSameProcess = node.status.pid === pid;
     const recovery_ms = isSameProcess ? actor.recovery_ms : null;
     this.#books.actorHit(act.actor, act.by, recovery_ms ?? after_ms);
-    const since = recovery_ms === null ? '' : `, ${duration(recovery_ms)} after it crashed`;
-    return `serving again after ${duration(after_ms)}${since}${isSameProcess ? '' : '; its node also exited'}`;
+    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after it crashed`;
+    return `serving again after ${formatDuration(after_ms)}${since}${isSameProcess ? '' : '; its node also exited'}`;
   }
 
   /** Recovered: it runs, all its actors serve, and it follows the chain. */
@@ -136,7 +136,7 @@ export class Chaos {
     });
     const after_ms = performance.now() - since_ms;
     this.#books.nodeHit(act.by, after_ms);
-    return `following again after ${duration(after_ms)}`;
+    return `following again after ${formatDuration(after_ms)}`;
   }
 
   async #suspend(node: LocalNode, for_ms: number): Promise<void> {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { writeWhole } from '../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../runtime/whole-file.ts';
 
 /** Where things lie in the directory of a local network. */
 export interface LocalnetLayout {
@@ -102,5 +102,5 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
 
 /** Owner only: the database URL may hold a password. */
 export function writeStatus(layout: LocalnetLayout, status: LocalnetStatus): void {
-  writeWhole(layout.status, `${JSON.stringify(status, null, 2)}\n`, 0o600);
+  writeFileAtomically(layout.status, `${JSON.stringify(status, null, 2)}\n`, 0o600);
 }

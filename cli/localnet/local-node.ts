@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import type { NodeNotice, StopOrder } from '../node-process.ts';
+import type { NodeNotice, StopRequest } from '../node-process.ts';
 
 /** The node gives itself 3.5 s to stop; then it is stuck. */
 const STOP_DEADLINE_ms = 4_000;
@@ -16,7 +16,7 @@ const MAX_LOG_BYTES = 64 * 1024 * 1024;
 const LAST_WORDS_BYTES = 8_000;
 
 /** What this file knows of a node. */
-export interface KeptNode {
+export interface ManagedNode {
   /** Counts from 1. */
   readonly number: number;
   readonly home: string;
@@ -27,7 +27,7 @@ export interface KeptNode {
   readonly pid: number | null;
 }
 
-export interface LocalNodeOptions<Status extends KeptNode> {
+export interface LocalNodeOptions<Status extends ManagedNode> {
   /** Script that understands `start --home H`: the command line itself, or a stand-in in tests. */
   readonly script: string;
   /** What stands before `start`; absent: nothing. */
@@ -41,7 +41,7 @@ export interface LocalNodeOptions<Status extends KeptNode> {
 }
 
 /** One node of a local network: a process that is kept running until the user says otherwise. */
-export class LocalNode<Status extends KeptNode = KeptNode> {
+export class LocalNode<Status extends ManagedNode = ManagedNode> {
   readonly #options: LocalNodeOptions<Status>;
   #status: Status;
   #child: ChildProcess | null = null;
@@ -87,7 +87,7 @@ export class LocalNode<Status extends KeptNode = KeptNode> {
     if (child === null) return;
     // A suspended one could not follow.
     child.kill('SIGCONT');
-    const order: StopOrder = { kind: 'stop' };
+    const order: StopRequest = { kind: 'stop' };
     // Fails where the channel is closed, and then the node is stopping already.
     child.send(order, () => undefined);
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_DEADLINE_ms);
@@ -178,7 +178,7 @@ export class LocalNode<Status extends KeptNode = KeptNode> {
     }, wait_ms);
   }
 
-  #set(change: Partial<Status> | Partial<KeptNode>): void {
+  #set(change: Partial<Status> | Partial<ManagedNode>): void {
     this.#status = { ...this.#status, ...change };
     this.#options.changed();
   }

@@ -13,8 +13,8 @@ import { loadConfig } from '../../config/load.ts';
 import { hasCode } from '../../runtime/errors.ts';
 import { until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
-import { chaosPlan } from './chaos-plan.ts';
-import { giveOrder } from './control.ts';
+import { createChaosPlan } from './chaos-plan.ts';
+import { sendNodeCommand } from './control.ts';
 import { type LocalnetStatus, localnetLayout, readStatus } from './files.ts';
 import { prepareNetwork } from './network.ts';
 
@@ -190,11 +190,13 @@ describe('a running local network', () => {
       return node.state === 'running' && node.pid !== first.pid && node;
     });
     assert.match(output.stdout, /node 1 ended \(SIGKILL\)/);
-    await giveOrder(layout, { action: 'kill', node: 1 });
+    await sendNodeCommand(layout, { action: 'kill', node: 1 });
     assert.equal(readStatus(layout).nodes[0]!.state, 'stopped');
     assert.equal(isAlive(second.pid), false);
-    await assert.rejects(giveOrder(layout, { action: 'stop', node: 7 }), (error) => hasCode(error, 'NODE_NUMBER'));
-    await giveOrder(layout, { action: 'start', node: 1 });
+    await assert.rejects(sendNodeCommand(layout, { action: 'stop', node: 7 }), (error) =>
+      hasCode(error, 'NODE_NUMBER'),
+    );
+    await sendNodeCommand(layout, { action: 'start', node: 1 });
     assert.equal(readStatus(layout).nodes[0]!.state, 'running');
     assert.equal(statSync(readStatus(layout).control!).mode & 0o777, 0o600);
     const pids = readStatus(layout).nodes.map((node) => node.pid);
@@ -204,7 +206,7 @@ describe('a running local network', () => {
     assert.equal(await exit, 0, output.stderr);
     assert.deepEqual(pids.map(isAlive), [false, false]);
     assert.equal(readStatus(layout).pid, null);
-    await assert.rejects(giveOrder(layout, { action: 'stop', node: 1 }), (error) =>
+    await assert.rejects(sendNodeCommand(layout, { action: 'stop', node: 1 }), (error) =>
       hasCode(error, 'LOCALNET_NOT_RUNNING'),
     );
   });
@@ -221,7 +223,7 @@ describe('a running local network', () => {
 
   it('ends what chaos has suspended, and says how to have the same chaos again', async () => {
     let seed = 0;
-    while (chaosPlan('nodes', 2, seed).acts.next().value.by !== 'SIGSTOP') seed++;
+    while (createChaosPlan('nodes', 2, seed).acts.next().value.by !== 'SIGSTOP') seed++;
     const options = ['--chaos', 'nodes', '--seed', String(seed), '--blocks', '1000'];
     const { child, output, exit, running } = await run(join(directory, 'suspended'), ...options);
     const { nodes } = await running();

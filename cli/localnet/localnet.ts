@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { homeLayout } from '../../config/home.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { NodeClient } from '../node-client.ts';
-import type { NodeOrder } from './control.ts';
+import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './observe.ts';
-import { type Verdict, verifyChain } from './verify.ts';
+import { type ChainVerification, verifyChain } from './verify.ts';
 
 /** Time for the slowest node to get the last blocks that the fastest has. */
 const CATCH_UP_ms = 15_000;
@@ -76,7 +76,7 @@ export class Localnet {
   }
 
   /** Carries out what `localnet node` asks for. @throws NODE_NUMBER, NODE_START_FAILED */
-  async obey({ action, node }: NodeOrder): Promise<void> {
+  async obey({ action, node }: NodeCommand): Promise<void> {
     await this.member(node).node[action]();
   }
 
@@ -115,7 +115,7 @@ export class Localnet {
   }
 
   /** Compares the chains of all nodes up to the height that all have, and looks for the transactions there. */
-  async verify(from: number, accepted: readonly string[]): Promise<Verdict> {
+  async verify(from: number, accepted: readonly string[]): Promise<ChainVerification> {
     const to = await this.#commonHeight();
     const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeout_ms: VERIFY_TIMEOUT_ms }));
     try {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../../actors/pocket/chain/state/genesis.ts';
-import { parseGenesisOf } from '../../config/genesis-file.ts';
+import { parseGenesisFile } from '../../config/genesis-file.ts';
 import { createHome, type HomeLayout, homeLayout, writeConfig } from '../../config/home.ts';
 import { encodeKeyFile } from '../../config/key-format.ts';
 import { createKey } from '../../config/keystore.ts';
@@ -15,7 +15,7 @@ import { readText } from '../../runtime/input/file.ts';
 import { parseJson } from '../../runtime/input/text.ts';
 import { withoutPassword } from '../../runtime/secrets.ts';
 import { publicKeyOf } from '../../wasm/ed25519.ts';
-import { genesisValidator, LEAST_STAKE_uPOKT } from '../init/genesis.ts';
+import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
 import { loadAccounts } from '../load/accounts.ts';
 import {
   type LocalnetLayout,
@@ -25,7 +25,7 @@ import {
   readStatus,
   writeStatus,
 } from './files.ts';
-import { choosePorts, choosePortsBeside, type NodePorts, portAgain } from './ports.ts';
+import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from './ports.ts';
 import {
   planRelays,
   RELAY_PORTS,
@@ -94,7 +94,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
 /** Servicers stay at the ports that they were staked with; a gateway may move. */
 async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[]): Promise<LocalRelays> {
   const { gateway } = relays;
-  return { ...relays, gateway: { ...gateway, port: await portAgain(gateway.port, ports) } };
+  return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
 }
 
 function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStatus {
@@ -188,7 +188,7 @@ interface Serving {
 
 async function planServing(validators: number, taken: readonly NodePorts[], services = {}): Promise<Serving> {
   const keys = relayKeys(newKey);
-  const ports = await choosePortsBeside(taken, RELAY_PORTS);
+  const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
 
@@ -260,14 +260,14 @@ async function writeGenesis(
     ...staked,
     accounts: [...addresses.map((address) => ({ address, amount: BALANCE_uPOKT.toString() })), ...accounts],
     validators: validators.map(({ publicKey }, index) =>
-      genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, LEAST_STAKE_uPOKT.toString()),
+      genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
     ),
     relays_from_height: 0,
     ...entries.values,
     params: { ...PARAMS, ...params, ...(entries.values.params as object | undefined) },
   };
   // Parsed and written again: checked, and with every default spelt out.
-  return genesisJson(parseGenesisOf(JSON.stringify(file), entries.name));
+  return genesisJson(parseGenesisFile(JSON.stringify(file), entries.name));
 }
 
 /**

@@ -105,8 +105,8 @@ export class NodeObserver {
 
   /** Takes the totals out of the metrics; returns the resident memory. */
   #account(metrics: string, pid: number | null): number {
-    this.#countRestarts(sumOf(metrics, 'potoroo_actor_restarts_total'), pid);
-    const rss_mb = sumOf(metrics, 'process_resident_memory_bytes') / 1e6;
+    this.#countRestarts(sumMetric(metrics, 'potoroo_actor_restarts_total'), pid);
+    const rss_mb = sumMetric(metrics, 'process_resident_memory_bytes') / 1e6;
     this.#peakRss_mb = Math.max(this.#peakRss_mb, rss_mb);
     return rss_mb;
   }
@@ -149,7 +149,7 @@ function known(value: number | undefined): number | null {
 }
 
 /** Sum of all samples of a metric in Prometheus' text form. */
-export function sumOf(text: string, name: string): number {
+export function sumMetric(text: string, name: string): number {
   let sum = 0;
   for (const line of text.split('\n')) {
     if (!line.startsWith(name)) continue;

@@ -57,7 +57,7 @@ export async function choosePorts(count: number, former: readonly NodePorts[]): 
 }
 
 /** So many more free ports. @throws PORTS_EXHAUSTED */
-export async function choosePortsBeside(taken: readonly NodePorts[], count: number): Promise<number[]> {
+export async function chooseAdditionalPorts(taken: readonly NodePorts[], count: number): Promise<number[]> {
   const all = new Set(taken.flatMap(({ rpc, metrics, p2p }) => [rpc, metrics, p2p]));
   const chosen: number[] = [];
   while (chosen.length < count) {
@@ -69,6 +69,6 @@ export async function choosePortsBeside(taken: readonly NodePorts[], count: numb
 }
 
 /** This port if it is free still, else another one. @throws PORTS_EXHAUSTED */
-export async function portAgain(port: number, taken: readonly NodePorts[]): Promise<number> {
-  return (await isFree(port)) ? port : (await choosePortsBeside(taken, 1))[0]!;
+export async function reusePort(port: number, taken: readonly NodePorts[]): Promise<number> {
+  return (await isFree(port)) ? port : (await chooseAdditionalPorts(taken, 1))[0]!;
 }

@@ -106,7 +106,7 @@ export function exampleCall({ gateway }: LocalRelays): string {
 }
 
 /** What has come of all relays so far, in one line. */
-export function earningsLine({ servicers }: LocalRelays, home: (node: number) => string): string {
+export function formatEarnings({ servicers }: LocalRelays, home: (node: number) => string): string {
   const homes = [...new Set(servicers.map(({ node }) => home(node)))];
   const all = homes.map((one) => readEarnings(homeLayout(one).relays));
   const open = all.flatMap(({ sessions }) => sessions.filter(({ state }) => state !== 'paid' && state !== 'lost'));

@@ -1,6 +1,6 @@
-import type { LoadFigures } from '../load/driver.ts';
-import type { ChaosFigures } from './chaos-books.ts';
-import type { Verdict } from './verify.ts';
+import type { LoadStats } from '../load/driver.ts';
+import type { ChaosStats } from './chaos-books.ts';
+import type { ChainVerification } from './verify.ts';
 
 /** The one line of `--json`. Names and order are an interface. */
 export interface LocalnetReport {
@@ -17,21 +17,21 @@ export interface LocalnetReport {
   readonly node_restarts: number;
   readonly rss_mb: number;
   /** Only of a run with chaos. */
-  readonly chaos?: ChaosFigures;
+  readonly chaos?: ChaosStats;
 }
 
 export interface ReportParts {
   readonly validators: number;
-  readonly verdict: Verdict;
-  readonly load: LoadFigures;
+  readonly verdict: ChainVerification;
+  readonly load: LoadStats;
   readonly accepted: number;
   readonly actorRestarts: number;
   readonly nodeRestarts: number;
   readonly rss_mb: number;
-  readonly chaos?: ChaosFigures | undefined;
+  readonly chaos?: ChaosStats | undefined;
 }
 
-export function reportOf(parts: ReportParts): LocalnetReport {
+export function buildReport(parts: ReportParts): LocalnetReport {
   const { verdict, load, accepted } = parts;
   const active_s = (load.lastCommit_ms - load.firstSubmit_ms) / 1_000;
   return {

@@ -4,8 +4,8 @@ import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../config/home.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { Load } from '../load/load.ts';
-import { takeLock } from '../lock.ts';
-import { interruptWish, type Wish } from '../signals.ts';
+import { acquireLock } from '../lock.ts';
+import { type InterruptSignal, watchInterrupt } from '../signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../terminal.ts';
 import { Chaos } from './chaos.ts';
 import type { ChaosMode } from './chaos-plan.ts';
@@ -13,7 +13,7 @@ import { serveControl } from './control.ts';
 import { type LocalnetLayout, localnetLayout } from './files.ts';
 import { Localnet } from './localnet.ts';
 import { prepareNetwork } from './network.ts';
-import { brokenGuarantees, type ReportParts, reportOf } from './report.ts';
+import { brokenGuarantees, buildReport, type ReportParts } from './report.ts';
 import { Screen } from './screen.ts';
 
 export interface ChaosChoice {
@@ -56,9 +56,9 @@ const HURRIED_CHECK_ms = 30_000;
 export async function runLocalnet(options: LocalnetOptions): Promise<number> {
   const layout = localnetLayout(options.directory);
   mkdirSync(layout.directory, { recursive: true });
-  const release = takeLock(layout.lock, `the local network in ${layout.directory}`);
+  const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
   const screen = new Screen(options.json ? process.stderr : process.stdout);
-  const wish = interruptWish();
+  const wish = watchInterrupt();
   const network = new Localnet(layout, await prepareNetwork(layout, options), {
     script: options.script,
     note: (text) => screen.print(text),
@@ -94,7 +94,7 @@ async function run(
   layout: LocalnetLayout,
   network: Localnet,
   screen: Screen,
-  wish: Wish,
+  wish: InterruptSignal,
 ): Promise<number> {
   screen.print(`potoroo: starting ${network.status.validators} validators in ${layout.directory}`);
   if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
@@ -242,7 +242,7 @@ async function conclude(options: LocalnetOptions, network: Localnet, run: Run, s
   if (parts === 'late') {
     throw new CodedError('INTERRUPTED', 'Interrupted: the chain is too long to check in the remaining time.');
   }
-  const report = reportOf(parts);
+  const report = buildReport(parts);
   const broken = brokenGuarantees(parts);
   if (run.load !== undefined && report.txs_submitted === 0) broken.push('no load transaction was accepted');
   if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');

@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { duration } from '../actor/status-lines.ts';
+import { formatDuration } from '../actor/status-lines.ts';
 import type { Load } from '../load/load.ts';
-import { fromHere, thisProgram } from '../terminal.ts';
-import type { ChaosFigures } from './chaos-books.ts';
+import { displayPath, programName } from '../terminal.ts';
+import type { ChaosStats } from './chaos-books.ts';
 import type { LocalnetLayout, LocalnetStatus } from './files.ts';
 import type { Localnet } from './localnet.ts';
-import { earningsLine, exampleCall } from './relays.ts';
+import { exampleCall, formatEarnings } from './relays.ts';
 import type { LocalnetReport } from './report.ts';
-import { LiveTable, summaryLine, tableLines } from './table.ts';
+import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 
 /** A look asks every node for its metrics: more often would be load itself. */
@@ -29,8 +29,8 @@ export class Screen {
 
   /** What to try first, and where everything is: with the table it fits a terminal of 100 × 30. */
   introduce(layout: LocalnetLayout, status: LocalnetStatus): void {
-    const here = fromHere(layout.directory);
-    const program = thisProgram();
+    const here = displayPath(layout.directory);
+    const program = programName();
     // `localnet` is where commands look by themselves.
     const there = here === 'localnet' ? '' : ` --dir ${here}`;
     const [from, to] = readdirSync(layout.accounts)
@@ -70,9 +70,10 @@ export class Screen {
       const tps = await meter.measure(views.map((view) => view.height));
       if (stopped) return;
       const { relays, nodes } = network.status;
-      const earned = relays ? [earningsLine(relays, (number) => nodes[number - 1]!.home)] : [];
-      if (this.#table.live) this.#table.draw([...tableLines(views), footer(tps, load), ...earned]);
-      else this.print([summaryLine(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));
+      const earned = relays ? [formatEarnings(relays, (number) => nodes[number - 1]!.home)] : [];
+      if (this.#table.live) this.#table.draw([...formatTable(views), footer(tps, load), ...earned]);
+      else
+        this.print([formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));
       timer = setTimeout(() => {
         current = step();
       }, period_ms);
@@ -105,9 +106,9 @@ export class Screen {
   }
 }
 
-function chaosText({ seed, actor_kills, node_kills, by, recovery_ms }: ChaosFigures): string {
+function chaosText({ seed, actor_kills, node_kills, by, recovery_ms }: ChaosStats): string {
   const faults = Object.entries(by).map(([fault, times]) => `${fault} ${times}`);
-  const slowest = Object.entries(recovery_ms).map(([name, { max }]) => `${name} ${duration(max)}`);
+  const slowest = Object.entries(recovery_ms).map(([name, { max }]) => `${name} ${formatDuration(max)}`);
   const counts = `${actor_kills} actors and ${node_kills} nodes killed (${faults.join(', ')})`;
   return `chaos ${seed}: ${counts}; slowest recovery: ${slowest.join(', ')}`;
 }

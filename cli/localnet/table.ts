@@ -1,13 +1,13 @@
 import { printable } from '../../runtime/printable.ts';
-import { columnLines } from '../columns.ts';
+import { formatColumns } from '../columns.ts';
 import { terminalText } from '../terminal.ts';
 import type { NodeView } from './observe.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
 
 /** One line for each node, in columns. */
-export function tableLines(views: readonly NodeView[]): string[] {
-  return columnLines([[...COLUMNS], ...views.map(cells)], [COLUMNS.indexOf('state')]);
+export function formatTable(views: readonly NodeView[]): string[] {
+  return formatColumns([[...COLUMNS], ...views.map(cells)], [COLUMNS.indexOf('state')]);
 }
 
 function cells(view: NodeView): string[] {
@@ -19,7 +19,7 @@ function cells(view: NodeView): string[] {
 }
 
 /** The whole network in one line, for logs. */
-export function summaryLine(views: readonly NodeView[], tps: number): string {
+export function formatSummary(views: readonly NodeView[], tps: number): string {
   const list = (pick: (view: NodeView) => number | null): string =>
     views.map((view) => (view.state === 'running' ? String(pick(view) ?? '-') : view.state)).join(' ');
   const sum = (pick: (view: NodeView) => number): number => views.reduce((total, view) => total + pick(view), 0);

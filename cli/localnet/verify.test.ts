@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BlockHashes } from '../block-hashes.ts';
 import type { NodeClient } from '../node-client.ts';
-import { sumOf } from './observe.ts';
-import { brokenGuarantees, percentile, type ReportParts, reportOf } from './report.ts';
-import { summaryLine, tableLines } from './table.ts';
+import { sumMetric } from './observe.ts';
+import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
+import { formatSummary, formatTable } from './table.ts';
 import { verifyChain } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */
@@ -85,7 +85,7 @@ const PARTS: ReportParts = {
 describe('the report', () => {
   it('has exactly the promised keys, all numbers', () => {
     assert.equal(
-      JSON.stringify(reportOf(PARTS)),
+      JSON.stringify(buildReport(PARTS)),
       '{"validators":4,"height":30,"state_hashes_equal":true,"txs_submitted":91,"txs_committed":90,"lost_txs":1,"tps":10,' +
         '"block_interval_ms":{"p50":510,"p99":900},"commit_latency_ms":{"p50":412.3,"p99":1000},' +
         '"actor_restarts":1,"node_restarts":2,"rss_mb":201.3}',
@@ -132,19 +132,19 @@ describe('the table', () => {
       mempool: null,
       rss_mb: null,
     };
-    const lines = tableLines([view, silent]);
+    const lines = formatTable([view, silent]);
     assert.equal(new Set(lines.map((line) => line.length)).size, 1);
     assert.match(lines[1]!, /1 {2}running {6}12 .* 180 MB {2}1 \(actors 2\)$/);
     assert.match(lines[2]!, /2 {2}down +- /);
     assert.match(
-      summaryLine([view, silent], 12.34),
+      formatSummary([view, silent], 12.34),
       /^height 12 down {2}round 0 down .* tx\/s 12\.3 {2}restarts 2 nodes 4 actors$/,
     );
   });
 
   it('sums metrics of exactly one name', () => {
     const text = '# HELP a x\na{actor="p"} 2\na 3\na_total 100\nab 7\na{x="y"} 1e3\n';
-    assert.equal(sumOf(text, 'a'), 1_005);
-    assert.equal(sumOf(text, 'b'), 0);
+    assert.equal(sumMetric(text, 'a'), 1_005);
+    assert.equal(sumMetric(text, 'b'), 0);
   });
 });

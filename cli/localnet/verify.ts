@@ -2,7 +2,7 @@ import { allBlockHashes, type BlockHashes } from '../block-hashes.ts';
 import type { NodeClient } from '../node-client.ts';
 
 /** What the nodes say about one and the same chain. */
-export interface Verdict {
+export interface ChainVerification {
   /** Block hash and state hash are the same on all nodes at every height up to `height`. */
   readonly equal: boolean;
   /** The last height that was compared. */
@@ -26,7 +26,7 @@ export async function verifyChain(
   clients: readonly NodeClient[],
   range: { from: number; to: number },
   accepted: readonly string[],
-): Promise<Verdict> {
+): Promise<ChainVerification> {
   const found = clients.map(() => new Map<string, number>(accepted.map((hash) => [hash, 0])));
   const chains = clients.map((client) => allBlockHashes(client, 0, range.to));
   const intervals_ms: number[] = [];

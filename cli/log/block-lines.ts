@@ -1,5 +1,5 @@
-import { duration } from '../actor/status-lines.ts';
-import { type LogLine, short } from './line-text.ts';
+import { formatDuration } from '../actor/status-lines.ts';
+import { abbreviate, type LogLine } from './line-text.ts';
 
 /** The line of a block that was committed. */
 export interface BlockLine extends LogLine {
@@ -54,11 +54,11 @@ export class BlockLines {
     this.#run = null;
     const transactions = `${txs} ${txs === 1 ? 'transaction' : 'transactions'}`;
     const blocks = from === last.height ? `block ${from}` : `blocks ${from} to ${last.height}`;
-    const by = from === last.height ? `  by ${short(last.proposer)}` : '';
+    const by = from === last.height ? `  by ${abbreviate(last.proposer)}` : '';
     this.#say(`${blocks}  ${transactions}${by}  ${ageText(last.age_ms)}`, last);
   }
 }
 
 function ageText(age_ms: number): string {
-  return age_ms < OLD_ms ? `in ${Math.max(0, Math.round(age_ms))} ms` : `${duration(age_ms)} old`;
+  return age_ms < OLD_ms ? `in ${Math.max(0, Math.round(age_ms))} ms` : `${formatDuration(age_ms)} old`;
 }

@@ -15,7 +15,7 @@ export interface LogLine {
 export type Paint = (how: 'dim' | 'bold' | 'red' | 'yellow', text: string) => string;
 
 const CODES = { dim: 2, bold: 1, red: 31, yellow: 33 } as const;
-export const painted: Paint = (how, text) => `\x1b[${CODES[how]}m${text}\x1b[0m`;
+export const colorize: Paint = (how, text) => `\x1b[${CODES[how]}m${text}\x1b[0m`;
 export const plain: Paint = (_how, text) => text;
 
 const LEVELS: Readonly<Record<string, string>> = {
@@ -43,7 +43,7 @@ const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
 };
 
 /** One line of text for people; the stack of a defect follows in lines of its own. */
-export function lineText(line: LogLine, paint: Paint): string {
+export function formatLogLine(line: LogLine, paint: Paint): string {
   const sentence = SENTENCES[line.msg]?.(line) ?? line.msg;
   const text = printable(`${line.actor === 'main' ? '' : `${line.actor}: `}${sentence}`);
   const fields = Object.entries(line)
@@ -53,11 +53,11 @@ export function lineText(line: LogLine, paint: Paint): string {
       return shown === '' || text.includes(shown) ? [] : [`${name}=${shown}`];
     });
   const rest = fields.length === 0 ? '' : `  ${paint('dim', fields.join(' '))}`;
-  return `${head(line, paint)}${text}${rest}${stackText(line, paint)}`;
+  return `${formatPrefix(line, paint)}${text}${rest}${stackText(line, paint)}`;
 }
 
 /** Time and severity, with which every line begins. */
-export function head({ time, level }: Pick<LogLine, 'time' | 'level'>, paint: Paint): string {
+export function formatPrefix({ time, level }: Pick<LogLine, 'time' | 'level'>, paint: Paint): string {
   const name = LEVELS[level] ?? `${level} `;
   const severity =
     level === 'warn' ? paint('yellow', name) : name === '' ? '' : paint(isGrave(level) ? 'red' : 'dim', name);
@@ -79,15 +79,15 @@ function localTime(time: string): string {
 function valueText(value: unknown): string {
   if (value === null || value === undefined) return '';
   if (Array.isArray(value)) return value.map(valueText).join(',');
-  if (typeof value !== 'object') return short(printable(String(value)));
+  if (typeof value !== 'object') return abbreviate(printable(String(value)));
   // Errors, as pino or `toErrorRecord` write them.
   const { code, message } = value as { code?: unknown; message?: unknown };
-  if (typeof message === 'string') return short(printable(code === undefined ? message : `${code}: ${message}`));
-  return short(printable(JSON.stringify(value)));
+  if (typeof message === 'string') return abbreviate(printable(code === undefined ? message : `${code}: ${message}`));
+  return abbreviate(printable(JSON.stringify(value)));
 }
 
 /** Hashes and peer ids are known by a few digits; in full they are in the JSON lines. */
-export function short(text: string): string {
+export function abbreviate(text: string): string {
   if (/^[0-9a-f]{40,}$/.test(text)) return `${text.slice(0, 8)}…`;
   if (/^12D3Koo\w{40,}$/.test(text)) return `…${text.slice(-8)}`;
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;

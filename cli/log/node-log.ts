@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
-import { LogRelay } from '../../runtime/log-relay.ts';
-import { createLog, type LogLevel, logTo, openLog, renewLog, reopen } from '../../runtime/logging.ts';
-import { painted, plain } from './line-text.ts';
+import { LogForwarder } from '../../runtime/log-relay.ts';
+import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging.ts';
+import { colorize, plain } from './line-text.ts';
 import { TextLog } from './text-log.ts';
 
 type LogConfig = NodeConfig['log'];
@@ -11,7 +11,7 @@ type LogConfig = NodeConfig['log'];
 export interface NodeLog {
   readonly log: Logger;
   /** Undefined where each thread writes JSON lines. */
-  readonly relay: LogRelay | undefined;
+  readonly relay: LogForwarder | undefined;
   /** Goes on with another level, and in the file that has its name now. */
   renew(level: LogLevel): void;
   close(): void;
@@ -26,16 +26,16 @@ function isForPeople({ format, file }: LogConfig): boolean {
 export function openNodeLog(config: LogConfig): NodeLog {
   if (!isForPeople(config)) {
     const log = createLog('main', config.file === '' ? { level: config.level } : config);
-    return { log, relay: undefined, renew: (level) => renewLog(log, level), close: () => undefined };
+    return { log, relay: undefined, renew: (level) => reopenLog(log, level), close: () => undefined };
   }
   const destination = openLog(config.file || undefined);
   // NO_COLOR and terminals without colours are known to Node.
   const hasColours = config.file === '' && process.stderr.isTTY === true && process.stderr.hasColors();
-  const text = new TextLog((line) => destination.write(line), hasColours ? painted : plain);
+  const text = new TextLog((line) => destination.write(line), hasColours ? colorize : plain);
   const log = logTo('main', config.level, { write: (line) => text.take(line) });
   return {
     log,
-    relay: new LogRelay((line, lost) => text.take(line, lost)),
+    relay: new LogForwarder((line, lost) => text.take(line, lost)),
     renew(level) {
       log.level = level;
       if (config.file !== '') reopen(destination, log);

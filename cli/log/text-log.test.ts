@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { painted, plain } from './line-text.ts';
+import { colorize, plain } from './line-text.ts';
 import { TextLog } from './text-log.ts';
 
 const TIME = new Date(2026, 11, 18, 3, 5, 9);
@@ -65,7 +65,7 @@ test('a line has what is to be known in words, and the rest once', () => {
 });
 
 test('what a peer has chosen does not steer the terminal', () => {
-  const { lines, say } = logging(painted);
+  const { lines, say } = logging(colorize);
   say('info', 'p2p', 'hello\x1b[2J', { agent: '\x1b]0;title\x07\nsecond line' });
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours of our own are taken out, and no other may be left
   const text = lines.join('').replace(/\x1b\[\d+m/g, '');

@@ -1,5 +1,5 @@
 import { type BlockLine, BlockLines } from './block-lines.ts';
-import { head, type LogLine, lineText, type Paint } from './line-text.ts';
+import { formatLogLine, formatPrefix, type LogLine, type Paint } from './line-text.ts';
 
 const BLOCK_MESSAGE = 'block committed';
 
@@ -12,10 +12,10 @@ export class TextLog {
   constructor(write: (text: string) => void, paint: Paint) {
     this.#write = write;
     this.#paint = paint;
-    this.#blocks = new BlockLines((text, line) => this.#write(`${head(line, paint)}${text}\n`));
+    this.#blocks = new BlockLines((text, line) => this.#write(`${formatPrefix(line, paint)}${text}\n`));
   }
 
-  /** @param lost lines that were left out before this one: see LogRelay */
+  /** @param lost lines that were left out before this one: see LogForwarder */
   take(json: string, lost = 0): void {
     if (lost > 0) this.#write(`… ${lost} lines omitted: too many to display\n`);
     const line = JSON.parse(json) as LogLine;
@@ -24,7 +24,7 @@ export class TextLog {
       return;
     }
     this.#blocks.flush();
-    this.#write(`${lineText(line, this.#paint)}\n`);
+    this.#write(`${formatLogLine(line, this.#paint)}\n`);
   }
 
   /** Writes what waits. */

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { columnLines } from '../columns.ts';
-import { homeOf, type PlaceFlags, withNode } from '../places.ts';
+import { formatColumns } from '../columns.ts';
+import { resolveHome, type TargetFlags, withNode } from '../places.ts';
 import { print, printJson } from '../terminal.ts';
 
 const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'state', 'uPOKT', 'why'];
@@ -23,11 +23,11 @@ Examples:
   $ potoroo servicer earnings --node 1
 `,
     )
-    .action((flags: PlaceFlags & { json: boolean }) => {
-      const earnings = readEarnings(homeOf(flags).relays);
+    .action((flags: TargetFlags & { json: boolean }) => {
+      const earnings = readEarnings(resolveHome(flags).relays);
       if (flags.json) return printJson(earnings);
       const { sessions, settled } = earnings;
-      for (const line of columnLines([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 5, 7])) print(line);
+      for (const line of formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 5, 7])) print(line);
       const { relays, claimed, paid, lost } = settled;
       print(
         `settled: ${relays} relays, ${claimed} uPOKT claimed, ${paid} uPOKT paid to the servicers, ${lost} relays lost`,

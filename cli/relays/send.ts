@@ -1,9 +1,9 @@
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { findRequestProblem } from '../../actors/pocket/chain/relays/http-policy.ts';
-import { unitsOf } from '../../actors/pocket/chain/relays/price.ts';
+import { countComputeUnits } from '../../actors/pocket/chain/relays/price.ts';
 import { encodeHttpRequest, type HttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
-import { type Outcome, type Route, Sender } from '../../actors/pocket/gateway/io/sender.ts';
+import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/sender.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../config/keystore.ts';
 import { parseAddressRule } from '../../http/ip-address.ts';
@@ -11,12 +11,12 @@ import type { Session, SessionServicer } from '../../http/session-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { systemRandom } from '../../runtime/random.ts';
-import { addressIn } from '../places.ts';
+import { parseAddressArgument } from '../places.ts';
 import { usageError } from '../terminal.ts';
-import { sessionOf, withNodeApi } from './fetch-session.ts';
+import { querySession, withNodeApi } from './fetch-session.ts';
 
 /** The request, the servicer that receives it, and the application that pays. */
-export interface RelayWish {
+export interface SendRelayOptions {
   /** URL of the node to query for the session. */
   readonly url: string;
   /** Defaults to the key's address. */
@@ -31,7 +31,7 @@ export interface RelayWish {
   readonly allowPrivate?: readonly string[];
 }
 
-export interface RelayAnswer {
+export interface SendRelayResult {
   /** The servicer's address, 40 hex digits. */
   readonly servicer: string;
   readonly session_height: bigint;
@@ -41,13 +41,14 @@ export interface RelayAnswer {
 }
 
 /** Sends one relay and verifies the response. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, and the node's errors */
-export async function sendRelay(key: LoadedKey, service: string, options: RelayWish): Promise<RelayAnswer> {
+export async function sendRelay(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
   const request = buildRequest(options);
   const invalid = options.allowPrivate?.find((entry) => parseAddressRule(entry) === null);
   if (invalid !== undefined)
     throw usageError(`--allow-private ${invalid}: use an IP address, address:port or a CIDR range.`);
-  const application = options.application === undefined ? key.address : toHex(addressIn(options.application));
-  const session = await sessionOf(options.url, application, service);
+  const application =
+    options.application === undefined ? key.address : toHex(parseAddressArgument(options.application));
+  const session = await querySession(options.url, application, service);
   const servicer = servicerOf(session, options.servicer);
   const begun_ms = performance.now();
   const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
@@ -62,7 +63,7 @@ export async function sendRelay(key: LoadedKey, service: string, options: RelayW
 
 /** @throws USAGE, RELAY_SERVICER_UNKNOWN */
 function servicerOf({ servicers }: Session, wanted: string | undefined): SessionServicer {
-  const address = wanted === undefined ? null : toHex(addressIn(wanted));
+  const address = wanted === undefined ? null : toHex(parseAddressArgument(wanted));
   const servicer = servicers.find((one) => address === null || toHex(one.address) === address);
   if (servicer !== undefined) return servicer;
   const known = servicers.map((one) => toHex(one.address)).join(', ');
@@ -70,7 +71,7 @@ function servicerOf({ servicers }: Session, wanted: string | undefined): Session
 }
 
 /** @throws USAGE for a request that servicers reject */
-function buildRequest({ method, path, data }: RelayWish): HttpRequest {
+function buildRequest({ method, path, data }: SendRelayOptions): HttpRequest {
   const headers = data === undefined ? [] : [{ name: 'content-type', value: 'application/json' }];
   const request = {
     method: method || (data === undefined ? 'GET' : 'POST'),
@@ -83,14 +84,14 @@ function buildRequest({ method, path, data }: RelayWish): HttpRequest {
   return request;
 }
 
-function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: RelayWish): Promise<Outcome> {
+function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: SendRelayOptions): Promise<RelayOutcome> {
   return withNodeApi(url, async (api) => {
     const targets = new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate });
-    const sender = new Sender(gatewayConfigSchema.parse({}), systemRandom, (address, port) =>
+    const sender = new BatchSender(gatewayConfigSchema.parse({}), systemRandom, (address, port) =>
       targets.isAllowed(address, port),
     );
     try {
-      return await sender.send(route, encodeHttpRequest(request), unitsOf(request.body));
+      return await sender.send(route, encodeHttpRequest(request), countComputeUnits(request.body));
     } finally {
       await sender.close();
     }

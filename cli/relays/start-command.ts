@@ -1,14 +1,14 @@
 import { Command } from 'commander';
-import type { RelayPart } from '../../actors/pocket/relays.ts';
-import { homeOf, type PlaceFlags, withHome } from '../places.ts';
+import type { RelayRole } from '../../actors/pocket/relays.ts';
+import { resolveHome, type TargetFlags, withHome } from '../places.ts';
 
-const DESCRIPTIONS: Readonly<Record<RelayPart, string>> = {
+const DESCRIPTIONS: Readonly<Record<RelayRole, string>> = {
   servicer: 'Run a servicer as a separate process until interrupted',
   gateway: 'Run a gateway as a separate process until interrupted',
 };
 
 /** The `start` subcommand of `servicer` and `gateway`. */
-export function partStartCommand(part: RelayPart): Command {
+export function relayRoleStartCommand(part: RelayRole): Command {
   return withHome(new Command('start'))
     .description(DESCRIPTIONS[part])
     .addHelpText(
@@ -21,8 +21,8 @@ Example:
   $ potoroo ${part} start --home ./${part}
 `,
     )
-    .action(async (flags: PlaceFlags) => {
-      const { home } = homeOf(flags);
+    .action(async (flags: TargetFlags) => {
+      const { home } = resolveHome(flags);
       // Imported lazily, because the actors are slow to load and other commands do not need them.
       const { serveRelays } = await import('./serve.ts');
       await serveRelays(part, home);

@@ -7,7 +7,7 @@ import { readKeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { homeOf, type PlaceFlags } from '../places.ts';
+import { resolveHome, type TargetFlags } from '../places.ts';
 
 /** The home of a signer, of a node or on its own, as the commands need it. */
 export interface SignerHome {
@@ -17,8 +17,8 @@ export interface SignerHome {
 }
 
 /** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_* and what else is wrong with the home */
-export function signerHome(flags: PlaceFlags): SignerHome {
-  const layout = homeLayout(homeOf(flags).home);
+export function signerHome(flags: TargetFlags): SignerHome {
+  const layout = homeLayout(resolveHome(flags).home);
   const config = loadConfig(layout.home);
   return { layout, config, genesis: readGenesis(config.genesis_file).genesis };
 }

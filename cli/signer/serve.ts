@@ -7,7 +7,7 @@ import { genesisValidators } from '../../actors/pocket/chain/state/genesis.ts';
 import { readKeyInfo } from '../../config/keystore.ts';
 import { loadNodeKey } from '../../net/node-key.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { createLog, renewLog } from '../../runtime/logging.ts';
+import { createLog, reopenLog } from '../../runtime/logging.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { onHangup } from '../hangup.ts';
 import { passwordsFromFile, promptPassword } from '../password.ts';
@@ -40,7 +40,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   );
   try {
     const ending = new Ending();
-    onHangup(() => renewLog(log, logConfig.level));
+    onHangup(() => reopenLog(log, logConfig.level));
     const server = await RemoteServer.listen({
       listen: options.listen,
       key: await loadNodeKey(config.remote_key_file, systemRandom, 'signer.remote_key_file'),

@@ -3,7 +3,7 @@ import { type FoundRecord, RecordFile } from '../../actors/host/signer/io/record
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { ProcessIdentity } from '../../runtime/process-identity.ts';
-import { otherHost, processName } from '../lock.ts';
+import { formatProcess, remoteHostName } from '../lock.ts';
 
 /** Why the record would not be signed with as it is; `ready` if it would. */
 type Verdict = 'ready' | 'new' | 'copied' | 'stale' | 'foreign';
@@ -48,7 +48,7 @@ export function recordStatus(
     network: stored.owner.networkId,
     file,
     used_by: user?.pid ?? null,
-    used_on: user && otherHost(user),
+    used_on: user && remoteHostName(user),
     height,
     round,
     step,
@@ -70,13 +70,13 @@ function verdict({ stored, copied }: FoundRecord, { address, networkId }: Record
 const STEPS = ['none', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 
 /** For people. */
-export function statusLines(status: RecordStatus): string[] {
+export function formatRecordStatus(status: RecordStatus): string[] {
   const { height, round, step, lock, floor, used_by, used_on } = status;
   const fields: [string, string][] = [
     ['validator', status.address],
     ['network', status.network],
     ['record', status.file],
-    ['used by', used_by === null ? 'nobody' : processName(used_by, used_on)],
+    ['used by', used_by === null ? 'nobody' : formatProcess(used_by, used_on)],
     ['last signed', height === 0n ? 'nothing' : `height ${height}, round ${round}, ${STEPS[step]}`],
     ['locked on', lock === null ? 'nothing' : `block ${lock.block} of round ${lock.round}`],
     ['signs', floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`],

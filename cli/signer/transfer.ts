@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { accepted, vouched } from '../../actors/host/signer/core/guard.ts';
-import { type Exported, formatExport, parseExport } from '../../actors/host/signer/core/interchange.ts';
+import { acceptAtHeight, acceptUnsignedFrom } from '../../actors/host/signer/core/guard.ts';
+import { type ExportedRecord, formatExport, parseExport } from '../../actors/host/signer/core/interchange.ts';
 import { mergeRecords } from '../../actors/host/signer/core/merge.ts';
 import type { RecordContent, RecordOwner } from '../../actors/host/signer/core/record.ts';
 import { type FoundRecord, RecordFile } from '../../actors/host/signer/io/record-file.ts';
@@ -16,7 +16,7 @@ const MAX_EXPORT_BYTES = 1_048_576;
  * nothing is signed after it.
  * @throws SIGNER_RECORD_*, FILE_UNUSABLE
  */
-export function exportRecord(path: string, owner: RecordOwner, out: string): Exported {
+export function exportRecord(path: string, owner: RecordOwner, out: string): ExportedRecord {
   if (!existsSync(path)) throw missing(path);
   // Of a copy nobody knows what the original has signed since, and the export would not tell that it is of one.
   const { file } = RecordFile.open(path, owner);
@@ -30,7 +30,7 @@ export function exportRecord(path: string, owner: RecordOwner, out: string): Exp
 }
 
 /** Reads an export of this home's key. @throws SIGNER_EXPORT_INVALID, SIGNER_RECORD_FOREIGN */
-export function readExport(name: string, owner: RecordOwner): Exported {
+export function readExport(name: string, owner: RecordOwner): ExportedRecord {
   const text = readText({ name, code: 'SIGNER_EXPORT_INVALID', maxBytes: MAX_EXPORT_BYTES });
   const exported = parseExport(text, name);
   const { address, networkId } = exported.owner;
@@ -48,16 +48,21 @@ export function readExport(name: string, owner: RecordOwner): Exported {
  * @param soleSigner the operator answers for there being no other signer: takes a copy, and ends staleness
  * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
  */
-export function importRecord(path: string, owner: RecordOwner, exported: Exported, soleSigner: boolean): RecordContent {
+export function importRecord(
+  path: string,
+  owner: RecordOwner,
+  exported: ExportedRecord,
+  soleSigner: boolean,
+): RecordContent {
   if (!soleSigner) checkRiskless(path, exported);
   return rewritten(path, owner, (content) => {
     const { state, guard } = mergeRecords(content, exported);
-    return { state, guard: soleSigner ? accepted(guard, 0n) : guard };
+    return { state, guard: soleSigner ? acceptAtHeight(guard, 0n) : guard };
   });
 }
 
 /** What an operator knows of how far a key has signed; without any of it the record itself must say. */
-export interface OperatorsWord {
+export interface AcceptOptions {
   /** Height that the network has reached. */
   readonly reached?: bigint;
   /** The key has signed nothing at this height or above. */
@@ -68,13 +73,16 @@ export interface OperatorsWord {
  * Takes the record as it is, on the operator's word that there is no other signer.
  * @throws SIGNER_RISK, SIGNER_RECORD_*
  */
-export function acceptRecord(path: string, owner: RecordOwner, word: OperatorsWord): RecordContent {
+export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
   const { reached, unsignedFrom } = word;
   const found = RecordFile.look(path);
   if (found === null) throw missing(path);
   checkWord(found, word);
   if (unsignedFrom !== undefined) {
-    return rewritten(path, owner, ({ state, guard }) => ({ state, guard: vouched(guard, state, unsignedFrom) }));
+    return rewritten(path, owner, ({ state, guard }) => ({
+      state,
+      guard: acceptUnsignedFrom(guard, state, unsignedFrom),
+    }));
   }
   if (found.copied !== null && reached === undefined) {
     throw risk(
@@ -82,11 +90,11 @@ export function acceptRecord(path: string, owner: RecordOwner, word: OperatorsWo
       { path },
     );
   }
-  return rewritten(path, owner, ({ state, guard }) => ({ state, guard: accepted(guard, reached ?? 0n) }));
+  return rewritten(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
 }
 
 /** A height that is mistyped would silence a sound key up to there, for ever, or let an old record sign again too early. */
-function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: OperatorsWord): void {
+function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
   const { height } = stored.state;
   const { fresh, stale, floor } = stored.guard;
   const isDoubtful = copied !== null || stale !== null || fresh;
@@ -121,7 +129,7 @@ function rewritten(path: string, owner: RecordOwner, change: (content: RecordCon
   }
 }
 
-function checkRiskless(path: string, exported: Exported): void {
+function checkRiskless(path: string, exported: ExportedRecord): void {
   const found = RecordFile.look(path);
   const stale = found?.stored.guard.stale ?? exported.guard.stale;
   const reason = found?.copied

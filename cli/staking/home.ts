@@ -1,12 +1,12 @@
 import { type KeyInfo, readKeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { hostAndPort, isOwn } from '../init/peers.ts';
-import { homeOf } from '../places.ts';
+import { hostAndPort, isLocalAddress } from '../init/peers.ts';
+import { resolveHome } from '../places.ts';
 
 /** The validator key of a home. @param home undefined: the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
-export function validatorOfHome(home: string | undefined): Promise<KeyInfo> {
-  const { remote, key_file } = loadConfig(homeOf({ home }).home).signer;
+export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {
+  const { remote, key_file } = loadConfig(resolveHome({ home }).home).signer;
   if (remote === '') return readKeyInfo(key_file);
   throw new CodedError(
     'SIGNER_ELSEWHERE',
@@ -16,13 +16,13 @@ export function validatorOfHome(home: string | undefined): Promise<KeyInfo> {
 }
 
 /** The public P2P address of the home's node, as host:port. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
-export function serviceUrlOf(home: string | undefined): string {
-  const layout = homeOf({ home });
+export function readHomeServiceUrl(home: string | undefined): string {
+  const layout = resolveHome({ home });
   const { listen, announce, peers } = loadConfig(layout.home).p2p;
   const address = announce[0] ?? listen[0] ?? '';
   const place = hostAndPort(address);
-  const isLocal = peers.length > 0 && peers.every(isOwn);
-  if (place !== null && (isLocal || !isOwn(address))) {
+  const isLocal = peers.length > 0 && peers.every(isLocalAddress);
+  if (place !== null && (isLocal || !isLocalAddress(address))) {
     return `${place.host.includes(':') ? `[${place.host}]` : place.host}:${place.port}`;
   }
   const example = '"listen": ["/ip4/0.0.0.0/tcp/42069"], "announce": ["/dns/node.example.org/tcp/42069"]';

@@ -1,7 +1,7 @@
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 
 /** A type of staked actor, as the CLI presents it. */
-export interface Kind {
+export interface ActorType {
   /** Name of the command, and of the option that selects an actor. */
   readonly name: 'application' | 'servicer' | 'validator';
   readonly type: number;
@@ -16,7 +16,7 @@ export interface Kind {
   readonly reached: string | null;
 }
 
-export const APPLICATION: Kind = {
+export const APPLICATION: ActorType = {
   name: 'application',
   type: ACTOR_APP,
   route: { one: 'app', many: 'apps' },
@@ -26,7 +26,7 @@ export const APPLICATION: Kind = {
   reached: null,
 };
 
-export const SERVICER: Kind = {
+export const SERVICER: ActorType = {
   name: 'servicer',
   type: ACTOR_SERVICER,
   route: { one: 'servicer', many: 'servicers' },
@@ -36,7 +36,7 @@ export const SERVICER: Kind = {
   reached: 'URL of the relay endpoint',
 };
 
-export const VALIDATOR: Kind = {
+export const VALIDATOR: ActorType = {
   name: 'validator',
   type: ACTOR_VALIDATOR,
   route: { one: 'validator', many: 'validators' },

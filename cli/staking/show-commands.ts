@@ -1,18 +1,25 @@
 import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { columnLines } from '../columns.ts';
+import { formatColumns } from '../columns.ts';
 import { NodeClient } from '../node-client.ts';
-import { addressIn, heightOf, nodeUrl, type PlaceFlags, withHeight, withNode } from '../places.ts';
+import {
+  parseAddressArgument,
+  parseHeightArgument,
+  resolveNodeUrl,
+  type TargetFlags,
+  withHeight,
+  withNode,
+} from '../places.ts';
 import { print, printJson } from '../terminal.ts';
-import { validatorOfHome } from './home.ts';
-import { type Kind, VALIDATOR } from './kinds.ts';
+import { readHomeValidatorKey } from './home.ts';
+import { type ActorType, VALIDATOR } from './kinds.ts';
 
 /** The largest page size that a node allows. */
 const PAGE = 1_000;
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
-interface AskFlags extends PlaceFlags {
+interface AskFlags extends TargetFlags {
   height?: string;
   json: boolean;
 }
@@ -41,7 +48,7 @@ function asking(command: Command): Command {
   return withHeight(withNode(command)).option('--json', 'print JSON', false);
 }
 
-export function listCommand(kind: Kind): Command {
+export function listCommand(kind: ActorType): Command {
   const { name, route } = kind;
   return asking(new Command('list'))
     .description(`List the ${name}s and their status`)
@@ -50,12 +57,12 @@ export function listCommand(kind: Kind): Command {
       const actors = await ask(flags, (client, height) => allActors(client, route.many, height));
       if (flags.json) printJson(actors.map((one) => ({ ...one, status: statusOf(one) })));
       else
-        for (const line of columnLines([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]))
+        for (const line of formatColumns([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]))
           print(line);
     });
 }
 
-function headings({ hasChains, reached }: Kind): string[] {
+function headings({ hasChains, reached }: ActorType): string[] {
   return [
     'address',
     'status',
@@ -65,7 +72,7 @@ function headings({ hasChains, reached }: Kind): string[] {
   ];
 }
 
-function rowOf({ hasChains, reached }: Kind, one: Shown): string[] {
+function rowOf({ hasChains, reached }: ActorType, one: Shown): string[] {
   const does = hasChains ? one.chains.join(',') : String(one.missed_blocks);
   const where = reached === null ? (one.gateways ?? []).join(',') : one.service_url;
   return [one.address, statusOf(one), one.staked_amount, does, where];
@@ -77,7 +84,7 @@ function statusOf({ paused_height, unstaking_height }: Shown): string {
   return paused_height >= 0 ? `paused at ${paused_height}` : 'active';
 }
 
-export function statusCommand({ name, route }: Kind): Command {
+export function statusCommand({ name, route }: ActorType): Command {
   const isOfHome = name === VALIDATOR.name;
   const example = `potoroo ${name} status ${EXAMPLE_ADDRESS}`;
   return asking(new Command('status'))
@@ -91,9 +98,10 @@ export function statusCommand({ name, route }: Kind): Command {
       isOfHome ? `\nExamples:\n  $ potoroo ${name} status\n  $ ${example}\n` : `\nExample:\n  $ ${example}\n`,
     )
     .action(async (given: string | undefined, flags: AskFlags) => {
-      const address = given === undefined ? (await validatorOfHome(flags.home)).address : toHex(addressIn(given));
+      const address =
+        given === undefined ? (await readHomeValidatorKey(flags.home)).address : toHex(parseAddressArgument(given));
       const one = await ask(flags, (client, height) =>
-        client.ask(`/v1/query/${route.one}`, { address, height }, actorSchema),
+        client.requestJson(`/v1/query/${route.one}`, { address, height }, actorSchema),
       );
       const shown = { ...one, status: statusOf(one) };
       if (flags.json) printJson(shown);
@@ -103,8 +111,8 @@ export function statusCommand({ name, route }: Kind): Command {
 
 /** @throws USAGE, those of the node */
 async function ask<T>(flags: AskFlags, question: (client: NodeClient, height: number) => Promise<T>): Promise<T> {
-  const height = heightOf(flags.height);
-  const client = new NodeClient(nodeUrl(flags));
+  const height = parseHeightArgument(flags.height);
+  const client = new NodeClient(resolveNodeUrl(flags));
   try {
     return await question(client, height);
   } finally {
@@ -116,7 +124,7 @@ async function allActors(client: NodeClient, many: string, height: number): Prom
   const all: Shown[] = [];
   for (let page = 1; ; page++) {
     const body = { height, page, per_page: PAGE, sort: 'asc' };
-    const answer = await client.ask(`/v1/query/${many}`, body, pageSchema(many));
+    const answer = await client.requestJson(`/v1/query/${many}`, body, pageSchema(many));
     all.push(...answer.actors);
     if (page >= answer.total_pages) return all;
   }

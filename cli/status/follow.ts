@@ -7,7 +7,7 @@ const SILENCE_ms = 5_000;
  * @param url of its HTTP API
  * @param events names, by commas
  */
-export async function* follow(url: string, events: string): AsyncGenerator<unknown> {
+export async function* subscribeToEvents(url: string, events: string): AsyncGenerator<unknown> {
   const leaving = new AbortController();
   let timer = setTimeout(() => leaving.abort(), SILENCE_ms);
   try {

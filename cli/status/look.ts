@@ -5,8 +5,8 @@ import type { ActorStatus, LastDeath } from '../../runtime/child-spec.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { leaseHolder } from '../../runtime/lease.ts';
 import { AdminClient } from '../admin.ts';
-import { sumOf } from '../localnet/observe.ts';
-import { otherHost } from '../lock.ts';
+import { sumMetric } from '../localnet/observe.ts';
+import { remoteHostName } from '../lock.ts';
 import { NodeClient } from '../node-client.ts';
 
 /** Timeout of each request to the node. */
@@ -35,12 +35,12 @@ export type Health = z.infer<typeof healthSchema>;
 type Sync = z.infer<typeof syncSchema>['sync'];
 
 /** The fields of an actor that `status` shows. */
-export interface SeenActor extends Pick<ActorStatus, 'name' | 'restarts'> {
+export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
   readonly lastDeath: Pick<LastDeath, 'at_ms' | 'code'> | null;
 }
 
 /** The raw observations that a status is built from. */
-export interface View {
+export interface NodeProbe {
   /** Of the process that holds the home; null: none runs. */
   readonly pid: number | null;
   /** Name of its container or machine, if that is another one. */
@@ -51,14 +51,14 @@ export interface View {
   /** Why there is no health, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
-  readonly actors: readonly SeenActor[];
+  readonly actors: readonly ActorSummary[];
   readonly rss_bytes: number | null;
 }
 
 /** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
-export async function look(layout: HomeLayout): Promise<View> {
+export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   const holder = await leaseHolder(layout.lock);
-  const [pid, host] = holder === null ? [null, null] : [holder.pid, otherHost(holder)];
+  const [pid, host] = holder === null ? [null, null] : [holder.pid, remoteHostName(holder)];
   const node = pid === null ? null : readNodeFile(layout);
   if (node === null) {
     const unknown = { started_ms: null, health: null, sync: null, rss_bytes: null };
@@ -78,7 +78,7 @@ export async function look(layout: HomeLayout): Promise<View> {
     silence: 'answer' in health ? '' : health.silence,
     sync: 'answer' in sync ? sync.answer.sync : null,
     actors,
-    rss_bytes: sumOf(metrics, 'process_resident_memory_bytes') || null,
+    rss_bytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };
 }
 

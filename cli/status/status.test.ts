@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { adviceOf, SECTIONS } from '../../actors/pocket/rpc/core/advice.ts';
+import { getAdvice, SECTIONS } from '../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../runtime/child-spec.ts';
-import type { Health, View } from './look.ts';
-import { verdictLines, verdictOf } from './verdict.ts';
+import type { Health, NodeProbe } from './look.ts';
+import { buildStatusReport, formatStatusReport } from './verdict.ts';
 
 const NOW_ms = Date.parse('2026-12-18T03:00:10Z');
 const HEALTH: Health = {
@@ -16,7 +16,7 @@ const HEALTH: Health = {
   peers: 3,
   sync_state: 'pacemaker',
 };
-const WELL: View = {
+const WELL: NodeProbe = {
   pid: 4711,
   host: null,
   started_ms: NOW_ms - 7_200_000,
@@ -26,9 +26,9 @@ const WELL: View = {
   actors: [],
   rss_bytes: 302e6,
 };
-const lines = (change: Partial<View>) => verdictLines(verdictOf({ ...WELL, ...change }, NOW_ms));
-const verdict = (change: Partial<View>) => {
-  const { state, exit, problems } = verdictOf({ ...WELL, ...change }, NOW_ms);
+const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...WELL, ...change }, NOW_ms));
+const verdict = (change: Partial<NodeProbe>) => {
+  const { state, exit, problems } = buildStatusReport({ ...WELL, ...change }, NOW_ms);
   return [state, exit, problems.length];
 };
 const sick = (...reasons: string[]) => ({ health: { ...HEALTH, reasons, ready: false, degraded: true } });
@@ -92,5 +92,5 @@ test('advice leads to sections that the manual has, and every reason gets some',
       .replaceAll(' ', '-'),
   );
   for (const section of SECTIONS) assert.ok(headings.includes(section), section);
-  assert.match(adviceOf('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
+  assert.match(getAdvice('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
 });

@@ -1,6 +1,6 @@
-import { type Advice, adviceOf, causesOf, NOT_RUNNING } from '../../actors/pocket/rpc/core/advice.ts';
-import { duration, megabytes } from '../actor/status-lines.ts';
-import type { SeenActor, View } from './look.ts';
+import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../actors/pocket/rpc/core/advice.ts';
+import { formatDuration, formatMegabytes } from '../actor/status-lines.ts';
+import type { ActorSummary, NodeProbe } from './look.ts';
 
 /** Exit codes of `status`, for scripts. */
 const WELL = 0;
@@ -23,7 +23,7 @@ interface Problem extends Advice {
 }
 
 /** The status of a node. `--json` prints it, so the field names are stable. */
-export interface Verdict {
+export interface StatusReport {
   readonly state: NodeState;
   readonly exit: number;
   readonly height: number | null;
@@ -41,7 +41,7 @@ export interface Verdict {
   readonly problems: readonly Problem[];
 }
 
-export function verdictOf(view: View, now_ms: number): Verdict {
+export function buildStatusReport(view: NodeProbe, now_ms: number): StatusReport {
   const { health, sync, actors } = view;
   const state = stateOf(view);
   const problems = problemsOf(view, state);
@@ -66,7 +66,7 @@ export function verdictOf(view: View, now_ms: number): Verdict {
   };
 }
 
-function stateOf({ pid, started_ms, health }: View): NodeState {
+function stateOf({ pid, started_ms, health }: NodeProbe): NodeState {
   if (pid === null) return 'stopped';
   if (started_ms === null) return 'starting';
   if (health === null) return 'silent';
@@ -77,13 +77,13 @@ function stateOf({ pid, started_ms, health }: View): NodeState {
   return health.sync_state === 'synced' ? 'following' : 'voting';
 }
 
-function problemsOf({ health, silence }: View, state: NodeState): Problem[] {
+function problemsOf({ health, silence }: NodeProbe, state: NodeState): Problem[] {
   if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
-  if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...adviceOf(`rpc: ${silence}`) }];
-  return causesOf(health?.reasons ?? []).map((reason) => ({ reason, ...adviceOf(reason) }));
+  if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(`rpc: ${silence}`) }];
+  return findRootCauses(health?.reasons ?? []).map((reason) => ({ reason, ...getAdvice(reason) }));
 }
 
-function lastDeath(actors: readonly SeenActor[], now_ms: number): Verdict['last_death'] {
+function lastDeath(actors: readonly ActorSummary[], now_ms: number): StatusReport['last_death'] {
   const deaths = actors.flatMap(({ name, lastDeath: death }) => (death ? [{ actor: name, ...death }] : []));
   const latest = deaths.sort((a, b) => b.at_ms - a.at_ms)[0];
   if (latest === undefined) return null;
@@ -107,7 +107,7 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
 };
 
 /** The text output: four lines, and two for each further problem. */
-export function verdictLines(verdict: Verdict): string[] {
+export function formatStatusReport(verdict: StatusReport): string[] {
   const { state, height, problems } = verdict;
   const at = height === null ? '' : ` at height ${height}${targetText(verdict)}`;
   const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
@@ -122,23 +122,25 @@ export function verdictLines(verdict: Verdict): string[] {
 /** A node this close to the target catches up before a rate can be measured. */
 const NEARLY_blocks = 5;
 
-function targetText({ state, height, sync_target, sync_eta_s }: Verdict): string {
+function targetText({ state, height, sync_target, sync_eta_s }: StatusReport): string {
   if (state !== 'syncing' || sync_target === null) return '';
-  if (sync_eta_s !== null) return ` of ${sync_target}, ${duration(sync_eta_s * 1_000)} to go`;
+  if (sync_eta_s !== null) return ` of ${sync_target}, ${formatDuration(sync_eta_s * 1_000)} to go`;
   return sync_target - (height ?? 0) > NEARLY_blocks ? ` of ${sync_target}, no progress` : ` of ${sync_target}`;
 }
 
 function agoText(age_s: number | null): string {
-  return age_s === null ? '' : `; the last block is ${age_s === 0 ? 'less than 1 s' : duration(age_s * 1_000)} old`;
+  return age_s === null
+    ? ''
+    : `; the last block is ${age_s === 0 ? 'less than 1 s' : formatDuration(age_s * 1_000)} old`;
 }
 
-function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }: Verdict): string {
-  const up = uptime_s === null ? '' : `, up for ${duration(uptime_s * 1_000)}`;
-  const memory = memory_bytes === null ? '' : `, ${megabytes(memory_bytes)}`;
+function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }: StatusReport): string {
+  const up = uptime_s === null ? '' : `, up for ${formatDuration(uptime_s * 1_000)}`;
+  const memory = memory_bytes === null ? '' : `, ${formatMegabytes(memory_bytes)}`;
   const last =
     last_death === null
       ? ''
-      : `, the last ${duration(last_death.ago_s * 1_000)} ago: ${last_death.actor} (${last_death.code})`;
+      : `, the last ${formatDuration(last_death.ago_s * 1_000)} ago: ${last_death.actor} (${last_death.code})`;
   const where = host === null ? '' : ` of another container or machine (${host})`;
   return `${pid}${where}${up}${memory}; ${restarts === 0 ? 'no' : restarts} ${restarts === 1 ? 'restart' : 'restarts'} of actors${last}`;
 }

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import type { HomeLayout } from '../../config/home.ts';
-import { follow } from './follow.ts';
-import { healthSchema, look, readNodeFile, syncSchema, type View } from './look.ts';
+import { subscribeToEvents } from './follow.ts';
+import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './look.ts';
 
 /** Polling interval when no subscription is available. */
 const WATCH_ms = 2_000;
@@ -23,20 +23,20 @@ const nodeEventSchema = z.object({
 type NodeEvent = z.infer<typeof nodeEventSchema>;
 
 /** Yields the state of the node forever: from its event stream if possible, else by polling. */
-export async function* watch(layout: HomeLayout): AsyncGenerator<View> {
+export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
   for (;;) {
-    let view = await look(layout);
+    let view = await probeNode(layout);
     yield view;
-    for await (const event of follow(readNodeFile(layout)?.rpc_url ?? '', 'node')) {
+    for await (const event of subscribeToEvents(readNodeFile(layout)?.rpc_url ?? '', 'node')) {
       const told = nodeEventSchema.safeParse(event);
-      view = told.success ? toldBy(view, told.data) : await look(layout);
+      view = told.success ? toldBy(view, told.data) : await probeNode(layout);
       yield view;
     }
     await sleep(WATCH_ms);
   }
 }
 
-function toldBy(view: View, { health, consensus, memory_bytes, actors }: NodeEvent): View {
+function toldBy(view: NodeProbe, { health, consensus, memory_bytes, actors }: NodeEvent): NodeProbe {
   return {
     ...view,
     ...{ health, silence: '', sync: consensus?.sync ?? null, rss_bytes: memory_bytes },

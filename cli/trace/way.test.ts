@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Span } from '../../runtime/tracing/span.ts';
-import { wayLines } from './way.ts';
+import { formatTrace } from './way.ts';
 
 const span = (id: string, parent: string, name: string, from_ms: number, to_ms: number, more = {}): Span => ({
   ...{ trace: 'aa', id, parent, actor: 'utility', name, error: '', about: {} },
@@ -10,7 +10,7 @@ const span = (id: string, parent: string, name: string, from_ms: number, to_ms: 
 });
 
 test('the way of a transaction reads from top to bottom, parts below the whole', () => {
-  const lines = wayLines([
+  const lines = formatTrace([
     span('1', '', 'submitted', 0, 5, { actor: 'rpc', about: { code: 0 } }),
     span('2', '1', 'judged', 1, 4.25),
     span('3', 'gone', 'propose', 900, 912, { about: { waited_us: 300, in: 'bb-cc' }, error: 'PARENT_UNKNOWN' }),

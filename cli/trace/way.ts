@@ -1,11 +1,11 @@
 import type { Span } from '../../runtime/tracing/span.ts';
-import { columnLines } from '../columns.ts';
+import { formatColumns } from '../columns.ts';
 
 const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];
 const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
 
 /** A table of what was done, by the time of its beginning; what was part of something else is indented below it. */
-export function wayLines(spans: readonly Span[]): string[] {
+export function formatTrace(spans: readonly Span[]): string[] {
   const began_us = Math.min(...spans.map(({ start_us }) => start_us));
   const known = new Set(spans.map(({ id }) => id));
   const roots = spans.filter(({ parent }) => !known.has(parent));
@@ -15,7 +15,7 @@ export function wayLines(spans: readonly Span[]): string[] {
     for (const part of spans) if (part.parent === span.id) add(part, depth + 1);
   };
   for (const root of roots) add(root, 0);
-  return columnLines([COLUMNS, ...rows], WORDS);
+  return formatColumns([COLUMNS, ...rows], WORDS);
 }
 
 function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, began_us: number): string[] {

@@ -1,5 +1,5 @@
 import { configJsonSchema } from '../../config/schema.ts';
-import { GENERATED, table } from './modules.ts';
+import { GENERATED, markdownTable } from './modules.ts';
 
 const HEAD = ['key', 'type', 'default', 'meaning'];
 
@@ -26,14 +26,14 @@ export async function configReference(): Promise<string> {
   const single: string[][] = [];
   for (const [name, part] of Object.entries(schema.properties ?? {})) {
     if (part.properties === undefined) single.push(...rows(name, part, false));
-    else sections.push(`## ${name}\n\n${table(HEAD, nestedRows(name, part))}\n`);
+    else sections.push(`## ${name}\n\n${markdownTable(HEAD, nestedRows(name, part))}\n`);
   }
   return `${GENERATED}# Configuration
 
 These are the keys of \`config.json\`. Unknown keys are rejected. A key can be omitted unless it is marked as required.
 In a key, \`<name>\` stands for an entry of a map and \`[]\` for an element of a list.
 
-${table(HEAD, single)}
+${markdownTable(HEAD, single)}
 
 ${sections.join('\n')}`;
 }

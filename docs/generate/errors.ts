@@ -1,4 +1,4 @@
-import { findModules, GENERATED, table } from './modules.ts';
+import { findModules, GENERATED, markdownTable } from './modules.ts';
 
 /** Every error code, by the module that declares it in an exported *_ERRORS. */
 export async function errorsReference(built: string): Promise<string> {
@@ -7,7 +7,7 @@ export async function errorsReference(built: string): Promise<string> {
     for (const [name, codes] of Object.entries(exports)) {
       if (!name.endsWith('_ERRORS')) continue;
       const rows = Object.entries(codes as Record<string, string>).map(([code, text]) => [`\`${code}\``, text]);
-      sections.push(`## ${folder}\n\n${table(['code', 'meaning'], rows)}\n`);
+      sections.push(`## ${folder}\n\n${markdownTable(['code', 'meaning'], rows)}\n`);
     }
   }
   return `${GENERATED}# Error codes

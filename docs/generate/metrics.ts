@@ -1,5 +1,5 @@
 import { Registry } from 'prom-client';
-import { findModules, GENERATED, table } from './modules.ts';
+import { findModules, GENERATED, markdownTable } from './modules.ts';
 
 /** Metrics of a module: an exported function or class `…Metrics(registry, …)` makes them. */
 type Factory = (registry: Registry, rest: unknown) => unknown;
@@ -22,7 +22,8 @@ export async function metricsReference(built: string): Promise<string> {
       const { name, help, type, labelNames } = metric as unknown as Described;
       return [`\`${name}\``, type ?? metric.constructor.name.toLowerCase(), labelNames.join(', '), help];
     });
-    if (rows.length > 0) sections.push(`## ${folder}\n\n${table(['name', 'type', 'labels', 'meaning'], rows)}\n`);
+    if (rows.length > 0)
+      sections.push(`## ${folder}\n\n${markdownTable(['name', 'type', 'labels', 'meaning'], rows)}\n`);
   }
   return `${GENERATED}# Metrics
 

@@ -1,4 +1,4 @@
-import { readFigures } from '../black-box.ts';
+import { readThreadStats } from '../black-box.ts';
 import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from '../child-spec.ts';
 import type { DeclaredActor } from '../control.ts';
 import type { Random } from '../random.ts';
@@ -69,7 +69,7 @@ export function detach(child: Child, now_ms: number): ActorThread | undefined {
 }
 
 /** Marks the actor as running. */
-export function serves(child: Child, now_ms: number): void {
+export function markRunning(child: Child, now_ms: number): void {
   child.phase = 'running';
   child.recovery_ms = child.lost_ms === null ? null : now_ms - child.lost_ms;
   child.lost_ms = null;
@@ -77,7 +77,7 @@ export function serves(child: Child, now_ms: number): void {
 
 export function statusOf(child: Child, now_ms: number): ActorStatus {
   const { spec, group, thread, phase, incarnation, recovery_ms, lastDeath } = child;
-  const figures = thread && readFigures(thread.box);
+  const figures = thread && readThreadStats(thread.box);
   return {
     name: spec.name,
     group: group.name,

@@ -1,11 +1,11 @@
-import { type RecordedMessage, readBlamed, readFigures, readMessages } from '../black-box.ts';
+import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../black-box.ts';
 import type { Clock } from '../clock.ts';
 import type { DeclaredActor } from '../control.ts';
 import type { CrashReport } from '../crash-report.ts';
-import { fileTime, KeptFiles } from '../kept-files.ts';
+import { fileTime, RetainedFiles } from '../kept-files.ts';
 import { OP } from '../wire.ts';
 import type { Child } from './child.ts';
-import type { Killing } from './dead-letters.ts';
+import type { FatalRequest } from './dead-letters.ts';
 import type { ActorThread, Death } from './thread.ts';
 
 /** The most reports kept. This covers months of normal operation in a few MB. */
@@ -22,13 +22,13 @@ interface Circumstances {
 }
 
 /** Builds a crash report from a dead thread's shared memory, and identifies the request to blame, if any. */
-export function autopsy(
+export function buildCrashReport(
   child: Child,
   { thread, death }: { thread: ActorThread; death: Death },
   { names, clock, software, decision }: Circumstances,
-): { report: CrashReport; killing: Killing | null } {
+): { report: CrashReport; killing: FatalRequest | null } {
   const now_ms = clock.monotonic_ms();
-  const figures = readFigures(thread.box);
+  const figures = readThreadStats(thread.box);
   const blamed = readBlamed(thread.box, names, death.unforeseen);
   const blamedName = blamed === null ? '' : messageName(blamed, child.declared);
   const { code, message, data } = death.reason;
@@ -68,11 +68,11 @@ export function autopsy(
 
 /** The crash reports of a node. */
 export class CrashReports {
-  readonly #files: KeptFiles | null;
+  readonly #files: RetainedFiles | null;
 
   /** @param directory where reports are stored, or null to store none */
   constructor(directory: string | null) {
-    this.#files = directory === null ? null : new KeptFiles(directory, MAX_FILES);
+    this.#files = directory === null ? null : new RetainedFiles(directory, MAX_FILES);
   }
 
   /** Writes a report. Returns its file name, or null if reports are not stored. @throws file system errors */

@@ -1,6 +1,6 @@
 import type { Clock } from '../clock.ts';
 import type { Notice, Quarantined } from '../control.ts';
-import { fileTime, KeptFiles } from '../kept-files.ts';
+import { fileTime, RetainedFiles } from '../kept-files.ts';
 
 /** A request is quarantined after causing this many crashes. */
 const DEATHS = 2;
@@ -26,7 +26,7 @@ export interface DeadLetter {
 }
 
 /** A request that crashed an actor. */
-export interface Killing {
+export interface FatalRequest {
   readonly actor: string;
   readonly from: string;
   readonly message: string;
@@ -35,7 +35,7 @@ export interface Killing {
 }
 
 interface Suspect {
-  readonly killing: Killing;
+  readonly killing: FatalRequest;
   /** Oldest first. */
   deaths: { time_ms: number; code: string }[];
   letter: DeadLetter | null;
@@ -45,16 +45,16 @@ interface Suspect {
 
 /** Tracks which requests crashed which actors, and quarantines those that did so twice. */
 export class DeadLetters {
-  readonly #files: KeptFiles | null;
+  readonly #files: RetainedFiles | null;
   readonly #suspects = new Map<string, Suspect>();
 
   /** @param directory where dead letters are stored, or null to store none */
   constructor(directory: string | null) {
-    this.#files = directory === null ? null : new KeptFiles(directory, MAX_FILES);
+    this.#files = directory === null ? null : new RetainedFiles(directory, MAX_FILES);
   }
 
   /** Counts a crash. Returns the dead letter if the request is now quarantined. @throws file system errors */
-  count(killing: Killing, clock: Clock): DeadLetter | null {
+  count(killing: FatalRequest, clock: Clock): DeadLetter | null {
     const now_ms = clock.now();
     this.#forget(clock.monotonic_ms());
     const key = keyOf(killing.actor, killing.fingerprint);

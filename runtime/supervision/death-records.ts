@@ -2,9 +2,9 @@ import type { Logger } from 'pino';
 import type { LastDeath } from '../child-spec.ts';
 import type { Clock } from '../clock.ts';
 import type { Notice, Quarantined } from '../control.ts';
-import { autopsy, CrashReports } from './crash-reports.ts';
-import { DeadLetters, type Killing } from './dead-letters.ts';
-import type { Life } from './life.ts';
+import { buildCrashReport, CrashReports } from './crash-reports.ts';
+import { DeadLetters, type FatalRequest } from './dead-letters.ts';
+import type { Incarnation } from './life.ts';
 import type { SupervisorMetrics } from './metrics.ts';
 import type { Death } from './thread.ts';
 
@@ -34,7 +34,7 @@ export class DeathRecords {
   }
 
   /** Writes a report for a crash. A requested termination is recorded without one. */
-  record({ child, thread }: Life, death: Death, decision: string): LastDeath {
+  record({ child, thread }: Incarnation, death: Death, decision: string): LastDeath {
     const { clock } = this.#options;
     const { code, message } = death.reason;
     const facts = { at_ms: clock.now(), code, message, selfInflicted: death.selfInflicted };
@@ -42,7 +42,7 @@ export class DeathRecords {
     this.#metrics.crashes.inc({ actor: child.spec.name });
     const { software } = this.#options;
     const report = this.#kept('crash report', () => {
-      const found = autopsy(child, { thread, death }, { names: this.#names, clock, software, decision });
+      const found = buildCrashReport(child, { thread, death }, { names: this.#names, clock, software, decision });
       if (found.killing) this.#count(found.killing);
       return this.#crashes.write(found.report);
     });
@@ -59,7 +59,7 @@ export class DeathRecords {
     this.#kept('dead letter', () => this.#deadLetters.complete(actor, notice));
   }
 
-  #count(killing: Killing): void {
+  #count(killing: FatalRequest): void {
     const letter = this.#kept('dead letter', () => this.#deadLetters.count(killing, this.#options.clock));
     if (!letter) return;
     const { id, actor, from, message } = letter;

@@ -3,17 +3,17 @@ import type { Child } from './child.ts';
 import type { ActorThread, Death } from './thread.ts';
 
 /** One incarnation of an actor. */
-export interface Life {
+export interface Incarnation {
   readonly child: Child;
   readonly thread: ActorThread;
 }
 
 /** Identifies the incarnation that made a start fail, and the cause. */
-export class Casualty extends Error {
-  readonly life: Life;
+export class StartFailure extends Error {
+  readonly life: Incarnation;
   readonly death: Death;
 
-  constructor(life: Life, death: Death) {
+  constructor(life: Incarnation, death: Death) {
     super(death.reason.message, { cause: death.reason });
     this.life = life;
     this.death = death;
@@ -21,11 +21,11 @@ export class Casualty extends Error {
 }
 
 /** Runs one step of an actor's start. @throws Casualty */
-export async function blaming(life: Life, step: () => Promise<void>): Promise<void> {
+export async function attributeFailure(life: Incarnation, step: () => Promise<void>): Promise<void> {
   try {
     await step();
   } catch (error) {
-    throw new Casualty(life, failureOf(error));
+    throw new StartFailure(life, failureOf(error));
   }
 }
 

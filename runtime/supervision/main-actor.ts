@@ -1,6 +1,6 @@
 import type { Behaviour } from '../actor.ts';
 import type { ActorStatus } from '../child-spec.ts';
-import { type ActorNews, MAX_NOTE_BYTES, type MainProtocol } from '../main-protocol.ts';
+import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol } from '../main-protocol.ts';
 import type { Protocol } from '../protocol.ts';
 import type { Child } from './child.ts';
 
@@ -36,7 +36,7 @@ export class ActorWatch {
   readonly #told = new Map<string, string>();
 
   /** Returns the changes since the last call. */
-  news(actors: readonly Child[]): ActorNews[] {
+  news(actors: readonly Child[]): ActorEvent[] {
     return actors.flatMap(({ spec: { name }, group, phase, incarnation, lastDeath }) => {
       const state = `${phase} ${incarnation}`;
       if (this.#told.get(name) === state) return [];

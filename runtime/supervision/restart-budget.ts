@@ -8,7 +8,7 @@ const BACKOFF_CAP_ms = 5_000;
 const JITTER = 0.5;
 
 /** The result of counting a crash. */
-export interface Reckoning {
+export interface BudgetResult {
   /** Crashes within the period, including this one. */
   readonly deaths: number;
   /** True if that is more than the intensity allows. */
@@ -29,7 +29,7 @@ export class RestartBudget {
     this.#random = random;
   }
 
-  count(now_ms: number): Reckoning {
+  count(now_ms: number): BudgetResult {
     const { restarts, period_ms } = this.#intensity;
     this.#deaths = [...this.#deaths.filter((time) => time > now_ms - period_ms), now_ms];
     const deaths = this.#deaths.length;

@@ -12,7 +12,7 @@ import { systemClock } from '../clock.ts';
 import type { PortBinding } from '../control.ts';
 import type { CrashReport } from '../crash-report.ts';
 import { CodedError } from '../errors.ts';
-import { LogRelay } from '../log-relay.ts';
+import { LogForwarder } from '../log-relay.ts';
 import type { MainProtocol } from '../main-protocol.ts';
 import { systemRandom } from '../random.ts';
 import { callerProtocol } from '../test-actors/protocols.ts';
@@ -317,7 +317,7 @@ test('the last words of a dead thread are in the log', async () => {
 
 test('where people read the log, the last words of a dead thread reach the main thread', async () => {
   const words: { level: string; actor: string; err?: { code: string } }[] = [];
-  const relay = new LogRelay((line) => words.push(JSON.parse(line)));
+  const relay = new LogForwarder((line) => words.push(JSON.parse(line)));
   const options = {
     logOptions: { level: 'error', relay: relay.counts },
     onLog: (line: string) => relay.take(line),

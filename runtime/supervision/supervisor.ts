@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { ActorDefinition, Behaviour, Context } from '../actor.ts';
-import { readFigures } from '../black-box.ts';
+import { readThreadStats } from '../black-box.ts';
 import { portChannel } from '../channel.ts';
 import type { ActorStatus, Fault, GroupSpec } from '../child-spec.ts';
 import type { Clock } from '../clock.ts';
@@ -13,13 +13,13 @@ import { type MainProtocol, mainProtocol } from '../main-protocol.ts';
 import type { Protocol } from '../protocol.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
-import { type Child, createChild, detach, serves, statusOf } from './child.ts';
+import { type Child, createChild, detach, markRunning, statusOf } from './child.ts';
 import { DeathRecords } from './death-records.ts';
 import { type Decision, decide } from './decision.ts';
-import { blaming, Casualty, failureOf, type Life } from './life.ts';
+import { attributeFailure, failureOf, type Incarnation, StartFailure } from './life.ts';
 import { ActorWatch, mainBehaviour } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
-import { BindFailure, type End, Switchboard } from './switchboard.ts';
+import { BindFailure, type ConnectionEnd, ConnectionManager } from './switchboard.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
 import { WATCH_ms, Watchdog } from './watchdog.ts';
 
@@ -63,10 +63,10 @@ const PORT_GRACE_ms = 1_000;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
-const RESTART_LOOK_ms = 50;
+const RESTART_POLL_MS = 50;
 
 /** The timeout of a control command. A healthy thread responds immediately. */
-const ORDER_ms = 5_000;
+const COMMAND_TIMEOUT_MS = 5_000;
 
 /**
  * Starts the actors of a node on their threads, connects and monitors them, and restarts those that die together with
@@ -79,7 +79,7 @@ export class Supervisor {
   readonly #children: readonly Child[];
   readonly #names: readonly string[];
   readonly #main: ActorHost;
-  readonly #switchboard: Switchboard;
+  readonly #switchboard: ConnectionManager;
   readonly #metrics: SupervisorMetrics;
   readonly #records: DeathRecords;
   readonly #watched = new ActorWatch();
@@ -125,7 +125,7 @@ export class Supervisor {
     threadMetrics(this.#main.registry);
     this.#metrics = supervisorMetrics(this.#main.registry);
     this.#records = new DeathRecords(options, this.#names, this.#metrics);
-    this.#switchboard = new Switchboard(this.#mainEnd(definition), this.#children);
+    this.#switchboard = new ConnectionManager(this.#mainEnd(definition), this.#children);
   }
 
   /** Starts all actors. On failure, stops those that have started. @throws the first actor's error, THREAD_STUCK */
@@ -137,7 +137,7 @@ export class Supervisor {
       this.#watch();
     } catch (error) {
       await this.stop();
-      const reason = error instanceof Casualty ? error.death.reason : error;
+      const reason = error instanceof StartFailure ? error.death.reason : error;
       if (this.#stuck === undefined) throw reason;
       const { code, message } = toErrorRecord(reason);
       throw new CodedError(this.#stuck.code, `${code}: ${message}; and ${this.#stuck.message}`, this.#stuck.data);
@@ -161,7 +161,7 @@ export class Supervisor {
     const { thread } = this.#child(name);
     if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
     if (by === 'terminate') return thread.terminate();
-    await thread.inject(by, ORDER_ms);
+    await thread.inject(by, COMMAND_TIMEOUT_MS);
   }
 
   /**
@@ -181,7 +181,7 @@ export class Supervisor {
       if (this.#stopping) throw stopped();
       const lost = affected.find(({ phase }) => phase === 'ended' || phase === 'resting');
       if (lost || clock.monotonic_ms() > until_ms) throw notBack(lost ?? child);
-      await new Promise<void>((resolve) => clock.after(RESTART_LOOK_ms, resolve));
+      await new Promise<void>((resolve) => clock.after(RESTART_POLL_MS, resolve));
     }
     if (this.#stopping) throw stopped();
   }
@@ -190,7 +190,7 @@ export class Supervisor {
   async renewLog(level: LogLevel): Promise<void> {
     // An actor that restarts in the meantime gets the new level too.
     this.#logOptions = { ...this.#logOptions, level };
-    await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, ORDER_ms)));
+    await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, COMMAND_TIMEOUT_MS)));
   }
 
   status(): ActorStatus[] {
@@ -221,7 +221,7 @@ export class Supervisor {
     };
   }
 
-  #mainEnd(definition: ActorDefinition<Protocol, unknown>): End {
+  #mainEnd(definition: ActorDefinition<Protocol, unknown>): ConnectionEnd {
     return {
       name: mainProtocol.name,
       incarnation: 1,
@@ -270,7 +270,7 @@ export class Supervisor {
       for (const { phase, thread, watchdog } of this.#children) {
         // An actor that is still starting is covered by its start timeout instead.
         if (phase !== 'running' || !thread) continue;
-        const verdict = watchdog.look(readFigures(thread.box), now_ms);
+        const verdict = watchdog.look(readThreadStats(thread.box), now_ms);
         if (verdict) void thread.terminate(verdict);
       }
       this.#watch();
@@ -281,7 +281,7 @@ export class Supervisor {
    * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
    * @throws Casualty with the actor that caused the failure
    */
-  async #bringUp(children: readonly Child[], last: (lives: Life[]) => Promise<void>): Promise<void> {
+  async #bringUp(children: readonly Child[], last: (lives: Incarnation[]) => Promise<void>): Promise<void> {
     if (this.#stopping) throw stopped();
     for (const child of children) {
       child.cancelWait();
@@ -302,17 +302,17 @@ export class Supervisor {
   }
 
   /** Uses only the threads that it spawns. If an interruption terminates them, it fails and the failure is ignored. */
-  async #startAll(children: readonly Child[]): Promise<Life[]> {
-    const lives = children.map((child): Life => ({ child, thread: this.#spawn(child) }));
+  async #startAll(children: readonly Child[]): Promise<Incarnation[]> {
+    const lives = children.map((child): Incarnation => ({ child, thread: this.#spawn(child) }));
     // Threads are spawned and load their modules in parallel. Only the actors' own startup is ordered.
     await Promise.all(
       lives.map((life) =>
-        blaming(life, async () => {
+        attributeFailure(life, async () => {
           life.child.declared = await life.thread.load(life.child.spec.start_timeout_ms);
         }),
       ),
     );
-    for (const life of lives) await blaming(life, () => life.thread.start(life.child.spec.start_timeout_ms));
+    for (const life of lives) await attributeFailure(life, () => life.thread.start(life.child.spec.start_timeout_ms));
     await this.#connect(lives);
     if (lives.some(({ child, thread }) => child.thread !== thread)) throw stopped();
     return lives;
@@ -322,21 +322,21 @@ export class Supervisor {
    * The first start fails if an actor does not become ready, or dies before all are ready and its group cannot back
    * off.
    */
-  async #allReady(lives: readonly Life[]): Promise<void> {
+  async #allReady(lives: readonly Incarnation[]): Promise<void> {
     const { clock } = this.#options;
     for (const life of lives) {
       const { child, thread } = life;
-      await blaming(life, () => thread.ready(child.spec.start_timeout_ms));
-      if (child.group.exceeded.action === 'rest') serves(child, clock.monotonic_ms());
+      await attributeFailure(life, () => thread.ready(child.spec.start_timeout_ms));
+      if (child.group.exceeded.action === 'rest') markRunning(child, clock.monotonic_ms());
     }
-    for (const { child } of lives) if (child.phase === 'starting') serves(child, clock.monotonic_ms());
+    for (const { child } of lives) if (child.phase === 'starting') markRunning(child, clock.monotonic_ms());
   }
 
   /**
    * Waits for restarted actors to become ready, in order. This runs outside the change queue: an actor may be waiting
    * for a peer that dies, and would otherwise block the restart of that peer.
    */
-  async #getReady(lives: readonly Life[]): Promise<void> {
+  async #getReady(lives: readonly Incarnation[]): Promise<void> {
     for (const life of lives) {
       const { child, thread } = life;
       if (child.thread !== thread) continue;
@@ -350,7 +350,7 @@ export class Supervisor {
   }
 
   #serves(child: Child): void {
-    serves(child, this.#options.clock.monotonic_ms());
+    markRunning(child, this.#options.clock.monotonic_ms());
     const { recovery_ms, incarnation, spec } = child;
     if (recovery_ms !== null) this.#metrics.recovery.observe({ actor: spec.name }, recovery_ms / 1_000);
     this.#options.log.info({ child: spec.name, incarnation, recovery_ms }, 'actor serves again');
@@ -358,7 +358,7 @@ export class Supervisor {
   }
 
   /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
-  async #end(life: Life, death: Death): Promise<void> {
+  async #end(life: Incarnation, death: Death): Promise<void> {
     if (life.child.thread !== life.thread || this.#stopping) return;
     await Promise.race([this.#detach(life.child)?.terminate(), this.#ceased]);
     if (!this.#stopping) this.#dead(life, death);
@@ -412,7 +412,7 @@ export class Supervisor {
     return thread;
   }
 
-  async #connect(lives: readonly Life[]): Promise<void> {
+  async #connect(lives: readonly Incarnation[]): Promise<void> {
     const fresh = new Set(lives.map(({ child }) => child));
     const bindings = this.#switchboard.connect(new Set(lives.map(({ child }) => child.spec.name)));
     await Promise.all(bindings.map((binding) => binding.catch((error: unknown) => this.#notBound(fresh, error))));
@@ -422,7 +422,7 @@ export class Supervisor {
   async #notBound(fresh: ReadonlySet<Child>, error: unknown): Promise<void> {
     if (!(error instanceof BindFailure)) throw error;
     const { culprit, cause } = error;
-    if (fresh.has(culprit.child)) throw new Casualty(culprit, failureOf(cause));
+    if (fresh.has(culprit.child)) throw new StartFailure(culprit, failureOf(cause));
     await this.#end(culprit, failureOf(cause));
   }
 
@@ -454,7 +454,7 @@ export class Supervisor {
     // A thread that was stopped deliberately has already been detached from the child.
     if (child.thread !== thread || this.#stopping) return;
     if (child.phase === 'starting') {
-      this.#interrupt(new Casualty({ child, thread }, death));
+      this.#interrupt(new StartFailure({ child, thread }, death));
       return;
     }
     this.#detach(child);
@@ -462,7 +462,7 @@ export class Supervisor {
   }
 
   /** Records a death and applies the restart policy: restart now, after a backoff, or not at all. */
-  #dead(life: Life, death: Death): void {
+  #dead(life: Incarnation, death: Death): void {
     const { child } = life;
     const { log } = this.#options;
     const decision = decide(child, death, this.#options.clock.monotonic_ms());
@@ -558,7 +558,7 @@ export class Supervisor {
       });
     } catch (error) {
       if (this.#stopping) return;
-      if (!(error instanceof Casualty)) throw error;
+      if (!(error instanceof StartFailure)) throw error;
       // The other members are down again. They restart with the failed actor, or without it if it has ended.
       this.#dead(error.life, error.death);
       const other = members.find(({ phase }) => phase === 'down');

@@ -2,39 +2,39 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { DeclaredPeers, PortBinding } from '../control.ts';
 import { hasCode } from '../errors.ts';
 import { BIND_DEADLINE_ms } from '../host.ts';
-import { areLinked, type Party, spokenBetween } from '../topology.ts';
+import { areLinked, type Party, protocolsBetween } from '../topology.ts';
 import type { Child } from './child.ts';
-import type { Life } from './life.ts';
+import type { Incarnation } from './life.ts';
 
 /** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
 const BIND_CALL_ms = BIND_DEADLINE_ms + 1_000;
 
 /** One side of a connection. */
-export interface End extends Party {
+export interface ConnectionEnd extends Party {
   /** Absent for the main thread. */
-  readonly life?: Life;
+  readonly life?: Incarnation;
   readonly incarnation: number;
   bind(binding: PortBinding): Promise<void>;
 }
 
 /** A connection failed because of this incarnation of an actor. */
 export class BindFailure extends Error {
-  readonly culprit: Life;
+  readonly culprit: Incarnation;
 
-  constructor(culprit: Life, cause: unknown) {
+  constructor(culprit: Incarnation, cause: unknown) {
     super('a connection could not be made', { cause });
     this.culprit = culprit;
   }
 }
 
 /** Creates a channel between every two actors that communicate, and a new one when either restarts. */
-export class Switchboard {
-  readonly #main: End;
+export class ConnectionManager {
+  readonly #main: ConnectionEnd;
   readonly #children: readonly Child[];
   /** How often each pair has been connected. This distinguishes a broken connection from one that was replaced. */
   readonly #connections = new Map<string, number>();
 
-  constructor(main: End, children: readonly Child[]) {
+  constructor(main: ConnectionEnd, children: readonly Child[]) {
     this.#main = main;
     this.#children = children;
   }
@@ -62,15 +62,15 @@ export class Switchboard {
     if (ends.length === 2) await this.#bindPair(ends[0]!, ends[1]!);
   }
 
-  #ends(): End[] {
+  #ends(): ConnectionEnd[] {
     return [this.#main, ...this.#children.flatMap(childEnd)];
   }
 
-  async #bindPair(a: End, b: End): Promise<void> {
+  async #bindPair(a: ConnectionEnd, b: ConnectionEnd): Promise<void> {
     this.#connections.set(pairName(a.name, b.name), this.generation(a.name, b.name) + 1);
     const { port1, port2 } = new MessageChannel();
-    const speaks = spokenBetween(a, b);
-    const bind = (own: End, other: End, port: MessagePort): Promise<void> =>
+    const speaks = protocolsBetween(a, b);
+    const bind = (own: ConnectionEnd, other: ConnectionEnd, port: MessagePort): Promise<void> =>
       own
         .bind({
           peer: other.name,
@@ -89,7 +89,7 @@ export class Switchboard {
   }
 }
 
-function childEnd(child: Child): End[] {
+function childEnd(child: Child): ConnectionEnd[] {
   const { spec, incarnation, declared, thread } = child;
   if (!thread) return [];
   const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_ms);

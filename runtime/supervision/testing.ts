@@ -1,12 +1,12 @@
 import { pino } from 'pino';
-import { BlackBox, blackBoxMemory } from '../black-box.ts';
+import { createRecorderMemory, FlightRecorder } from '../black-box.ts';
 import type { ChildSpec, GroupSpec } from '../child-spec.ts';
 import type { DeclaredActor, PortBinding } from '../control.ts';
 import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 import { Supervisor } from './supervisor.ts';
-import { type ActorThread, type Death, type ThreadFactory, type ThreadStart, whileItLives } from './thread.ts';
+import { type ActorThread, type Death, raceWithDeath, type ThreadFactory, type ThreadStart } from './thread.ts';
 
 /** What one life of an actor does when it is asked to; by default all goes well and at once. */
 export interface Script {
@@ -38,11 +38,11 @@ export interface Happening {
 /** A thread that exists in virtual time only. */
 class VirtualThread implements ActorThread {
   readonly died: Promise<Death>;
-  readonly box = blackBoxMemory();
+  readonly box = createRecorderMemory();
   readonly #start: ThreadStart;
   readonly #world: VirtualNode;
   readonly #script: Script;
-  readonly #writer: BlackBox;
+  readonly #writer: FlightRecorder;
   #die!: (death: Death) => void;
   #isAlive = true;
   #hangs = false;
@@ -52,7 +52,7 @@ class VirtualThread implements ActorThread {
     this.#start = start;
     this.#world = world;
     this.#script = script;
-    this.#writer = new BlackBox(this.box, start.names);
+    this.#writer = new FlightRecorder(this.box, start.names);
     this.died = new Promise((resolve) => {
       this.#die = resolve;
     });
@@ -136,7 +136,7 @@ class VirtualThread implements ActorThread {
           else resolve();
         });
       });
-    return whileItLives(call, { actor: name, what, timeout_ms, clock, died: this.died });
+    return raceWithDeath(call, { actor: name, what, timeout_ms, clock, died: this.died });
   }
 
   #end(verdict: CodedError | undefined, orderly: boolean): void {

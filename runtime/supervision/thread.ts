@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { type Remote, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
-import { blackBoxMemory } from '../black-box.ts';
+import { createRecorderMemory } from '../black-box.ts';
 import type { Fault } from '../child-spec.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import {
@@ -106,7 +106,7 @@ export type ThreadFactory = (start: ThreadStart, options: ThreadOptions) => Acto
 /** A worker thread with its control calls, each raced against death and a deadline. */
 export class WorkerThread implements ActorThread {
   readonly died: Promise<Death>;
-  readonly box = blackBoxMemory();
+  readonly box = createRecorderMemory();
   readonly #name: string;
   readonly #clock: Clock;
   readonly #worker: Worker;
@@ -224,7 +224,7 @@ export class WorkerThread implements ActorThread {
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeout_ms: number): Promise<T> {
     const limit = { actor: this.#name, what, timeout_ms, clock: this.#clock, died: this.died };
-    const outcome = await whileItLives(call, limit);
+    const outcome = await raceWithDeath(call, limit);
     if (!outcome.ok) throw fromErrorRecord(outcome.error);
     return outcome.value;
   }
@@ -244,7 +244,7 @@ interface CallLimit {
  * Races a comlink call against the thread's death and a deadline, because a call to a dead thread never settles.
  * @throws CONTROL_TIMEOUT, or the reason why the thread died
  */
-export async function whileItLives<T>(call: () => Promise<T>, limit: CallLimit): Promise<T> {
+export async function raceWithDeath<T>(call: () => Promise<T>, limit: CallLimit): Promise<T> {
   const { actor, what, timeout_ms, clock, died } = limit;
   let cancel = (): void => undefined;
   const late = new Promise<never>((_, reject) => {

@@ -1,4 +1,4 @@
-import type { BlackBoxReading } from '../black-box.ts';
+import type { RecorderReading } from '../black-box.ts';
 import type { ThreadLimits } from '../child-spec.ts';
 import { CodedError } from '../errors.ts';
 
@@ -26,7 +26,7 @@ export class Watchdog {
   }
 
   /** Returns the reason to terminate the thread, or null. @param now_ms monotonic time */
-  look({ beats, external_bytes }: BlackBoxReading, now_ms: number): CodedError | null {
+  look({ beats, external_bytes }: RecorderReading, now_ms: number): CodedError | null {
     const since_ms = Math.max(0, now_ms - this.#looked_ms);
     this.#looked_ms = now_ms;
     const isSilent = beats === this.#beats;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LoadDriver } from '../../cli/load/driver.ts';
-import { giveOrder, type NodeOrder } from '../../cli/localnet/control.ts';
+import { type NodeCommand, sendNodeCommand } from '../../cli/localnet/control.ts';
 import { localnetLayout } from '../../cli/localnet/files.ts';
-import { sumOf } from '../../cli/localnet/observe.ts';
+import { sumMetric } from '../../cli/localnet/observe.ts';
 import type { LocalnetReport } from '../../cli/localnet/report.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../config/home.ts';
@@ -67,12 +67,12 @@ after(async () => {
   rmSync(network.directory, { recursive: true, force: true });
 });
 
-function order(action: NodeOrder['action'], node: number): Promise<void> {
-  return giveOrder(localnetLayout(network.directory), { action, node });
+function order(action: NodeCommand['action'], node: number): Promise<void> {
+  return sendNodeCommand(localnetLayout(network.directory), { action, node });
 }
 
 async function metric(number: number, name: string): Promise<number> {
-  return sumOf(await (await fetch(`${network.node(number).metrics_url}/metrics`)).text(), name);
+  return sumMetric(await (await fetch(`${network.node(number).metrics_url}/metrics`)).text(), name);
 }
 
 interface Listed {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
-import { sumOf } from '../../cli/localnet/observe.ts';
+import { sumMetric } from '../../cli/localnet/observe.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadKey } from '../../config/keystore.ts';
 import { eventually } from '../support/eventually.ts';
@@ -84,8 +84,8 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
     });
     const text = await metrics(LATE);
     // Of one peer or of more: who is connected first may have served so few before the next one is there.
-    assert.ok(sumOf(text, 'potoroo_consensus_sync_blocks_fetched_total') >= BLOCKS);
-    assert.equal(sumOf(text, 'potoroo_consensus_bad_peers_total'), 0);
+    assert.ok(sumMetric(text, 'potoroo_consensus_sync_blocks_fetched_total') >= BLOCKS);
+    assert.equal(sumMetric(text, 'potoroo_consensus_bad_peers_total'), 0);
     assert.match(log(), /writing the genesis state/);
     assert.match(log(), /"to":"sync_mode".*behind the network: syncing/);
     assert.match(log(), /"to":"pacemaker".*synced with the network/);
@@ -118,7 +118,7 @@ describe('catching up', { timeout: LIMIT_ms }, () => {
       });
       await network.until('the liar is shut out', async () => {
         const texts = await Promise.all([1, 2, LATE].map(metrics));
-        return texts.some((text) => sumOf(text, 'potoroo_p2p_bans_total') > 0);
+        return texts.some((text) => sumMetric(text, 'potoroo_p2p_bans_total') > 0);
       });
       const text = await metrics(LATE);
       const outcomes = text.split('\n').filter((line) => line.includes('outcome="lie"'));

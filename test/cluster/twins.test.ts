@@ -11,8 +11,8 @@ import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import { judge } from '../killsweep/checker.ts';
-import { Stage } from '../killsweep/stage.ts';
+import { findContradictions } from '../killsweep/checker.ts';
+import { SweepNetwork } from '../killsweep/stage.ts';
 import { Follower } from '../killsweep/statements.ts';
 import { Victim } from '../killsweep/victim.ts';
 import { potoroo, until } from '../support/command.ts';
@@ -26,14 +26,14 @@ const LIMIT_ms = 120_000;
  */
 const EMPTY_BLOCK_INTERVAL_ms = 600_000;
 
-let stage: Stage;
+let stage: SweepNetwork;
 /** Two processes with one key, neither of which has a past that the other's votes are missing in. */
 let first: Victim;
 let twin: Victim;
 let clients: readonly NodeClient[];
 
 before(async () => {
-  stage = await Stage.open({
+  stage = await SweepNetwork.open({
     timeout_ms: TIMEOUT_ms,
     indispensable: true,
     emptyBlockInterval_ms: EMPTY_BLOCK_INTERVAL_ms,
@@ -129,7 +129,7 @@ test('twins with records of their own cannot be refused: what they sign burns th
       LIMIT_ms,
     );
     assert.ok(BigInt(punished.staked) < staked, 'a part of the stake is burned');
-    const { contradictions } = await judge(statements, genesis, victim.address);
+    const { contradictions } = await findContradictions(statements, genesis, victim.address);
     assert.ok(contradictions.length > 0);
     for (const { address } of contradictions) assert.equal(address, victim.address);
     // The others are a quorum: they go on without it.

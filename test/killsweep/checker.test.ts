@@ -23,7 +23,7 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing.ts';
 import { sign } from '../../wasm/ed25519.ts';
 import { sha256 } from '../../wasm/hash.ts';
-import { judge, Ledger } from './checker.ts';
+import { findContradictions, Ledger } from './checker.ts';
 import type { Line } from './record-line.ts';
 import { readMessage, signedBytes } from './statement.ts';
 
@@ -189,7 +189,7 @@ test("the observer's file is judged as a whole", async () => {
   const end: Line = { end: true, heard_by: 2, recorded: 3, dropped: 1 };
   const lines = [heard(message({})), heard(message({})), heard(message({ blockHash: block(2) })), end];
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-  const verdict = await judge(file, genesis, toHex(victim.address));
+  const verdict = await findContradictions(file, genesis, toHex(victim.address));
   assert.equal(verdict.messages, 3);
   assert.equal(verdict.missed, 1);
   assert.equal(verdict.victim_votes, 2);

@@ -109,7 +109,7 @@ export class Ledger {
 }
 
 /** Reads all of the observer's file. @param victim its address */
-export async function judge(file: string, genesisFile: string, victim: string): Promise<Verdict> {
+export async function findContradictions(file: string, genesisFile: string, victim: string): Promise<Verdict> {
   const ledger = new Ledger(genesisFile);
   let [messages, missed] = [0, 0];
   for await (const text of createInterface({ input: createReadStream(file) })) {

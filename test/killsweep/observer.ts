@@ -3,7 +3,7 @@
  * down every consensus message that reaches them. `observer.js <directory of the local network> <file of statements>`.
  * Tells its parent when they all run; ends when it is told to, or its parent is gone.
  */
-import { groups } from '../../actors/pocket/node.ts';
+import { supervisionGroups } from '../../actors/pocket/node.ts';
 import { localnetLayout, readStatus } from '../../cli/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../config/home.ts';
@@ -37,7 +37,7 @@ function createNode(home: string, logFile: string): Supervisor {
   const log = createLog('main', logOptions);
   const derived = { genesisFile: readGenesis(config.genesis_file), databaseUrl: config.database.url };
   return new Supervisor({
-    groups: groups({ config, home, version: 'observer', log }, derived).map((group) => ({
+    groups: supervisionGroups({ config, home, version: 'observer', log }, derived).map((group) => ({
       ...group,
       children: group.children.map(recording),
     })),

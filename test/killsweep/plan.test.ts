@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planOf } from './plan.ts';
+import { planKillPoints } from './plan.ts';
 
 const POINTS = 200;
-const plan = planOf(POINTS, 1);
+const plan = planKillPoints(POINTS, 1);
 const inside = (phase: string, target: string, call: string, moment: string) =>
   plan.filter(
     (one) => `${one.phase} ${one.target} ${one.call} ${one.moment}` === `${phase} ${target} ${call} ${moment}`,
   );
 
 test('a seed determines all points, and another seed gives others', () => {
-  assert.deepEqual(planOf(POINTS, 1), plan);
-  assert.notDeepEqual(planOf(POINTS, 2), plan);
+  assert.deepEqual(planKillPoints(POINTS, 1), plan);
+  assert.notDeepEqual(planKillPoints(POINTS, 2), plan);
   assert.deepEqual(
     plan.map(({ id }) => id),
     Array.from({ length: POINTS }, (_, index) => index + 1),
@@ -53,6 +53,6 @@ test('a torn journal is followed by a death in its repair', () => {
 });
 
 test('few points are spent on voting, not on the making of a record', () => {
-  assert.equal(planOf(6, 1)[0]!.phase, 'voting');
+  assert.equal(planKillPoints(6, 1)[0]!.phase, 'voting');
   assert.equal(plan[0]!.target, 'record.new');
 });

@@ -82,7 +82,7 @@ function place(
  * So many points, spread over all places and their ways by a seed. The making of the record comes first, and only if there
  * is room for the others; a torn journal is always followed by a death in its repair.
  */
-export function planOf(points: number, seed: number): Point[] {
+export function planKillPoints(points: number, seed: number): Point[] {
   const random = numbersFrom(seed);
   const next = { voting: cycle(VOTING, random), start: cycle(RETURN, random) };
   const laid: Omit<Point, 'id'>[] =

@@ -18,7 +18,7 @@ const RESEND_ms = 200;
 /** Blocks follow each other quickly: most of the time something is being signed. */
 const BLOCK_INTERVAL_ms = 50;
 
-export interface StageOptions {
+export interface SweepNetworkOptions {
   /**
    * Of a round: longer than the victim is away, so that it comes back into the view in which it died, where it could
    * contradict itself. With a shorter one the others would go on, and little would be proven.
@@ -34,7 +34,7 @@ export interface StageOptions {
 }
 
 /** A network of four validators on one PostgreSQL server, three of them in the observer's process. */
-export class Stage {
+export class SweepNetwork {
   readonly directory: string;
   readonly statements: string;
   readonly genesis: string;
@@ -62,7 +62,7 @@ export class Stage {
   }
 
   /** Resolves when the observer's validators run. */
-  static async open(options: StageOptions): Promise<Stage> {
+  static async open(options: SweepNetworkOptions): Promise<SweepNetwork> {
     const directory = mkdtempSync(join(tmpdir(), 'potoroo-killsweep-'));
     const database = await startEmbedded({ home: directory, log: createLog('sweep', { level: 'silent' }) });
     try {
@@ -73,7 +73,7 @@ export class Stage {
         relays: false,
       });
       for (const { number } of nodes) prepareHome(layout, number, nodes[0]!.address, options);
-      const stage = new Stage(directory, nodes, database);
+      const stage = new SweepNetwork(directory, nodes, database);
       await Promise.race([once(stage.#observer, 'message'), stage.#ended.then(() => stage.#failed())]);
       return stage;
     } catch (error) {
@@ -108,7 +108,7 @@ export class Stage {
   }
 }
 
-function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: StageOptions): void {
+function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: SweepNetworkOptions): void {
   const { timeout_ms, indispensable, emptyBlockInterval_ms = BLOCK_INTERVAL_ms } = options;
   const { genesis, config } = homeLayout(layout.home(number));
   edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { judge, kindOf, type Verdict } from './checker.ts';
-import { planOf } from './plan.ts';
+import { findContradictions, kindOf, type Verdict } from './checker.ts';
+import { planKillPoints } from './plan.ts';
 import type { Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.ts';
-import { Stage } from './stage.ts';
+import { SweepNetwork } from './stage.ts';
 import { Follower } from './statements.ts';
 import { Victim } from './victim.ts';
 
@@ -56,7 +56,7 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
   return onStage(TIMEOUT_ms, async (stage, victim, follower) => {
     const began_ms = performance.now();
     const run = new Run(victim, follower, progress, points);
-    for (const point of planOf(points, seed)) {
+    for (const point of planKillPoints(points, seed)) {
       if (stop?.aborted) break;
       await run.kill(point);
     }
@@ -64,7 +64,7 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
     await victim.stop();
     await stage.endObserver();
     const duration_s = Math.round((performance.now() - began_ms) / 1_000);
-    const observed = await judge(stage.statements, stage.genesis, stage.victim.address);
+    const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
     return { seed, points, ...run.figures(), starts: victim.starts, duration_s, observed };
   });
 }
@@ -102,11 +102,11 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
 }
 
 /** Whoever contradicted itself is punished by the others, and may not vote again: so that is looked for first. */
-async function verdictOnReturn(stage: Stage, follower: Follower): Promise<Verdict> {
+async function verdictOnReturn(stage: SweepNetwork, follower: Follower): Promise<Verdict> {
   const before = follower.height;
   for (const end = performance.now() + LIMIT_ms; ; await sleep(JUDGE_ms)) {
     const voted = await follower.votesAfter(before, 0);
-    const observed = await judge(stage.statements, stage.genesis, stage.victim.address);
+    const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
     if (voted || observed.contradictions.length > 0) return observed;
     if (performance.now() > end) throw new Error('the victim neither votes nor contradicts itself');
   }
@@ -114,9 +114,9 @@ async function verdictOnReturn(stage: Stage, follower: Follower): Promise<Verdic
 
 async function onStage<T>(
   timeout_ms: number,
-  play: (stage: Stage, victim: Victim, follower: Follower) => Promise<T>,
+  play: (stage: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const stage = await Stage.open({ timeout_ms, indispensable: true });
+  const stage = await SweepNetwork.open({ timeout_ms, indispensable: true });
   const { home, log, address } = stage.victim;
   const victim = new Victim(home, log, join(stage.directory, 'control'));
   const follower = new Follower(stage.statements, address);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { choosePortsBeside } from '../../cli/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../config/home.ts';
 import { potoroo } from '../support/command.ts';
@@ -86,7 +86,7 @@ describe('relays on a real chain', () => {
   it('are served by a servicer and a gateway that are set up as the manual says', async (t) => {
     const { rpc_url } = network.node(1);
     const accounts = join(network.directory, 'accounts');
-    const [servicerPort, gatewayPort] = await choosePortsBeside([], 2);
+    const [servicerPort, gatewayPort] = await chooseAdditionalPorts([], 2);
     const shells = ['serve.md', 'gateway.md'].map((page, i) => {
       const script = readRecipe(page)
         .replaceAll(/\b8900\b/g, `${servicerPort}`)

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../runtime/random.ts';
 import { order } from '../support/command.ts';
 import type { Failure } from './requests.ts';
-import { type Scene, SESSION } from './scene.ts';
+import { type Deployment, SESSION } from './scene.ts';
 
 const KINDS = ['backend', 'servicer', 'gateway', 'node', 'stall'] as const;
 type Kind = (typeof KINDS)[number];
@@ -20,8 +20,8 @@ const LONGEST_REST_ms = 2_000;
 const STALL_ms = 6_000;
 
 /** Kills each part by turns, at moments that the seed decides, and starts it again; the backend is also held up for a while. */
-export async function strike(
-  scene: Scene,
+export async function injectFault(
+  scene: Deployment,
   { seed, blows, say }: { seed: number; blows: number; say: (text: string) => void },
 ): Promise<Outage[]> {
   const random = seededRandom(BigInt(seed));
@@ -40,12 +40,12 @@ export async function strike(
 }
 
 /** Then what is under way is answered when others make their claims. */
-async function sessionEnds({ network }: Scene): Promise<void> {
+async function sessionEnds({ network }: Deployment): Promise<void> {
   const isEnding = async () => (await network.height(1)) % SESSION === SESSION - 2;
   await network.until('the end of a session', isEnding);
 }
 
-async function killAndStart(scene: Scene, kind: Kind, random: Random): Promise<void> {
+async function killAndStart(scene: Deployment, kind: Kind, random: Random): Promise<void> {
   const { servicers, backend, gateway, network } = scene;
   const rest_ms = random.fraction() * LONGEST_REST_ms;
   if (kind === 'node') {

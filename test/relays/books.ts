@@ -20,7 +20,7 @@ const claimsSchema = z.object({ claims: z.array(z.object({ session_height: z.int
 const accountSchema = z.object({ coins: z.array(z.object({ amount: z.string() })) });
 
 /** What one servicer has recorded, claimed and got, seen from outside. */
-export class Books {
+export class Accounting {
   readonly #servicer: ServicerHome;
   readonly #node: NodeClient;
   readonly #kept: string;
@@ -76,7 +76,7 @@ export class Books {
       if (state !== 'paid' || reason !== '') faults.push(`session ${session_height}: ${state}, ${reason}`);
     }
     if (settled.relays !== relays) faults.push(`${relays} relays are in the logs, ${settled.relays} in the earnings`);
-    const { coins } = await this.#node.ask('/v1/query/account', { address: output }, accountSchema);
+    const { coins } = await this.#node.requestJson('/v1/query/account', { address: output }, accountSchema);
     const paid = coins[0]?.amount ?? '0';
     if (paid !== settled.paid) faults.push(`${paid} uPOKT were paid, ${settled.paid} are in the earnings`);
     return { faults: faults.map((fault) => `${home}: ${fault}`), earnings };
@@ -91,7 +91,9 @@ export class Books {
     }
     const question = { servicer: this.#servicer.address, page: 1, per_page: 1_000 };
     // The node may be the one that was killed.
-    const { claims } = await this.#node.ask('/v1/query/claims', question, claimsSchema).catch(() => ({ claims: [] }));
+    const { claims } = await this.#node
+      .requestJson('/v1/query/claims', question, claimsSchema)
+      .catch(() => ({ claims: [] }));
     for (const { session_height, root } of claims) this.#claims.set(String(session_height), root);
   }
 }

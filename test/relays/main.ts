@@ -11,10 +11,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { until } from '../support/command.ts';
-import { isExplained, strike } from './blows.ts';
-import { Books } from './books.ts';
+import { injectFault, isExplained } from './blows.ts';
+import { Accounting } from './books.ts';
 import { Requests } from './requests.ts';
-import { CLIENTS, installClients, MNEMONIC, type Scene, SESSION, setScene } from './scene.ts';
+import { CLIENTS, createDeployment, type Deployment, installClients, MNEMONIC, SESSION } from './scene.ts';
 
 const ASKERS = 16;
 /** A hundred blocks, on a machine that is busy with all this. */
@@ -41,7 +41,7 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Has the clients work while sessions change. Resolves with those that failed. */
-async function changeSessions({ network, url }: Scene, sessions: number): Promise<string[]> {
+async function changeSessions({ network, url }: Deployment, sessions: number): Promise<string[]> {
   const running = Object.entries(PROGRAMS).map(([name, [program, ...parameters]], index) => {
     const to = `0x${String(index + 1).repeat(40)}`;
     const child = spawn(program!, [...parameters, url, MNEMONIC, to], {
@@ -77,7 +77,7 @@ async function resultOf(child: ChildProcess): Promise<{ code: number | null; rou
   return { code, rounds: rounds.trim() };
 }
 
-async function settle(books: readonly Books[], answered: ReadonlySet<string>): Promise<string[]> {
+async function settle(books: readonly Accounting[], answered: ReadonlySet<string>): Promise<string[]> {
   await until('all is settled', () => books.every(({ areClosed }) => areClosed), SETTLEMENT_ms);
   const claimed = new Set<string>();
   const all: string[] = [];
@@ -99,11 +99,11 @@ function counted(texts: readonly string[]): Map<string, number> {
 }
 
 async function trial(directory: string): Promise<string[]> {
-  const scene = await setScene(directory, Number(flags.validators));
-  let books: Books[] = [];
+  const scene = await createDeployment(directory, Number(flags.validators));
+  let books: Accounting[] = [];
   let requests: Requests | undefined;
   try {
-    books = scene.homes.map((home) => new Books(home, scene.network.node(1).rpc_url));
+    books = scene.homes.map((home) => new Accounting(home, scene.network.node(1).rpc_url));
     // A stake counts from the next session on.
     const isServed = async () => (await fetch(scene.url, { method: 'POST', body: '[]' })).status < 500;
     await until('the first session', isServed, SESSION_ms);
@@ -112,7 +112,7 @@ async function trial(directory: string): Promise<string[]> {
     const { failures, answered } = requests;
     say(`${answered.size} requests answered, ${failures.length} not`);
     faults.push(...failures.splice(0).map(({ what }) => `while sessions changed: ${what}`));
-    const outages = await strike(scene, { seed: Number(flags.seed), blows: Number(flags.blows), say });
+    const outages = await injectFault(scene, { seed: Number(flags.seed), blows: Number(flags.blows), say });
     await requests.stop();
     say(`${answered.size} requests answered, ${failures.length} not`);
     for (const [what, times] of counted(failures.map((one) => one.what))) say(`  ${times} times ${what}`);

@@ -8,7 +8,7 @@ import { until } from '../support/command.ts';
 const START_ms = 120_000;
 
 /** A program that is killed at any moment, and started again. */
-export class Part {
+export class ManagedProcess {
   readonly #command: readonly string[];
   readonly #log: string;
   readonly #url: string;

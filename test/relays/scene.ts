@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { choosePortsBeside } from '../../cli/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
 import { homeLayout } from '../../config/home.ts';
 import { createKey, type KeyInfo } from '../../config/keystore.ts';
 import { BIN, order } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { Part } from './part.ts';
+import { ManagedProcess } from './part.ts';
 
 export const SERVICE = '0021';
 /** Development accounts of every Ethereum node that has some. */
@@ -40,25 +40,25 @@ export interface ServicerHome {
 }
 
 /** What the pages under docs/relays describe, each part a process of its own. */
-export interface Scene {
+export interface Deployment {
   readonly network: LocalNetwork;
-  readonly backend: Part;
-  readonly servicers: readonly Part[];
+  readonly backend: ManagedProcess;
+  readonly servicers: readonly ManagedProcess[];
   readonly homes: readonly ServicerHome[];
-  readonly gateway: Part;
+  readonly gateway: ManagedProcess;
   /** Of the service, for clients. */
   readonly url: string;
   end(): Promise<void>;
 }
 
-export async function setScene(directory: string, validators: number): Promise<Scene> {
+export async function createDeployment(directory: string, validators: number): Promise<Deployment> {
   const genesis = join(directory, 'genesis.json');
   writeFileSync(genesis, JSON.stringify(GENESIS));
   const network = new LocalNetwork(
     join(directory, 'net'),
     ...['--validators', String(validators), '--genesis', genesis],
   );
-  const parts: Part[] = [];
+  const parts: ManagedProcess[] = [];
   const end = async (): Promise<void> => {
     await Promise.all(parts.map((part) => part.end('SIGTERM')));
     await network.end();
@@ -66,14 +66,17 @@ export async function setScene(directory: string, validators: number): Promise<S
   try {
     await network.allRunning();
     await network.reaches(1);
-    const [ethereum, entry, ...relayed] = await choosePortsBeside(
+    const [ethereum, entry, ...relayed] = await chooseAdditionalPorts(
       network.nodes.map(({ ports }) => ports),
       SERVICERS + 2,
     );
     const backendUrl = `http://127.0.0.1:${ethereum}`;
-    const backend = new Part([anvil(), '--port', String(ethereum), '--block-time', '1', '--mnemonic', MNEMONIC], {
-      ...{ log: join(directory, 'anvil.log'), url: backendUrl },
-    });
+    const backend = new ManagedProcess(
+      [anvil(), '--port', String(ethereum), '--block-time', '1', '--mnemonic', MNEMONIC],
+      {
+        ...{ log: join(directory, 'anvil.log'), url: backendUrl },
+      },
+    );
     const staking = stakingIn(network);
     const homes = await Promise.all(
       relayed.map(async (port, index) => {
@@ -83,8 +86,8 @@ export async function setScene(directory: string, validators: number): Promise<S
     );
     const gatewayHome = join(directory, 'gateway');
     await staking.application(gatewayHome, entry!);
-    const partOf = (name: 'servicer' | 'gateway', home: string, port: number): Part =>
-      new Part([process.execPath, BIN, name, 'start', '--home', home], {
+    const partOf = (name: 'servicer' | 'gateway', home: string, port: number): ManagedProcess =>
+      new ManagedProcess([process.execPath, BIN, name, 'start', '--home', home], {
         ...{ log: `${home}.log`, url: `http://127.0.0.1:${port}/v1/health` },
       });
     const servicers = homes.map(({ home }, index) => partOf('servicer', home, relayed[index]!));

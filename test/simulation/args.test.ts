@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandOf, help, parseOrder, scenarioOf, UsageError } from './args.ts';
+import { commandOf, help, parseSimulationArgs, scenarioOf, UsageError } from './args.ts';
 import { RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULTS } from './faults.ts';
 import { type FailedRun, failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 
 function order(...args: string[]) {
-  const parsed = parseOrder(args);
+  const parsed = parseSimulationArgs(args);
   assert.ok(parsed);
   return parsed;
 }
@@ -35,10 +35,10 @@ test('what is wrong is refused, and named', () => {
     ['--no-such-option'],
     ['stray'],
   ];
-  for (const args of wrong) assert.throws(() => parseOrder(args), UsageError, args.join(' '));
-  assert.throws(() => parseOrder(['--faults', 'rain']), /"rain"/);
-  assert.throws(() => parseOrder(['--seed', 'x']), /^Error: --seed takes/);
-  assert.throws(() => parseOrder(['--seed', '1', '--seed', '2']), /give --seed once/);
+  for (const args of wrong) assert.throws(() => parseSimulationArgs(args), UsageError, args.join(' '));
+  assert.throws(() => parseSimulationArgs(['--faults', 'rain']), /"rain"/);
+  assert.throws(() => parseSimulationArgs(['--seed', 'x']), /^Error: --seed takes/);
+  assert.throws(() => parseSimulationArgs(['--seed', '1', '--seed', '2']), /give --seed once/);
 });
 
 test('help names every fault and every rule set', () => {
@@ -55,6 +55,6 @@ test('a failure is cut down to a shorter run of the same violation, and its comm
   assert.equal(shortest.violation.invariant, failed.violation.invariant);
   assert.ok(shortest.scenario.faults.length <= failed.scenario.faults.length);
   assert.deepEqual(shortest.scenario.faults, ['forge'], 'the forging validator is all it takes');
-  const again = parseOrder(commandOf(shortest.scenario).split(' ').slice(4))!;
+  const again = parseSimulationArgs(commandOf(shortest.scenario).split(' ').slice(4))!;
   assert.equal(failure(scenarioOf(again, again.seeds[0]))?.message, shortest.message);
 });

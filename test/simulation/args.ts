@@ -5,7 +5,7 @@ import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
 
 /** What `npm run sim` was asked for. */
-export interface Order {
+export interface SimulationArgs {
   /** First and last. */
   readonly seeds: readonly [number, number];
   /** Validators: the least and the most. */
@@ -33,7 +33,7 @@ const REAL_EVERY = 100;
 const REAL_FAULTS_MS = 2_000;
 
 /** @returns null if help was asked for. @throws UsageError */
-export function parseOrder(args: readonly string[]): Order | null {
+export function parseSimulationArgs(args: readonly string[]): SimulationArgs | null {
   const values = read(args);
   if (values.help) return null;
   if (values.seed !== undefined && values.seeds !== undefined) throw new UsageError('give --seed or --seeds, not both');
@@ -116,7 +116,7 @@ function rulesNamed(name: string): BrokenRulesName {
 }
 
 /** What a seed means under an order. */
-export function scenarioOf(order: Order, seed: number): Scenario {
+export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
   const { nodes, faults, rules } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
   const faults_ms = order.faults_ms ?? (real ? REAL_FAULTS_MS : undefined);

@@ -1,4 +1,4 @@
-import { type Order, scenarioOf } from './args.ts';
+import { type SimulationArgs, scenarioOf } from './args.ts';
 import { addCounts, type FaultCounts } from './faults.ts';
 import type { Invariant } from './judge.ts';
 import { FailedRun, simulate } from './scenario.ts';
@@ -32,7 +32,7 @@ export function addTally(to: Tally, one: Tally) {
 }
 
 /** Runs one seed of an order. */
-export function runSeed(order: Order, seed: number): Tally {
+export function runSeed(order: SimulationArgs, seed: number): Tally {
   const tally = emptyTally();
   tally.seeds = 1;
   try {

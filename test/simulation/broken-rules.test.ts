@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseOrder, scenarioOf } from './args.ts';
+import { parseSimulationArgs, scenarioOf } from './args.ts';
 import { type BrokenRulesName, RULES } from './broken-rules.ts';
 import { failure } from './scenario.ts';
 
@@ -19,7 +19,7 @@ const SEEDS = 500;
 
 for (const name of RULES) {
   test(`a broken rule is caught: ${name}`, () => {
-    const order = parseOrder(['--rules', name])!;
+    const order = parseSimulationArgs(['--rules', name])!;
     for (let seed = FIRST[name]; seed < FIRST[name] + SEEDS; seed++) {
       const failed = failure(scenarioOf(order, seed));
       if (failed) return assert.notEqual(failed.violation.invariant, 'liveness');

@@ -11,7 +11,7 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
-import type { Certified, Rules } from '../../actors/pocket/consensus/core/rules.ts';
+import type { Rules, VerifiedQc } from '../../actors/pocket/consensus/core/rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash.ts';
 import type { Fault } from './faults.ts';
@@ -73,7 +73,7 @@ export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
   },
 };
 
-function unlocksBackwards(locked: Certified | null, blockHash: Uint8Array, justify: Certified | null): boolean {
+function unlocksBackwards(locked: VerifiedQc | null, blockHash: Uint8Array, justify: VerifiedQc | null): boolean {
   if (locked === null || equalBytes(locked.qc.blockHash, blockHash)) return true;
   return justify !== null && justify.qc.round < locked.qc.round && equalBytes(justify.qc.blockHash, blockHash);
 }

@@ -9,7 +9,7 @@ import {
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Effect, Fact } from '../../actors/pocket/consensus/core/effect.ts';
+import type { CoreEvent, Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys, rulesWith } from './keys.ts';
 import type { SimulatedNode } from './node.ts';
@@ -58,8 +58,8 @@ function proposes(effect: Effect, step: number): boolean {
 }
 
 /** Facts of one kind that a node reported. */
-function facts<F extends Fact['fact']>(node: SimulatedNode, fact: F): Extract<Fact, { fact: F }>[] {
-  return node.facts.filter((one): one is Extract<Fact, { fact: F }> => one.fact === fact);
+function facts<F extends CoreEvent['fact']>(node: SimulatedNode, fact: F): Extract<CoreEvent, { fact: F }>[] {
+  return node.facts.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === fact);
 }
 
 test('seven validators on a line go on, though three who seem to be connected with everybody are silent', () => {

@@ -1,7 +1,7 @@
 import { type Random, seededRandom } from '../../runtime/random.ts';
 
 /** Dice over a source of randomness. */
-export class Chance {
+export class RandomSource {
   readonly #random: Random;
 
   constructor(random: Random) {
@@ -12,10 +12,10 @@ export class Chance {
    * A stream of its own for each purpose of a seed: what one fault draws does not change what another one does, so
    * that a run without the one still has the other at the same moments.
    */
-  static of(seed: number, purpose: string): Chance {
+  static of(seed: number, purpose: string): RandomSource {
     let mixed = BigInt(seed) << 32n;
     for (const letter of purpose) mixed = (mixed * 31n + BigInt(letter.charCodeAt(0))) & ((1n << 64n) - 1n);
-    return new Chance(seededRandom(mixed));
+    return new RandomSource(seededRandom(mixed));
   }
 
   /** True with that probability; certain outcomes draw nothing. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { Order } from './args.ts';
+import type { SimulationArgs } from './args.ts';
 import { addTally, type Failure, runSeed, type Tally } from './batch.ts';
 
 /** Seeds that a thread takes at a time: few enough that all threads end together. */
@@ -10,7 +10,7 @@ const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /** What a thread is told: the seeds to run. */
 export interface Batch {
-  readonly order: Order;
+  readonly order: SimulationArgs;
   readonly seeds: readonly number[];
 }
 
@@ -19,7 +19,7 @@ export interface Batch {
  * @param total is added to as seeds are done: what they came to so far
  * @param ends says of a failure that seeds after it need not run; those before it do
  */
-export async function runAll(order: Order, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
+export async function runAll(order: SimulationArgs, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
   const [first, last] = order.seeds;
   let next = first;
   let end = last;
@@ -46,7 +46,7 @@ export async function runAll(order: Order, total: Tally, ends: (failure: Failure
 }
 
 /** One thread takes batches until there are no more. */
-function work(order: Order, take: () => number[], add: (tally: Tally) => void): Promise<void> {
+function work(order: SimulationArgs, take: () => number[], add: (tally: Tally) => void): Promise<void> {
   const worker = new Worker(new URL(`./job${EXTENSION}`, import.meta.url));
   return new Promise<void>((resolve, reject) => {
     const give = () => {

@@ -16,10 +16,10 @@ import { after, test } from 'node:test';
 import { pino } from 'pino';
 import { type Counter, type Gauge, Registry } from 'prom-client';
 import { UNSIGNED_STATE } from '../../actors/host/signer/core/rules.ts';
-import type { Taken } from '../../actors/pocket/consensus/core/recovery.ts';
+import type { JournaledInput } from '../../actors/pocket/consensus/core/recovery.ts';
 import type { State } from '../../actors/pocket/consensus/core/state.ts';
 import { step } from '../../actors/pocket/consensus/core/step.ts';
-import { encodeTaken, scan } from '../../actors/pocket/consensus/io/journal-format.ts';
+import { encodeInput, scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { Journal } from '../../actors/pocket/consensus/journal.ts';
 import { consensusMetrics } from '../../actors/pocket/consensus/metrics.ts';
 import { seededRandom } from '../../runtime/random.ts';
@@ -200,8 +200,12 @@ test('an input that ends the core ends it once: the journal that has it is not r
   const { world, nodes, first } = running();
   const sequence = lengthOf(first.path);
   const number = first.node.state!.nextNumber;
-  const poison = { now_ms: world.now_ms, number, input: { kind: 'message', message: null } } as unknown as Taken;
-  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeTaken(sequence, poison))), 'diverged');
+  const poison = {
+    now_ms: world.now_ms,
+    number,
+    input: { kind: 'message', message: null },
+  } as unknown as JournaledInput;
+  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeInput(sequence, poison))), 'diverged');
   reach(world, nodes, 2);
 });
 
@@ -224,11 +228,11 @@ test('a replay that takes another course than the recorded one is given up', asy
   const { nextNumber } = first.node.state!;
   const other = { now_ms: world.now_ms, number: nextNumber + 1, input: { kind: 'rebound' } } as const;
   const sequence = lengthOf(first.path);
-  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeTaken(sequence, other))), 'diverged');
+  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeInput(sequence, other))), 'diverged');
 });
 
 function lengthOf(path: string): number {
-  return scan(readFileSync(path)).payloads.length;
+  return scanRecords(readFileSync(path)).payloads.length;
 }
 
 test('a state is brought back three times at one height and not for ever', async () => {
@@ -258,7 +262,10 @@ test('a file that is no journal is refused, and stays as it is', () => {
     Journal.open({ path, maxBytes: 1 << 20, circumstances: '', metrics, log: pino({ level: 'silent' }) });
   for (const text of ['{"genesis_time":"2026-01-31T12:00:00.000Z"}', 'POTCJR{', '{']) {
     writeFileSync(path, text);
-    assert.throws(open, { code: 'CONSENSUS_JOURNAL_FOREIGN', message: /consensus\.journal_file points to .*genesis\.json/ });
+    assert.throws(open, {
+      code: 'CONSENSUS_JOURNAL_FOREIGN',
+      message: /consensus\.journal_file points to .*genesis\.json/,
+    });
     assert.equal(readFileSync(path, 'utf8'), text);
   }
   for (const own of ['', 'P', 'POTCJRN', 'POTCJRN\x01\0\0', '\0'.repeat(100)]) {

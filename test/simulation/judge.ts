@@ -61,7 +61,7 @@ interface Lock {
  * Watches all that is signed and committed. It shares no code with the rules that it checks: certificates are read
  * field by field, and a signature is genuine if it is in the list of all that were ever made.
  */
-export class Judge {
+export class InvariantChecker {
   /** Who decides a height, as the first honest node to commit the one before computed it; the index is height - 1. */
   readonly #sets: ValidatorSet[];
   /** Signatures ever made on votes: by place and block, of each validator. */

@@ -1,4 +1,4 @@
-import type { Chance } from './chance.ts';
+import type { RandomSource } from './chance.ts';
 
 /** Two nodes that are connected. */
 export type Link<N> = readonly [N, N];
@@ -7,7 +7,7 @@ export type Link<N> = readonly [N, N];
  * Draws who is connected with whom. The core is a connected graph by itself; everyone else is connected with one of it. Some can
  * only dial, so that there is no line between two of them but those that the graph needs.
  */
-export function drawLinks<N>(chance: Chance, core: readonly N[], others: readonly N[]): Link<N>[] {
+export function drawLinks<N>(chance: RandomSource, core: readonly N[], others: readonly N[]): Link<N>[] {
   const links: Link<N>[] = [];
   const joined = chance.sample(core, core.length);
   joined.forEach((node, at) => {

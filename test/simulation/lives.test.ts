@@ -22,7 +22,7 @@ import {
 import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { scan } from '../../actors/pocket/consensus/io/journal-format.ts';
+import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { sign } from '../../wasm/ed25519.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { HostedValidator } from './hosted.ts';
@@ -205,7 +205,7 @@ test('a journal that is torn anywhere in its last record costs that record, and 
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT]) await validator.hear(proposal(0, step, mine));
   await validator.host.kill('consensus');
   const whole = readFileSync(validator.journal);
-  const last = scan(whole.subarray(0, -1)).whole;
+  const last = scanRecords(whole.subarray(0, -1)).whole;
   for (let length = last; length < whole.length; length++) {
     writeFileSync(validator.journal, whole.subarray(0, length));
     await validator.host.restart('consensus');

@@ -1,11 +1,11 @@
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type Way, waysTo } from '../../actors/pocket/p2p/core/ways.ts';
+import { type Forwarder, selectForwarders } from '../../actors/pocket/p2p/core/ways.ts';
 import type { Link } from './links.ts';
 import type { Network } from './network.ts';
 import type { SimulatedNode } from './node.ts';
 
 /** A node as its neighbours know it. */
-interface Neighbour extends Way {
+interface Neighbour extends Forwarder {
   readonly node: SimulatedNode;
 }
 
@@ -50,7 +50,7 @@ export class Mesh {
 
   /** Whom a node tells what it has to say to an address that it is not connected with. */
   waysTo(from: SimulatedNode, address: Uint8Array): SimulatedNode[] {
-    return waysTo(this.#neighbours.get(from) ?? [], toHex(address), false).map(({ node }) => node);
+    return selectForwarders(this.#neighbours.get(from) ?? [], toHex(address), false).map(({ node }) => node);
   }
 
   /** Who wants the words of an author from this node; not who brought them. */

@@ -1,6 +1,6 @@
 import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
 import {
-  exceedsFaults,
+  isAboveFaultThreshold,
   powerOf,
   type Validator,
   type ValidatorSet,
@@ -8,13 +8,13 @@ import {
 } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Coalition } from './byzantine/coalition.ts';
-import { Chance } from './chance.ts';
+import { RandomSource } from './chance.ts';
 import type { Fault, FaultCounts } from './faults.ts';
 import { joins, leaves } from './ledger.ts';
 import { drawLinks } from './links.ts';
-import type { Crash, Letter, SimulatedNode } from './node.ts';
+import type { Crash, SimulatedMessage, SimulatedNode } from './node.ts';
 import { CALM } from './settings.ts';
-import { Siege } from './siege.ts';
+import { LockAttack } from './siege.ts';
 import type { World } from './world.ts';
 
 /** Before the first of them, the network has a moment to start. */
@@ -23,7 +23,7 @@ const FIRST_MS = 500;
 const FLIGHT_MS = 30;
 
 /** The faults that come from outside of the nodes, at their times: each kind has dice of its own. */
-export class Misfortune {
+export class FaultInjector {
   readonly world: World;
   readonly #seed: number;
   readonly #faults: ReadonlySet<Fault>;
@@ -31,20 +31,20 @@ export class Misfortune {
   /** How likely a kind of fault is part of this run: some runs have few kinds, and blocks; others have all at once. */
   readonly #density: number;
   readonly #counts: FaultCounts = {};
-  readonly #siege: Siege | null;
+  readonly #siege: LockAttack | null;
   #over = false;
   /** What befalls the next leader that says this step: few hear it. */
-  #ambush: { readonly step: number; readonly chance: Chance; strike(leader: SimulatedNode): void } | null = null;
+  #ambush: { readonly step: number; readonly chance: RandomSource; strike(leader: SimulatedNode): void } | null = null;
 
   constructor(world: World, seed: number, faults: ReadonlySet<Fault>, duration_ms: number, coalition: Coalition) {
     this.world = world;
     this.#seed = seed;
     this.#faults = faults;
     this.#end_ms = duration_ms;
-    this.#density = Chance.of(seed, 'density').pick([0.2, 0.35, 0.5, 0.9]);
-    const chance = Chance.of(seed, 'siege');
+    this.#density = RandomSource.of(seed, 'density').pick([0.2, 0.35, 0.5, 0.9]);
+    const chance = RandomSource.of(seed, 'siege');
     const besieged = faults.has('siege') && coalition.members.length > 0 && chance.happens(0.6);
-    this.#siege = besieged ? new Siege(world, chance, coalition) : null;
+    this.#siege = besieged ? new LockAttack(world, chance, coalition) : null;
     this.#weather();
     this.#partitions();
     this.#links();
@@ -83,7 +83,7 @@ export class Misfortune {
   #weather() {
     const { weather } = this.world.network;
     const severity = (fault: Fault, most: number) => {
-      const chance = Chance.of(this.#seed, fault);
+      const chance = RandomSource.of(this.#seed, fault);
       return this.#faults.has(fault) && chance.happens(this.#density) ? (chance.between(1, 101) / 100) * most : 0;
     };
     weather.loss = severity('loss', 0.25);
@@ -135,11 +135,11 @@ export class Misfortune {
   }
 
   /** The worst moment for a leader to fall silent is when it has told a certificate to some only. */
-  #lieInWait(chance: Chance, strike: (leader: SimulatedNode) => void) {
+  #lieInWait(chance: RandomSource, strike: (leader: SimulatedNode) => void) {
     this.#ambush = { step: chance.between(STEP_PREPARE, STEP_DECIDE + 1), chance, strike };
   }
 
-  #overhear(leader: SimulatedNode, letters: readonly Letter[]): readonly Letter[] {
+  #overhear(leader: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const ambush = this.#ambush;
     const [first, second] = letters;
     // A broadcast; what is repeated goes to one at a time.
@@ -162,7 +162,7 @@ export class Misfortune {
   }
 
   #machines() {
-    const ends = (chance: Chance, how: Crash) => {
+    const ends = (chance: RandomSource, how: Crash) => {
       const end = (node: SimulatedNode) => {
         node.crash(how);
         this.world.after(chance.between(10, chance.happens(0.5) ? 200 : 2_000), () => node.start());
@@ -192,7 +192,7 @@ export class Misfortune {
 
   /** Not a fault: transactions shorten the wait for a block. */
   #mempool() {
-    const chance = Chance.of(this.#seed, 'mempool');
+    const chance = RandomSource.of(this.#seed, 'mempool');
     for (let at_ms = FIRST_MS; at_ms < this.#end_ms; at_ms += chance.between(300, 2_000)) {
       const transactions = chance.between(0, 2);
       this.world.after(at_ms, () => {
@@ -202,15 +202,15 @@ export class Misfortune {
   }
 
   /** Lets a fault happen at times drawn from its own dice. */
-  #often(fault: Fault, [least_ms, most_ms]: readonly [number, number], happen: (chance: Chance) => void) {
-    const chance = Chance.of(this.#seed, fault);
+  #often(fault: Fault, [least_ms, most_ms]: readonly [number, number], happen: (chance: RandomSource) => void) {
+    const chance = RandomSource.of(this.#seed, fault);
     if (!this.#faults.has(fault) || !chance.happens(this.#density)) return;
     for (
       let at_ms = FIRST_MS + chance.between(0, most_ms);
       at_ms < this.#end_ms;
       at_ms += chance.between(least_ms, most_ms)
     ) {
-      const at = Chance.of(this.#seed, `${fault} ${at_ms}`);
+      const at = RandomSource.of(this.#seed, `${fault} ${at_ms}`);
       this.world.after(at_ms, () => {
         this.world.trace.note(this.world.now_ms, '--', fault);
         happen(at);
@@ -225,7 +225,7 @@ export class Misfortune {
 
 /** Transactions of which any may happen in any order. */
 function mayFail(set: ValidatorSet, faulty: readonly { readonly address: Uint8Array }[]): boolean {
-  return exceedsFaults(set, powerOf(set, faulty));
+  return isAboveFaultThreshold(set, powerOf(set, faulty));
 }
 
 function harmlessChanges(world: World): Uint8Array[] {

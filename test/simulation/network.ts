@@ -1,6 +1,6 @@
 import type { ConsensusMessage } from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { Chance } from './chance.ts';
-import { CALM, type Weather } from './settings.ts';
+import type { RandomSource } from './chance.ts';
+import { CALM, type NetworkConditions } from './settings.ts';
 import type { Timeline } from './timeline.ts';
 
 /** What stands between two nodes: their indices in the world. */
@@ -13,20 +13,20 @@ const NODES_MAX = 1_024;
 
 /** Ways between nodes: each delivers in the order of sending, unless the weather says otherwise, and may be cut. */
 export class Network {
-  weather: Weather = { ...CALM };
+  weather: NetworkConditions = { ...CALM };
   /** What happened to messages so far. */
   readonly counts = { lost: 0, delayed: 0, duplicated: 0, reordered: 0, cut: 0 };
   /** Whether a message gets onto the way at all. */
   filter: (from: End, to: End, message: ConsensusMessage) => boolean = () => true;
   readonly #timeline: Timeline;
-  readonly #chance: Chance;
+  readonly #chance: RandomSource;
   /** When the last message of a way arrives. */
   readonly #busy_ms = new Map<number, number>();
   readonly #cut = new Set<number>();
   /** Who is connected with whom, both ways; null: everyone with everyone. */
   #links: ReadonlySet<number> | null = null;
 
-  constructor(timeline: Timeline, chance: Chance) {
+  constructor(timeline: Timeline, chance: RandomSource) {
     this.#timeline = timeline;
     this.#chance = chance;
   }

@@ -12,16 +12,16 @@ import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validator
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Evidence } from '../../actors/pocket/chain/transactions/evidence.ts';
 import { votersAt } from '../../actors/pocket/consensus/core/certificates.ts';
-import type { Ask, Effect, Fact, Fetch } from '../../actors/pocket/consensus/core/effect.ts';
+import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../actors/pocket/consensus/core/effect.ts';
 import { isStale } from '../../actors/pocket/consensus/core/inbox.ts';
 import type { Input, TimerName } from '../../actors/pocket/consensus/core/input.ts';
-import { isSpare } from '../../actors/pocket/consensus/core/relay.ts';
+import { isRedundant } from '../../actors/pocket/consensus/core/relay.ts';
 import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
 import type { State } from '../../actors/pocket/consensus/core/state.ts';
-import { begin, isWanted, step } from '../../actors/pocket/consensus/core/step.ts';
+import { begin, isRequestPending, step } from '../../actors/pocket/consensus/core/step.ts';
 import type { Journal } from '../../actors/pocket/consensus/journal.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
-import type { Chance } from './chance.ts';
+import type { RandomSource } from './chance.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { Violation } from './judge.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
@@ -44,7 +44,7 @@ export interface NodeOptions {
 }
 
 /** A message on its way to one validator. */
-export interface Letter {
+export interface SimulatedMessage {
   readonly to: Uint8Array;
   readonly message: ConsensusMessage;
 }
@@ -54,7 +54,7 @@ type MessagePlace = Pick<ConsensusMessage, 'type' | 'height' | 'round' | 'step' 
 
 /** What a byzantine node does with what its core says, hears and serves. */
 export interface Mask {
-  says(letters: readonly Letter[]): readonly Letter[];
+  says(letters: readonly SimulatedMessage[]): readonly SimulatedMessage[];
   hears(message: ConsensusMessage): void;
   /** What it makes of the words of another one that it is to pass on; null: nothing. */
   passes(message: ConsensusMessage): ConsensusMessage | null;
@@ -64,22 +64,22 @@ export interface Mask {
 }
 
 /** Blocks that somebody asks for. */
-export type BlockRange = Pick<Extract<Fetch, { kind: 'fetchBlocks' }>, 'height' | 'count'>;
+export type BlockRange = Pick<Extract<PeerRequest, { kind: 'fetchBlocks' }>, 'height' | 'count'>;
 
 /** How a node ends: its consensus actor alone, its process, or its machine, which forgets what is not synced. */
 export type Crash = 'actor' | 'process' | 'power';
 
 /** The world around a node. */
-export interface Surroundings {
+export interface NodeEnvironment {
   readonly now_ms: number;
   readonly keys: Keys;
   readonly settings: WorldSettings;
   /** What its own actors do, and what its crash leaves. */
-  readonly chance: Chance;
+  readonly chance: RandomSource;
   readonly trouble: number;
   readonly intercept: (node: SimulatedNode, effect: Effect) => boolean;
   after(delay_ms: number, run: () => void): void;
-  post(from: SimulatedNode, letters: readonly Letter[]): void;
+  post(from: SimulatedNode, letters: readonly SimulatedMessage[]): void;
   /** Passes on what another one said, to those who miss it. */
   relay(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
   started(node: SimulatedNode): void;
@@ -88,7 +88,7 @@ export interface Surroundings {
   /** Signs with a validator's key. */
   sign(node: SimulatedNode, view: SignedView): Uint8Array;
   transactions(): Uint8Array[];
-  fetch(from: SimulatedNode, id: number, ask: Fetch): Input;
+  fetch(from: SimulatedNode, id: number, ask: PeerRequest): Input;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
   committed(node: SimulatedNode, height: number): void;
@@ -97,7 +97,7 @@ export interface Surroundings {
 
 /** Services answer in the order in which they are asked, as actors do. */
 type Service = 'signer' | 'utility' | 'persistence' | 'network';
-const SERVICE: Record<Ask['kind'], Service> = {
+const SERVICE: Record<CoreRequest['kind'], Service> = {
   sign: 'signer',
   prove: 'signer',
   propose: 'utility',
@@ -132,7 +132,7 @@ export class SimulatedNode {
   readonly options: NodeOptions;
   readonly index: number;
   readonly name: string;
-  readonly facts: Fact[] = [];
+  readonly facts: CoreEvent[] = [];
   readonly evidence: Evidence[] = [];
   /** Whom it told p2p of for what is provably false. */
   readonly accused: Uint8Array[] = [];
@@ -141,7 +141,7 @@ export class SimulatedNode {
   /** How much longer its disk takes to sync. */
   slowness_ms = 0;
   crashes = 0;
-  readonly #world: Surroundings;
+  readonly #world: NodeEnvironment;
   readonly #signer: SignerModel;
   readonly #busyUntil_ms = new Map<Service, number>();
   /** The latest token of each. */
@@ -150,7 +150,7 @@ export class SimulatedNode {
   #process = 0;
   #journal: Journal | null = null;
 
-  constructor(world: Surroundings, options: NodeOptions, index: number, name: string) {
+  constructor(world: NodeEnvironment, options: NodeOptions, index: number, name: string) {
     this.#world = world;
     this.options = options;
     this.index = index;
@@ -209,7 +209,7 @@ export class SimulatedNode {
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
     const heard = equalBytes(message.address, from) ? message : { ...message, via: from };
-    if (isSpare(this.state, heard, this.#now_ms())) return;
+    if (isRedundant(this.state, heard, this.#now_ms())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;
     this.#world.stepped(this, 'hears', message);
     this.mask?.hears(message);
@@ -288,12 +288,12 @@ export class SimulatedNode {
     }
   }
 
-  #say(letters: readonly Letter[]) {
+  #say(letters: readonly SimulatedMessage[]) {
     this.#world.post(this, this.mask ? this.mask.says(letters) : letters);
   }
 
   /** A service takes the question when it has done what it was asked before, and syncs before it answers. */
-  #serve(id: number, ask: Ask) {
+  #serve(id: number, ask: CoreRequest) {
     const world = this.#world;
     const { chance } = world;
     const service = SERVICE[ask.kind];
@@ -305,7 +305,7 @@ export class SimulatedNode {
     const life = this.crashes;
     const process = this.#process;
     const answer = (input: Input) => {
-      if (life === this.crashes && this.state && isWanted(this.state, id)) this.input(input);
+      if (life === this.crashes && this.state && isRequestPending(this.state, id)) this.input(input);
     };
     world.after(begin_ms - world.now_ms, () => {
       if (process !== this.#process) return;
@@ -320,7 +320,7 @@ export class SimulatedNode {
     });
   }
 
-  #begin(id: number, ask: Ask): Work {
+  #begin(id: number, ask: CoreRequest): Work {
     const { disk } = this;
     switch (ask.kind) {
       case 'sign':
@@ -423,6 +423,6 @@ function attempt(id: number, run: () => Work): Work {
   }
 }
 
-function drawInput({ height, round, parentHash }: Extract<Ask, { kind: 'prove' }>): Uint8Array {
+function drawInput({ height, round, parentHash }: Extract<CoreRequest, { kind: 'prove' }>): Uint8Array {
   return electionInput({ networkId: NETWORK_ID, height, round, parentHash });
 }

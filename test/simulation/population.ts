@@ -1,4 +1,4 @@
-import { exceedsFaults, powerOf, type Validator } from '../../actors/pocket/chain/consensus/validators.ts';
+import { isAboveFaultThreshold, powerOf, type Validator } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
 import type { BrokenRules } from './broken-rules.ts';
@@ -6,7 +6,7 @@ import { BEHAVIOURS, type BehaviourName } from './byzantine/behaviours.ts';
 import { Coalition } from './byzantine/coalition.ts';
 import { Liar } from './byzantine/liar.ts';
 import { lyingRules } from './byzantine/lie.ts';
-import { Chance } from './chance.ts';
+import { RandomSource } from './chance.ts';
 import { type Fault, type FaultCounts, isByzantine } from './faults.ts';
 import { type Keys, rulesWith } from './keys.ts';
 import type { NodeOptions } from './node.ts';
@@ -34,7 +34,7 @@ export function populate(
   const list = keys.all;
   const counts: FaultCounts = {};
   const coalition = new Coalition();
-  const clocks = Chance.of(seed, 'clocks');
+  const clocks = RandomSource.of(seed, 'clocks');
   const honest = rulesWith(keys, broken?.rules(keys) ?? {});
   const roles = byzantineRoles(seed, keys, faults);
   list.forEach(({ address }, index) => {
@@ -67,7 +67,7 @@ export function populate(
     coalition.members.push(node);
     coalition.forges ||= role.includes('forge');
     const behaviours = role.map((name) => BEHAVIOURS[name]);
-    node.mask = new Liar(node, world, Chance.of(seed, `liar ${index}`), coalition, behaviours);
+    node.mask = new Liar(node, world, RandomSource.of(seed, `liar ${index}`), coalition, behaviours);
     for (const name of role) addOne(counts, name);
   });
   return { coalition, counts };
@@ -79,11 +79,12 @@ function byzantineRoles(
   { all, validators }: Keys,
   faults: ReadonlySet<Fault>,
 ): Map<number, BehaviourName[] | 'twins'> {
-  const chance = Chance.of(seed, 'byzantine');
+  const chance = RandomSource.of(seed, 'byzantine');
   const most = chance.happens(0.5) ? validators.list.length : chance.between(0, validators.list.length);
   const chosen: Validator[] = [];
   for (const one of chance.sample(validators.list, validators.list.length)) {
-    if (chosen.length < most && !exceedsFaults(validators, powerOf(validators, [...chosen, one]))) chosen.push(one);
+    if (chosen.length < most && !isAboveFaultThreshold(validators, powerOf(validators, [...chosen, one])))
+      chosen.push(one);
   }
   const roles = new Map<number, BehaviourName[] | 'twins'>();
   for (const index of chosen.map(({ address }) => all.findIndex((one) => equalBytes(one.address, address)))) {
@@ -96,7 +97,7 @@ function byzantineRoles(
 
 /** One role in five is that of twins; the others have one to four behaviours. */
 function rolesOf(seed: number, index: number): Fault[] {
-  const chance = Chance.of(seed, `role ${index}`);
+  const chance = RandomSource.of(seed, `role ${index}`);
   if (chance.happens(0.2)) return ['twins'];
   const names = Object.keys(BEHAVIOURS) as BehaviourName[];
   const chosen = chance.sample(names, chance.between(1, 5));

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Tally } from './batch.ts';
-import { asJson, inWords, progress } from './report.ts';
+import { formatJson, formatProgress, formatSummary } from './report.ts';
 
 const RUN = fileURLToPath(new URL('./run.js', import.meta.url));
 const one: Tally = {
@@ -16,16 +16,16 @@ const one: Tally = {
 };
 
 test('what there is one of is told in the singular', () => {
-  assert.equal(inWords(one, 2).split('\n')[0], '1 seed, 20 steps, 1 block, 1 violation in 2.0 s');
-  assert.equal(progress({ ...one, seeds: 5 }, [1, 100], 2), '5 of 100 seeds, 2.5 seeds/s, 1 violation');
+  assert.equal(formatSummary(one, 2).split('\n')[0], '1 seed, 20 steps, 1 block, 1 violation in 2.0 s');
+  assert.equal(formatProgress({ ...one, seeds: 5 }, [1, 100], 2), '5 of 100 seeds, 2.5 seeds/s, 1 violation');
 });
 
 test('machines are told whether a mistake was caught, and where', () => {
-  const { caught } = JSON.parse(asJson(one, 2, 'inverted-unlock'));
+  const { caught } = JSON.parse(formatJson(one, 2, 'inverted-unlock'));
   assert.deepEqual(caught, { rules: 'inverted-unlock', seed: 7, invariant: 'lock' });
-  assert.equal(JSON.parse(asJson(one, 2, null)).caught, null);
+  assert.equal(JSON.parse(formatJson(one, 2, null)).caught, null);
   const stuck = { ...one, failures: [{ seed: 7, invariant: 'liveness' as const, message: '' }] };
-  assert.equal(JSON.parse(asJson(stuck, 2, 'inverted-unlock')).caught, null);
+  assert.equal(JSON.parse(formatJson(stuck, 2, 'inverted-unlock')).caught, null);
 });
 
 for (const jobs of ['1', '2']) {

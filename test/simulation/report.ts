@@ -9,13 +9,13 @@ const EVENTS = 40;
 /** What a mistake in the safety rules shows in; that a network is stuck shows nothing about them. */
 const SAFETY: readonly Invariant[] = ['agreement', 'quorum', 'double_vote', 'lock', 'state'];
 
-export function isSafety(failure: Failure): boolean {
+export function isSafetyViolation(failure: Failure): boolean {
   return SAFETY.includes(failure.invariant);
 }
 
 /** One line for machines. @param seconds of real time. @param rules the broken ones, if any */
-export function asJson(tally: Tally, seconds: number, rules: BrokenRulesName | null): string {
-  const caught = rules === null ? undefined : tally.failures.find(isSafety);
+export function formatJson(tally: Tally, seconds: number, rules: BrokenRulesName | null): string {
+  const caught = rules === null ? undefined : tally.failures.find(isSafetyViolation);
   const { seeds, steps, blocks, faults, failures } = tally;
   return JSON.stringify({
     seeds,
@@ -28,7 +28,7 @@ export function asJson(tally: Tally, seconds: number, rules: BrokenRulesName | n
   });
 }
 
-export function inWords(tally: Tally, seconds: number): string {
+export function formatSummary(tally: Tally, seconds: number): string {
   const { seeds, steps, blocks, failures } = tally;
   const faults = Object.entries(tally.faults).map(([fault, count]) => `${fault} ${count}`);
   return [
@@ -38,7 +38,7 @@ export function inWords(tally: Tally, seconds: number): string {
 }
 
 /** How far it is, for who waits. */
-export function progress(
+export function formatProgress(
   { seeds, failures }: Tally,
   [first, last]: readonly [number, number],
   seconds: number,
@@ -52,7 +52,7 @@ function counted(count: number, what: string): string {
 }
 
 /** The shortest history found, and how to see it again. */
-export function story(failed: FailedRun): string {
+export function formatFailure(failed: FailedRun): string {
   return [
     `seed ${failed.scenario.seed} violates ${failed.violation.message}`,
     `after ${(failed.at_ms / 1_000).toFixed(3)} s of virtual time and ${failed.steps} steps; the last of them:`,
@@ -63,7 +63,7 @@ export function story(failed: FailedRun): string {
 }
 
 /** What became of a broken rule set. */
-export function verdict(rules: BrokenRulesName, caught: Failure | undefined, seeds: number): string {
+export function formatVerdict(rules: BrokenRulesName, caught: Failure | undefined, seeds: number): string {
   if (caught) return `${rules} was caught at seed ${caught.seed}: ${caught.message}`;
   return `${rules} was not caught in ${counted(seeds, 'seed')}: the simulator does not see this mistake`;
 }

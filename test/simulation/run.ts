@@ -1,8 +1,15 @@
 /** `npm run sim`: see --help, and docs/develop/simulation.md. */
-import { help, type Order, parseOrder, scenarioOf, UsageError } from './args.ts';
+import { help, parseSimulationArgs, type SimulationArgs, scenarioOf, UsageError } from './args.ts';
 import { emptyTally, type Tally } from './batch.ts';
 import { runAll } from './jobs.ts';
-import { asJson, inWords, isSafety, progress, story, verdict } from './report.ts';
+import {
+  formatFailure,
+  formatJson,
+  formatProgress,
+  formatSummary,
+  formatVerdict,
+  isSafetyViolation,
+} from './report.ts';
 import { failureOf, shrink } from './shrink.ts';
 
 const PROGRESS_MS = 3_000;
@@ -10,7 +17,7 @@ const PROGRESS_MS = 3_000;
 const EXIT_INTERRUPTED = 130;
 
 try {
-  const order = parseOrder(process.argv.slice(2));
+  const order = parseSimulationArgs(process.argv.slice(2));
   if (order) process.exitCode = await run(order);
   else process.stdout.write(help());
 } catch (error) {
@@ -20,28 +27,29 @@ try {
 }
 
 /** @returns the exit code */
-async function run(order: Order): Promise<number> {
+async function run(order: SimulationArgs): Promise<number> {
   const tally = await runWatched(order);
   if (order.rules !== null) {
-    const caught = tally.failures.find(isSafety);
-    console.error(verdict(order.rules, caught, tally.seeds));
+    const caught = tally.failures.find(isSafetyViolation);
+    console.error(formatVerdict(order.rules, caught, tally.seeds));
     return caught ? 0 : 1;
   }
   const [first] = tally.failures;
   if (!first) return 0;
   const seeds = tally.failures.map(({ seed }) => seed);
   console.error(`violated at ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, 20).join(', ')}`);
-  console.error(story(shrink(failureOf(scenarioOf(order, first.seed)))));
+  console.error(formatFailure(shrink(failureOf(scenarioOf(order, first.seed)))));
   return 1;
 }
 
 /** Says now and then how far it is, and in the end, or when it is interrupted, what it came to. */
-async function runWatched(order: Order): Promise<Tally> {
+async function runWatched(order: SimulationArgs): Promise<Tally> {
   const tally = emptyTally();
   const began_ms = performance.now();
   const seconds = () => (performance.now() - began_ms) / 1_000;
-  const tell = () => console.error(progress(tally, order.seeds, seconds()));
-  const conclude = () => console.log(order.json ? asJson(tally, seconds(), order.rules) : inWords(tally, seconds()));
+  const tell = () => console.error(formatProgress(tally, order.seeds, seconds()));
+  const conclude = () =>
+    console.log(order.json ? formatJson(tally, seconds(), order.rules) : formatSummary(tally, seconds()));
   const interrupted = () => {
     tell();
     conclude();
@@ -50,7 +58,7 @@ async function runWatched(order: Order): Promise<Tally> {
   const timer = setInterval(tell, PROGRESS_MS);
   // Not once: npm sends Ctrl-C twice.
   process.on('SIGINT', interrupted);
-  await runAll(order, tally, (failure) => order.rules !== null && isSafety(failure));
+  await runAll(order, tally, (failure) => order.rules !== null && isSafetyViolation(failure));
   clearInterval(timer);
   // What follows does not pause for signals.
   process.off('SIGINT', interrupted);

@@ -1,11 +1,11 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
-import { Chance } from './chance.ts';
+import { RandomSource } from './chance.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults.ts';
 import { Violation } from './judge.ts';
 import { type Membership, modelKeys, realKeys } from './keys.ts';
-import { Misfortune } from './misfortune.ts';
+import { FaultInjector } from './misfortune.ts';
 import { populate } from './population.ts';
 import type { WorldSettings } from './settings.ts';
 import { World } from './world.ts';
@@ -84,7 +84,7 @@ const HISTORY = 60;
 export function simulate(scenario: Scenario, broken: BrokenRules | null = mistakeOf(scenario)): Outcome {
   const drawn = draw(scenario);
   const { seed, nodes, faults_ms, real } = drawn;
-  const own = Chance.of(seed, 'scenario');
+  const own = RandomSource.of(seed, 'scenario');
   const settings = drawSettings(own);
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
@@ -92,9 +92,9 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   const began_ms = world.now_ms;
   try {
     const { coalition, counts } = populate(world, seed, faults, broken);
-    const starts = Chance.of(seed, 'starts');
+    const starts = RandomSource.of(seed, 'starts');
     for (const node of world.nodes) world.after(starts.between(0, 300), () => node.start());
-    const misfortune = new Misfortune(world, seed, faults, faults_ms, coalition);
+    const misfortune = new FaultInjector(world, seed, faults, faults_ms, coalition);
     world.run(faults_ms);
     misfortune.end();
     const calm_ms = world.now_ms;
@@ -118,7 +118,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
 }
 
 /** In one run of three votes have weights. Keys wait to be validators only where they can become some. */
-function drawMembership(chance: Chance, faults: ReadonlySet<Fault>): Membership {
+function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membership {
   const weighted = chance.happens(0.3);
   const powers = Array.from({ length: 64 }, () => BigInt(chance.between(1, 6)));
   const waiting = chance.between(0, 3);
@@ -135,13 +135,13 @@ function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
 function draw(scenario: Scenario): Drawn {
   const { seed, faults = ALL_FAULTS, rules = null, real = false } = scenario;
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
-  const nodes = Chance.of(seed, 'nodes').between(least, most + 1);
-  const faults_ms = scenario.faults_ms ?? Chance.of(seed, 'time').between(3_000, 8_000);
+  const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
+  const faults_ms = scenario.faults_ms ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
   return { seed, nodes, faults, rules, faults_ms, real };
 }
 
 /** Quick rounds, so that much happens in a short time. */
-function drawSettings(chance: Chance): Partial<WorldSettings> {
+function drawSettings(chance: RandomSource): Partial<WorldSettings> {
   const timeout_ms = chance.between(300, 1_200);
   const blockInterval_ms = chance.between(100, 400);
   return {

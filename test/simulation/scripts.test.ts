@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
-import { Stage } from './stage.ts';
+import { ScriptRunner } from './stage.ts';
 
 /** Beside the sources: the build copies no text. */
 const folder = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
@@ -13,7 +13,7 @@ const files = readdirSync(folder).filter((name) => name.endsWith('.txt'));
 const rewrites = process.env.SCRIPTS === 'rewrite';
 
 function play(file: string, text: string): Map<number, string[]> {
-  const stage = new Stage();
+  const stage = new ScriptRunner();
   const outputs = new Map<number, string[]>();
   for (const command of parseScript(text)) {
     const output = perform(stage, file, command);
@@ -23,7 +23,7 @@ function play(file: string, text: string): Map<number, string[]> {
   return outputs;
 }
 
-function perform(stage: Stage, file: string, command: Command): string[] {
+function perform(stage: ScriptRunner, file: string, command: Command): string[] {
   try {
     return stage.run(command);
   } catch (error) {

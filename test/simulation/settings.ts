@@ -1,7 +1,7 @@
 import type { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
 
 /** What the network and the actors do to messages; probabilities from 0 to 1. */
-export interface Weather {
+export interface NetworkConditions {
   loss: number;
   duplication: number;
   /** How likely a message takes up to a second more, and all that follow it on that way wait for it. */
@@ -12,6 +12,6 @@ export interface Weather {
   trouble: number;
 }
 
-export const CALM: Weather = { loss: 0, duplication: 0, lateness: 0, reordering: 0, trouble: 0 };
+export const CALM: NetworkConditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, trouble: 0 };
 
 export type WorldSettings = typeof TEST_SETTINGS;

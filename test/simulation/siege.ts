@@ -1,7 +1,7 @@
 import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
 import type { Coalition } from './byzantine/coalition.ts';
-import type { Chance } from './chance.ts';
-import type { Letter, SimulatedNode } from './node.ts';
+import type { RandomSource } from './chance.ts';
+import type { SimulatedMessage, SimulatedNode } from './node.ts';
 import type { World } from './world.ts';
 
 /** How long the network keeps a height open for a byzantine leader, in ms of virtual time. */
@@ -14,25 +14,25 @@ const FLIGHT_MS = 30;
  * says COMMIT is heard by some and cut off, and the honest leaders after it are not heard, until a byzantine one
  * proposes. No safety rule may depend on the network, and this is the moment at which a wrong one shows.
  */
-export class Siege {
+export class LockAttack {
   /** How many there were. */
   count = 0;
   readonly #world: World;
-  readonly #chance: Chance;
+  readonly #chance: RandomSource;
   readonly #coalition: Coalition;
   /** The height kept open, and since when. */
   #open: { readonly height: bigint; readonly since_ms: number } | null = null;
   /** The height that was looked at last: one siege for each. */
   #seen = 0n;
 
-  constructor(world: World, chance: Chance, coalition: Coalition) {
+  constructor(world: World, chance: RandomSource, coalition: Coalition) {
     this.#world = world;
     this.#chance = chance;
     this.#coalition = coalition;
   }
 
   /** What of these letters is heard. */
-  overhear(from: SimulatedNode, letters: readonly Letter[]): readonly Letter[] {
+  overhear(from: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const message = letters[0]?.message;
     if (!message || message.type !== MESSAGE_PROPOSE || message.step < STEP_PREPARE) return letters;
     const isMember = this.#coalition.has(from.options.address);

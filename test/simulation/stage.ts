@@ -36,7 +36,7 @@ interface Drop {
 }
 
 /** A network that does what a script says: docs/develop/simulation.md has the commands. */
-export class Stage {
+export class ScriptRunner {
   #world: World | null = null;
   readonly #drops: Drop[] = [];
   /** Contents of what was signed and sent, by key and place. */

@@ -6,29 +6,29 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Effect, Fetch } from '../../actors/pocket/consensus/core/effect.ts';
+import type { Effect, PeerRequest } from '../../actors/pocket/consensus/core/effect.ts';
 import type { Input } from '../../actors/pocket/consensus/core/input.ts';
 import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { Random } from '../../runtime/random.ts';
-import { Chance } from './chance.ts';
-import { Judge, Violation } from './judge.ts';
+import { RandomSource } from './chance.ts';
+import { InvariantChecker, Violation } from './judge.ts';
 import { Door, type Keys } from './keys.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
-import { type Letter, type NodeOptions, SimulatedNode, type Surroundings } from './node.ts';
+import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from './node.ts';
 import type { WorldSettings } from './settings.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
 
 /** Virtual time, the network, the nodes on it, and the judge of all they do. One seed, one run. */
-export class World implements Surroundings {
+export class World implements NodeEnvironment {
   readonly keys: Keys;
   readonly settings: WorldSettings;
-  readonly chance: Chance;
+  readonly chance: RandomSource;
   readonly network: Network;
   readonly mesh: Mesh;
-  readonly judge: Judge;
+  readonly judge: InvariantChecker;
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that cores took. */
@@ -38,7 +38,8 @@ export class World implements Surroundings {
   /** Decides whether an effect happens; a test may crash nodes in it. */
   intercept: (node: SimulatedNode, effect: Effect) => boolean = () => true;
   /** Sees what a node posts, and says which of it gets as far as the network. */
-  overhear: (node: SimulatedNode, letters: readonly Letter[]) => readonly Letter[] = (_, letters) => letters;
+  overhear: (node: SimulatedNode, letters: readonly SimulatedMessage[]) => readonly SimulatedMessage[] = (_, letters) =>
+    letters;
   readonly #timeline = new Timeline();
   readonly #door: Door;
   /** Who hears what is sent to an address: addresses are objects that all of a world share. */
@@ -49,10 +50,10 @@ export class World implements Surroundings {
 
   constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}) {
     this.keys = keys;
-    this.chance = new Chance(random);
+    this.chance = new RandomSource(random);
     this.network = new Network(this.#timeline, this.chance);
     this.mesh = new Mesh(this.network);
-    this.judge = new Judge(keys.validators);
+    this.judge = new InvariantChecker(keys.validators);
     this.#door = new Door(keys);
     this.settings = { ...TEST_SETTINGS, ...settings };
   }
@@ -101,7 +102,7 @@ export class World implements Surroundings {
     this.network.split(this.nodes, (node) => (nodes.includes(this.nodes[node.index]!) ? 1 : 0));
   }
 
-  post(from: SimulatedNode, letters: readonly Letter[]) {
+  post(from: SimulatedNode, letters: readonly SimulatedMessage[]) {
     const heard = this.overhear(from, letters);
     for (const { to: address, message } of heard) {
       const receivers = this.#receiversOf(address);
@@ -152,7 +153,7 @@ export class World implements Surroundings {
     return [...this.pool.splice(0), ...own];
   }
 
-  fetch(from: SimulatedNode, id: number, ask: Fetch): Input {
+  fetch(from: SimulatedNode, id: number, ask: PeerRequest): Input {
     const to = this.#receiversOf(ask.from).find((node) => node.up && this.network.areConnected(from, node));
     if (!to || !this.network.serves(from, to)) throw new CodedError('PEER_UNREACHABLE', 'no answer');
     if (ask.kind === 'fetchBlock') return { kind: 'block', id, block: to.disk.find(ask.blockHash) };

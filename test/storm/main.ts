@@ -24,7 +24,7 @@ import { loadConfig } from '../../config/load.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
 import { loadOn } from '../support/load.ts';
 import { SafetyWatch } from '../support/safety-watch.ts';
-import { type Blow, stormPlan } from './plan.ts';
+import { type PlannedFault, planFaults } from './plan.ts';
 
 const NODES = 4;
 /** Keeps seeds short enough to retype. */
@@ -61,7 +61,7 @@ function killServer(pidOf: () => number): boolean {
   }
 }
 
-async function injectFault(network: Localnet, own: TestServer | null, fault: Blow): Promise<void> {
+async function injectFault(network: Localnet, own: TestServer | null, fault: PlannedFault): Promise<void> {
   const { node } = network.member(fault.node);
   const { home } = node.status;
   if (fault.kind === 'server') {
@@ -107,7 +107,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
       Number(flags.load),
     );
     await load.start();
-    for (const [index, fault] of stormPlan(Number(flags.seed), Number(flags.blows), NODES).entries()) {
+    for (const [index, fault] of planFaults(Number(flags.seed), Number(flags.blows), NODES).entries()) {
       await sleep(fault.after_ms);
       const { kind, node } = fault;
       report(`${index + 1}: ${kind} ${node}${kind === 'rollback' ? ` by ${fault.blocks} blocks` : ''}`);

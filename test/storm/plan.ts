@@ -8,7 +8,7 @@ interface At {
 }
 
 /** A fault: the node or its database server is killed, or its latest blocks are rolled back. */
-export type Blow =
+export type PlannedFault =
   | ({ readonly kind: 'node' } & At)
   | ({ readonly kind: 'server' } & At)
   | ({ readonly kind: 'rollback'; readonly blocks: number } & At);
@@ -20,12 +20,12 @@ const DEEPEST_ROLLBACK_blocks = 20;
 const ROLLBACK_SHARE = 0.2;
 
 /** The faults of one run. The same seed gives the same faults. */
-export function stormPlan(seed: number, blows: number, nodes: number): Blow[] {
+export function planFaults(seed: number, blows: number, nodes: number): PlannedFault[] {
   const random = seededRandom(BigInt(seed));
   return Array.from({ length: blows }, () => blow(random, nodes));
 }
 
-function blow(random: Random, nodes: number): Blow {
+function blow(random: Random, nodes: number): PlannedFault {
   const whole = (limit: number): number => 1 + Math.floor(random.fraction() * limit);
   const at = { node: whole(nodes), after_ms: whole(LONGEST_PAUSE_ms) };
   if (random.fraction() < ROLLBACK_SHARE) return { kind: 'rollback', ...at, blocks: whole(DEEPEST_ROLLBACK_blocks) };

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { statusOf } from '../../actors/pocket/rpc/errors.ts';
+import { getHttpStatus } from '../../actors/pocket/rpc/errors.ts';
 import type { SignedTransaction, TransactionSource } from '../../cli/load/transactions.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
@@ -59,7 +59,7 @@ export class PatientClients {
         return await request();
       } catch (error) {
         const { code, message, data } = toErrorRecord(error);
-        const maybe = code === 'NODE_UNREACHABLE' || (isPassing(data.status) && isPassing(statusOf(code)));
+        const maybe = code === 'NODE_UNREACHABLE' || (isPassing(data.status) && isPassing(getHttpStatus(code)));
         if (!maybe) {
           this.unexpected.push(`${code}: ${message}`);
           throw new CodedError('UNEXPECTED', message, {}, { cause: error });

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import type { ChaosMode } from '../../cli/localnet/chaos-plan.ts';
 import { runLocalnet } from '../../cli/localnet/run.ts';
-import { report } from '../../cli/terminal.ts';
+import { reportError } from '../../cli/terminal.ts';
 
 const [directory, ...options] = process.argv.slice(2);
 const given = (name: string): string | undefined =>
@@ -20,5 +20,5 @@ try {
     script: fileURLToPath(new URL('./stand-in-node.js', import.meta.url)),
   });
 } catch (error) {
-  process.exitCode = report(error);
+  process.exitCode = reportError(error);
 }

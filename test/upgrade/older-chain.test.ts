@@ -11,9 +11,9 @@ import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import { startNode, wellPeers } from '../../actors/pocket/rpc/test-node.ts';
+import { healthyPeers, startNode } from '../../actors/pocket/rpc/test-node.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/test-support/fixtures.ts';
-import { relaysFromOf } from '../../cli/init/relays.ts';
+import { fetchRelaysStartHeight } from '../../cli/init/relays.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { RealLedger } from '../support/real-ledger.ts';
@@ -63,10 +63,10 @@ async function restore(schema: string): Promise<void> {
 
 /** What `init --join` writes into the configuration of a new node. */
 async function toldToJoiners(): Promise<number | null> {
-  const node = await startNode(wellPeers(), {}, server.url);
+  const node = await startNode(healthyPeers(), {}, server.url);
   const client = new NodeClient(node.url);
   try {
-    return await relaysFromOf(client, parseGenesis(older.genesis));
+    return await fetchRelaysStartHeight(client, parseGenesis(older.genesis));
   } finally {
     client.close();
     await node.behaviour.stop();

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { cutBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import type { Point } from '../../actors/byron/storage/protocol.ts';
 import { ChainReader } from '../../actors/byron/storage/reader.ts';
-import { openChain, temporaryFolder } from '../../actors/byron/storage/testing/chains.ts';
+import { openChain, temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
 import { toHex } from '../../wasm/bytes.ts';
 
 /** A folder with blocks of the main network and genesis files: they are not part of the project. */
@@ -19,9 +19,9 @@ test('2,301 objects of the main network on the disk, in the known layout, and af
   const rows: [number, number, number, number, number, number, number, string][] = JSON.parse(
     readFileSync(join(fixtures, 'mainnet/epoch0.index.json'), 'utf8'),
   ).rows;
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t);
   const chain = await openChain(folder, { genesis, blocksPerFile: 1_000 });
-  const { added, refused } = await chain.add([...cutBlocks(run, true)]);
+  const { added, refused } = await chain.add([...splitBlocks(run, true)]);
   assert.deepEqual({ added, refused }, { added: 2301, refused: null });
   assert.equal(toHex(chain.tip!.hash), rows.at(-1)?.[7]);
   await chain.close();

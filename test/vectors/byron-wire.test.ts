@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { cutBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
 import { genesisText } from '../../actors/byron/chain/testing.ts';
 import { join as joinBytes } from '../../actors/byron/chain/writer.ts';
 import { encodeFrame, FrameReader } from '../../actors/byron/network/core/frame.ts';
@@ -61,7 +61,7 @@ test('another program is answered as by its own kind: headers, blocks, keep-aliv
   const run = new Uint8Array(readFileSync(join(fixtures, 'mainnet/epoch0-first-2300.cbor')));
   const node = await startNode({
     genesis: readFileSync(join(fixtures, 'genesis/mainnet-byron-genesis.json'), 'utf8'),
-    blocks: [...cutBlocks(run, true)].slice(0, 5),
+    blocks: [...splitBlocks(run, true)].slice(0, 5),
   });
   t.after(() => node.stop());
   const protocols = [0, 2, 3, 8];

@@ -3,18 +3,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeBlock } from '../../actors/byron/chain/block.ts';
-import { cutBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
 import { checkBlocks } from '../../actors/byron/chain/checked-block.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
-import { digest, keyName } from '../../actors/byron/chain/hashes.ts';
-import { Reader } from '../../actors/byron/chain/reader.ts';
+import { digest, hashKey } from '../../actors/byron/chain/hashes.ts';
+import { CborReader } from '../../actors/byron/chain/reader.ts';
 import { signedByWitness } from '../../actors/byron/chain/signing.ts';
 import { readTransaction } from '../../actors/byron/chain/transaction.ts';
 import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
-import { OutputChanges } from '../../actors/byron/ledger/core/outputs.ts';
+import { UtxoDiff } from '../../actors/byron/ledger/core/outputs.ts';
 import { replay } from '../../actors/byron/ledger/core/replay.ts';
 import { applyTransaction } from '../../actors/byron/ledger/core/transactions.ts';
-import { firstUpdates, propose, vote } from '../../actors/byron/ledger/core/updates.ts';
+import { initialUpdateState, registerProposal, registerVote } from '../../actors/byron/ledger/core/updates.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { verify } from '../../wasm/ed25519.ts';
 
@@ -38,7 +38,7 @@ test('main network: 2,301 objects, the transactions of epoch 0, the head of epoc
   const ledger = new Ledger(genesis);
   assert.equal(ledger.state.outputs.size, 14_505);
   assert.equal(ledger.lovelace, 31_112_484_745_000_000n);
-  const stored = [...cutBlocks(bytesOf('mainnet/epoch0-first-2300.cbor'), true)];
+  const stored = [...splitBlocks(bytesOf('mainnet/epoch0-first-2300.cbor'), true)];
   assert.equal(replay(ledger, stored), 2301);
   const rows: [number, number, number, number, number, number, number, string][] =
     jsonOf('mainnet/epoch0.index.json').rows;
@@ -52,14 +52,14 @@ test('main network: 2,301 objects, the transactions of epoch 0, the head of epoc
   for (const { epoch, txId, txAuxCbor } of jsonOf('mainnet/epoch0-txs.json')) {
     // The last one stands in the first blocks of epoch 1.
     if (epoch > 0) continue;
-    const transaction = readTransaction(new Reader(new Uint8Array(Buffer.from(txAuxCbor, 'hex'))));
+    const transaction = readTransaction(new CborReader(new Uint8Array(Buffer.from(txAuxCbor, 'hex'))));
     const id = new Uint8Array(Buffer.from(txId, 'hex'));
     const isSigned = transaction.witnesses.every((witness) => {
       const { publicKey, message, signature } = signedByWitness(witness, id, genesis.magic);
       return verify(publicKey, message, signature);
     });
     assert(isSigned, txId);
-    const outputs = new OutputChanges(state.outputs);
+    const outputs = new UtxoDiff(state.outputs);
     const rules = { parameters: genesis.parameters, addressMagic: undefined, unsigned: new Set<object>() };
     applyTransaction(outputs, transaction, id, rules);
     outputs.commit();
@@ -67,7 +67,7 @@ test('main network: 2,301 objects, the transactions of epoch 0, the head of epoc
   assert.equal(state.outputs.size, 14_519);
   assert.equal(ledger.lovelace, 31_112_484_741_541_947n);
 
-  const head = [...cutBlocks(bytesOf('mainnet/epoch1-head.cbor'), true)];
+  const head = [...splitBlocks(bytesOf('mainnet/epoch1-head.cbor'), true)];
   const { previous, number } = decodeBlock(head[0] as Uint8Array);
   const next = new Ledger(genesis, { ...state, tip: { hash: previous, slot: 21_599n, number, isBoundary: false } });
   assert.equal(replay(next, head), 5);
@@ -98,9 +98,10 @@ test('the proposals of the main network are valid one after the other, and four 
     const { proposal, version, votes } = block;
     // The blocks between are not there: the adopted version is that of the header, the application one before the proposed.
     const applications = { [proposal.application]: proposal.applicationVersion - 1 };
-    const before = { ...firstUpdates(parameters), version, applications };
-    let updates = propose(before, proposal, digest(proposal.bytes), { slot: 0n, magic: genesis.magic }, true);
-    for (const one of votes) updates = vote(updates, one, keyName(one.voter), true, 0n, genesis.certificates.size);
+    const before = { ...initialUpdateState(parameters), version, applications };
+    let updates = registerProposal(before, proposal, digest(proposal.bytes), { slot: 0n, magic: genesis.magic }, true);
+    for (const one of votes)
+      updates = registerVote(updates, one, hashKey(one.voter), true, 0n, genesis.certificates.size);
     const [pending] = updates.proposals;
     assert.equal(pending?.confirmed, votes.length >= 4 ? 0n : undefined, name);
     parameters = pending?.protocol?.parameters ?? parameters;

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { lesser } from '../../actors/pocket/chain/encoding/amounts.ts';
-import { drawnPosition, drawOf, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
-import { claimCap, sharesOf, unitsValue } from '../../actors/pocket/chain/relays/payment.ts';
+import { minAmount } from '../../actors/pocket/chain/encoding/amounts.ts';
+import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
+import { claimCap, priceOfUnits, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { decodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
-import { relayAt, showsRelay, unitsIn } from '../../actors/pocket/chain/relays/relay-path.ts';
+import { readUnitSum, relayAt, verifyRelayPath } from '../../actors/pocket/chain/relays/relay-path.ts';
 import {
-  lineOf,
+  assignSeats,
   rankOf,
-  seatsOf,
+  rankServicers,
   sessionId,
   sessionPreimage,
-  startedBy,
+  sessionStartedAt,
 } from '../../actors/pocket/chain/relays/session.ts';
 import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
 import { claimedBytes } from '../../actors/pocket/chain/state/claim.ts';
@@ -108,14 +108,14 @@ export function checkSessionVectors({ sessions, windows, claims, payments }: Ses
 function checkSession(vector: SessionVectors['sessions'][number]): void {
   const { geo_zone: zone, service, candidates, expected } = vector;
   const seed = bytes(vector.block_hash_before_start);
-  const session = startedBy(BigInt(vector.height), seed, undefined, BigInt(vector.blocks_per_session))!;
+  const session = sessionStartedAt(BigInt(vector.height), seed, undefined, BigInt(vector.blocks_per_session))!;
   assert.deepEqual([session.number, session.height], [BigInt(expected.number), BigInt(expected.start)]);
   assert.equal(session.height + session.blocks - 1n, BigInt(expected.end));
   const key = bytes(vector.application_public_key);
   assert.equal(hex(sessionPreimage(session.height, seed, service, key, zone)), expected.preimage);
   const id = sessionId(session, service, key, zone);
   assert.equal(hex(id), expected.session_id);
-  const ranked = lineOf(
+  const ranked = rankServicers(
     seed,
     candidates.map(({ address }) => ({ address: bytes(address) })),
   );
@@ -124,7 +124,7 @@ function checkSession(vector: SessionVectors['sessions'][number]): void {
     candidates.filter((one) => zone !== '' && one.geo_zone === zone).map(({ address }) => address),
   );
   const near = line.filter((one) => inZone.has(hex(one)));
-  const seated = seatsOf(line, id, vector.servicers_per_session, near);
+  const seated = assignSeats(line, id, vector.servicers_per_session, near);
   assert.deepEqual(seated.map(hex), expected.servicers);
   const ranks = seated.map((one) => hex(rankOf(seed, one)));
   assert.deepEqual(ranks.slice(0, expected.first_ranks.length), expected.first_ranks);
@@ -167,12 +167,12 @@ function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['clai
     root,
   };
   assert.equal(hex(claimedBytes(claimed)), expected.claim_bytes);
-  const draw = drawOf(claimed, bytes(vector.seed_block_hash));
+  const draw = computeDraw(claimed, bytes(vector.seed_block_hash));
   assert.equal(hex(draw), expected.draw);
   const chance = { proofThreshold: 1n, proofProbability_ppm: BigInt(vector.proof_probability_ppm) };
   assert.equal(needsProof(0n, draw, chance), expected.proof_is_drawn);
   const units = leaves.reduce((sum, leaf) => sum + BigInt(leaf.compute_units), 0n);
-  assert.equal(unitsIn(root), units);
+  assert.equal(readUnitSum(root), units);
   const position = drawnPosition(draw, units);
   assert.equal(String(position), expected.position);
   const relays = leaves.map((leaf) => ({
@@ -183,7 +183,7 @@ function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['clai
   const relay = relayAt(relays, position)!;
   assert.equal(hex(relay.digest), expected.leaf);
   const side = expected.side_nodes.map((node) => (node === '' ? EMPTY_SUBTREE : bytes(node)));
-  const shows = (at: bigint): boolean => showsRelay(root, relay, bytes(relay.record_hash), side, at);
+  const shows = (at: bigint): boolean => verifyRelayPath(root, relay, bytes(relay.record_hash), side, at);
   const before = BigInt(expected.units_left_of_it);
   assert.deepEqual([before, before + relay.computeUnits - 1n, position].map(shows), [true, true, true]);
   assert.deepEqual([before - 1n, before + relay.computeUnits].map(shows), [false, false]);
@@ -196,11 +196,11 @@ function checkPayment({ expected, ...vector }: SessionVectors['payments'][number
     multiplier: BigInt(vector.compute_units_to_tokens_multiplier),
     granularity: BigInt(vector.compute_unit_cost_granularity),
   };
-  const value = unitsValue(BigInt(vector.compute_units), rate, decodeTarget(bytes(vector.target)));
+  const value = priceOfUnits(BigInt(vector.compute_units), rate, decodeTarget(bytes(vector.target)));
   assert.equal(String(value), expected.value);
-  const amount = lesser(value, cap);
+  const amount = minAmount(value, cap);
   assert.equal(String(amount), expected.amount);
-  const { dao, proposer, owner, servicer } = sharesOf(amount);
+  const { dao, proposer, owner, servicer } = splitPayment(amount);
   assert.deepEqual([dao, proposer, owner].map(String), [expected.dao, expected.proposer, expected.service_owner]);
   // The report card of a servicer, which divides this, comes with fishermen.
   assert.equal(servicer, BigInt(expected.servicer) + BigInt(expected.burned));

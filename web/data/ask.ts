@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Answer, ApiError, Asking, UNANSWERED } from './asking.ts';
+import { ApiError, PENDING, Query, type QueryState } from './asking.ts';
 
 const TIMEOUT_ms = 10_000;
 /** 429 and 502 come from proxies. */
@@ -10,7 +10,7 @@ const TRANSIENT_STATUSES = [429, 502, 503, 504];
  * @param body undefined for a GET request
  * @throws ApiError
  */
-export async function ask<T>(path: string, body?: object): Promise<T> {
+export async function fetchApi<T>(path: string, body?: object): Promise<T> {
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   const signal = AbortSignal.timeout(TIMEOUT_ms);
   const unreachable = (): never => {
@@ -29,21 +29,21 @@ export async function ask<T>(path: string, body?: object): Promise<T> {
  * never returned for a different request.
  * @param path null: no request
  */
-export function useAnswer<T>(path: string | null, body?: object, beat: unknown = 0): Answer<T> {
+export function useQuery<T>(path: string | null, body?: object, beat: unknown = 0): QueryState<T> {
   const key = JSON.stringify([path, body]);
-  const [state, setState] = useState<{ key: string; answer: Answer<T> }>({ key, answer: UNANSWERED });
+  const [state, setState] = useState<{ key: string; answer: QueryState<T> }>({ key, answer: PENDING });
   const refresh = useRef(() => {});
   // Runs before the next effect, so a new request is not sent twice.
   useEffect(() => refresh.current(), [beat]);
   useEffect(() => {
     if (path === null) return;
-    const asking = new Asking(
-      () => ask<T>(path, body),
+    const asking = new Query(
+      () => fetchApi<T>(path, body),
       (answer) => setState({ key, answer }),
     );
-    refresh.current = () => void asking.again();
+    refresh.current = () => void asking.refresh();
     refresh.current();
     return () => asking.end();
   }, [key]);
-  return state.key === key ? state.answer : UNANSWERED;
+  return state.key === key ? state.answer : PENDING;
 }

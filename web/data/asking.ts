@@ -5,40 +5,40 @@ const AGAIN_ms = 1_000;
 export class ApiError extends Error {
   readonly code: string;
   /** True for a transient error: the node or one of its actors is restarting or busy. */
-  readonly passes: boolean;
+  readonly isTransient: boolean;
 
   constructor(code: string, message: string, passes: boolean) {
     super(message);
     this.code = code;
-    this.passes = passes;
+    this.isTransient = passes;
   }
 }
 
-export interface Answer<T> {
+export interface QueryState<T> {
   /** The latest response; undefined before the first. It is kept during a refresh and a transient error. */
   readonly value: T | undefined;
   readonly error: ApiError | undefined;
 }
 
-export const UNANSWERED: Answer<never> = { value: undefined, error: undefined };
+export const PENDING: QueryState<never> = { value: undefined, error: undefined };
 
 /** A repeatable request. At most one is in flight, and transient errors are retried. */
-export class Asking<T> {
+export class Query<T> {
   readonly #question: () => Promise<T>;
-  readonly #tell: (answer: Answer<T>) => void;
-  #answer: Answer<T> = UNANSWERED;
+  readonly #tell: (answer: QueryState<T>) => void;
+  #answer: QueryState<T> = PENDING;
   #isWanted = false;
   #isAsking = false;
   #isOver = false;
 
   /** @param question fails with an ApiError */
-  constructor(question: () => Promise<T>, tell: (answer: Answer<T>) => void) {
+  constructor(question: () => Promise<T>, tell: (answer: QueryState<T>) => void) {
     this.#question = question;
     this.#tell = tell;
   }
 
   /** Sends the request now, or after the one in flight. */
-  async again(): Promise<void> {
+  async refresh(): Promise<void> {
     this.#isWanted = true;
     if (this.#isAsking) return;
     this.#isAsking = true;
@@ -46,11 +46,11 @@ export class Asking<T> {
       this.#isWanted = false;
       this.#answer = await this.#question().then(
         (value) => ({ value, error: undefined }),
-        (error: ApiError) => ({ value: error.passes ? this.#answer.value : undefined, error }),
+        (error: ApiError) => ({ value: error.isTransient ? this.#answer.value : undefined, error }),
       );
       if (this.#isOver) return;
       this.#tell(this.#answer);
-      if (!this.#answer.error?.passes) continue;
+      if (!this.#answer.error?.isTransient) continue;
       await new Promise((resolve) => setTimeout(resolve, AGAIN_ms));
       this.#isWanted = true;
     }

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { BlockLine, Figures } from './answers.ts';
-import { type Answer, ApiError, Asking } from './asking.ts';
+import { ApiError, Query, type QueryState } from './asking.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
 import { lifePath, updateOutages } from './lifeline.ts';
-import { hrefOf, parseRoute, searchTarget } from './route.ts';
+import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_ms, toPoints } from './samples.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -13,36 +13,36 @@ const HASH = 'ab'.repeat(32);
 
 test('an address of a view says which, of what, and which page', () => {
   assert.deepEqual(parseRoute(''), { view: 'network', id: '', page: 1 });
-  assert.deepEqual(parseRoute(hrefOf('account', ADDRESS, 3)), { view: 'account', id: ADDRESS, page: 3 });
+  assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3)), { view: 'account', id: ADDRESS, page: 3 });
   assert.deepEqual(parseRoute(`#/account/0x${ADDRESS.toUpperCase()}?page=x`), {
     view: 'account',
     id: ADDRESS,
     page: 1,
   });
   const name = 'a/b c?<i>.json';
-  assert.equal(parseRoute(hrefOf('crash', name)).id, name);
+  assert.equal(parseRoute(toHref('crash', name)).id, name);
   assert.equal(parseRoute('#/crash/%zz').id, '%zz');
 });
 
 test('a search finds heights, addresses and hashes however they are written', () => {
-  for (const text of ['812', ' 812 ', '#812', '0812']) assert.equal(searchTarget(text), '#/block/812');
-  assert.equal(searchTarget('1,234,567'), '#/block/1234567');
+  for (const text of ['812', ' 812 ', '#812', '0812']) assert.equal(resolveSearch(text), '#/block/812');
+  assert.equal(resolveSearch('1,234,567'), '#/block/1234567');
   for (const text of [ADDRESS, `0x${ADDRESS}`, `0X${ADDRESS.toUpperCase()}`, ` ${ADDRESS}\n`]) {
-    assert.equal(searchTarget(text), `#/account/${ADDRESS}`);
+    assert.equal(resolveSearch(text), `#/account/${ADDRESS}`);
   }
-  assert.equal(searchTarget('1234567890'.repeat(4)), `#/account/${'1234567890'.repeat(4)}`);
-  assert.equal(searchTarget(`0x${HASH.toUpperCase()}`), `#/find/${HASH}`);
-  assert.equal(searchTarget('message_send_fee'), '#/parameters/message_send_fee');
-  for (const text of ['', 'hello', '0x12', `${HASH}00`, '<b>']) assert.equal(searchTarget(text), null);
+  assert.equal(resolveSearch('1234567890'.repeat(4)), `#/account/${'1234567890'.repeat(4)}`);
+  assert.equal(resolveSearch(`0x${HASH.toUpperCase()}`), `#/find/${HASH}`);
+  assert.equal(resolveSearch('message_send_fee'), '#/parameters/message_send_fee');
+  for (const text of ['', 'hello', '0x12', `${HASH}00`, '<b>']) assert.equal(resolveSearch(text), null);
 });
 
 test('a question is asked once at a time, and once more if that was wished meanwhile', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const told: Answer<string>[] = [];
+  const told: QueryState<string>[] = [];
   const waiting: { resolve: (value: string) => void; reject: (error: ApiError) => void }[] = [];
   const question = () => new Promise<string>((resolve, reject) => waiting.push({ resolve, reject }));
-  const asking = new Asking(question, (answer) => told.push(answer));
-  for (let i = 0; i < 3; i++) void asking.again();
+  const asking = new Query(question, (answer) => told.push(answer));
+  for (let i = 0; i < 3; i++) void asking.refresh();
   assert.equal(waiting.length, 1);
   waiting[0]!.resolve('first');
   await settled();
@@ -63,7 +63,7 @@ test('a question is asked once at a time, and once more if that was wished meanw
   ];
   assert.deepEqual(told, answers);
   asking.end();
-  void asking.again();
+  void asking.refresh();
   assert.equal(waiting.length, 3);
 });
 

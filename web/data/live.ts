@@ -1,7 +1,7 @@
 import { batch, signal } from '@preact/signals';
 import type { ActorEvent, BlockLine, LiveEvent, NodeEvent } from './answers.ts';
-import { ask } from './ask.ts';
-import { type ApiError, Asking } from './asking.ts';
+import { fetchApi } from './ask.ts';
+import { type ApiError, Query } from './asking.ts';
 import { refreshBlocks } from './blocks.ts';
 import { type Outage, updateOutages } from './lifeline.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
@@ -28,7 +28,7 @@ export const outages = signal<Readonly<Record<string, readonly Outage[]>>>({});
 /** Recent blocks, newest first. */
 export const blocks = signal<readonly BlockLine[]>([]);
 /** Incremented after each refresh of the blocks. Views reload their data when it changes. */
-export const beat = signal(0);
+export const refreshCount = signal(0);
 /** Current time by the node's clock, which also dates the blocks. */
 export const now_ms = signal(Date.now());
 
@@ -38,25 +38,25 @@ let clockOffsetMs = 0;
 let tip = 0;
 let nextRefreshMs = 0;
 
-const blockLoader = new Asking(
+const blockLoader = new Query(
   async () => {
     await new Promise((resolve) => setTimeout(resolve, nextRefreshMs - performance.now()));
     nextRefreshMs = performance.now() + REFRESH_MS;
     const fetchLatest = async (per_page: number) =>
-      (await ask<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page })).blocks;
+      (await fetchApi<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page })).blocks;
     return refreshBlocks(blocks.value, tip, fetchLatest);
   },
   ({ value, error }) => {
     if (value === undefined || error !== undefined) return;
     batch(() => {
       blocks.value = value;
-      beat.value++;
+      refreshCount.value++;
     });
   },
 );
 
-const historyLoader = new Asking(
-  () => ask<{ samples: Sample[] }>('v1/node/history'),
+const historyLoader = new Query(
+  () => fetchApi<{ samples: Sample[] }>('v1/node/history'),
   ({ value }) => {
     samples.value = mergeSamples(samples.value, value?.samples ?? []);
   },
@@ -74,7 +74,7 @@ export function follow(): void {
 
 /** A hidden tab loads nothing. */
 function loadBlocks(): void {
-  if (!document.hidden) void blockLoader.again();
+  if (!document.hidden) void blockLoader.refresh();
 }
 
 /** @param refusals consecutive attempts that failed although the node responded */
@@ -93,7 +93,7 @@ function subscribe(refusals: number): void {
   socket.onopen = () => {
     connection.value = { state: 'open' };
     loadBlocks();
-    void historyLoader.again();
+    void historyLoader.refresh();
   };
   socket.onmessage = ({ data }) => {
     clearTimeout(watchdog);
@@ -109,9 +109,9 @@ async function reconnect(refusals: number): Promise<void> {
   const away = before.state === 'away' ? before : ({ state: 'away', since_ms: now_ms.value, reason: null } as const);
   connection.value = away;
   // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
-  const reason = await ask('v1/node/actors').then(
+  const reason = await fetchApi('v1/node/actors').then(
     () => REFUSED,
-    ({ passes, message }: ApiError) => (passes ? null : message),
+    ({ isTransient: passes, message }: ApiError) => (passes ? null : message),
   );
   // After a single refusal, the node may simply have come back between the two attempts.
   connection.value = { ...away, reason: refusals > 0 ? reason : null };

@@ -1,4 +1,4 @@
-import { plainHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
 /**
  * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a proxy
@@ -18,10 +18,10 @@ export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
   const [view = '', id = ''] = path.split('/', 2);
   const page = Number(new URLSearchParams(query).get('page') ?? 1);
-  return { view: view || HOME, id: plainHex(decoded(id)), page: Number.isSafeInteger(page) && page > 0 ? page : 1 };
+  return { view: view || HOME, id: normalizeHex(decoded(id)), page: Number.isSafeInteger(page) && page > 0 ? page : 1 };
 }
 
-export function hrefOf(view: string, id: string | number | bigint = '', page = 1): string {
+export function toHref(view: string, id: string | number | bigint = '', page = 1): string {
   const path = id === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(String(id))}`;
   return page === 1 ? path : `${path}?page=${page}`;
 }
@@ -36,14 +36,14 @@ function decoded(text: string): string {
 }
 
 /** The route for a search term; null if the term has no known format. */
-export function searchTarget(typed: string): string | null {
+export function resolveSearch(typed: string): string | null {
   const text = typed.trim();
   const height = text.replace(/^#|[\s.,'’_]/g, '');
-  if (/^\d{1,15}$/.test(height)) return hrefOf('block', BigInt(height));
-  const hex = plainHex(text);
-  if (/^[0-9a-f]{40}$/.test(hex)) return hrefOf('account', hex);
+  if (/^\d{1,15}$/.test(height)) return toHref('block', BigInt(height));
+  const hex = normalizeHex(text);
+  if (/^[0-9a-f]{40}$/.test(hex)) return toHref('account', hex);
   // A transaction or block hash. The view asks the node which.
-  if (/^[0-9a-f]{64}$/.test(hex)) return hrefOf('find', hex);
-  if (/^[a-z]+(?:_[a-z]+)+$/.test(text)) return hrefOf('parameters', text);
+  if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
+  if (/^[a-z]+(?:_[a-z]+)+$/.test(text)) return toHref('parameters', text);
   return null;
 }

@@ -1,12 +1,12 @@
-import type { Proven, Question } from '../light-client/worker.ts';
-import { ask } from './ask.ts';
+import type { VerifiedBalance, VerifyRequest } from '../light-client/worker.ts';
+import { fetchApi } from './ask.ts';
 import { ApiError } from './asking.ts';
 
 /** File of the light client, beside this one. The build knows its name. */
 declare const LIGHT_CLIENT: string;
 
 /** The last header that this browser verified on a network, and when its chain of trust started. */
-export interface Trusted {
+export interface TrustedHeader {
   /** Canonical bytes, hex. */
   readonly header: string;
   readonly height: number;
@@ -15,12 +15,12 @@ export interface Trusted {
 
 const keyOf = (networkId: string): string => `potoroo trusts ${networkId}`;
 
-export function trustedOf(networkId: string): Trusted | null {
+export function loadTrustedHeader(networkId: string): TrustedHeader | null {
   const text = localStorage.getItem(keyOf(networkId));
-  return text === null ? null : (JSON.parse(text) as Trusted);
+  return text === null ? null : (JSON.parse(text) as TrustedHeader);
 }
 
-export function forget(networkId: string): void {
+export function clearTrustedHeader(networkId: string): void {
   localStorage.removeItem(keyOf(networkId));
 }
 
@@ -30,8 +30,8 @@ export interface ProofDocument {
   readonly block_hash: string;
 }
 
-export function proofOf(address: string): Promise<ProofDocument> {
-  return ask<ProofDocument>('v1/proof/account', { address });
+export function fetchProof(address: string): Promise<ProofDocument> {
+  return fetchApi<ProofDocument>('v1/proof/account', { address });
 }
 
 /**
@@ -39,28 +39,28 @@ export function proofOf(address: string): Promise<ProofDocument> {
  * @param blockHash trusted hash of the proof's block; empty to use the last verified header, or genesis
  * @throws ApiError with the code of the light client
  */
-export async function verify(address: string, proof: ProofDocument, blockHash: string): Promise<Proven> {
-  const known = trustedOf(proof.network_id);
-  const trust = await (async (): Promise<Question['trust']> => {
+export async function verify(address: string, proof: ProofDocument, blockHash: string): Promise<VerifiedBalance> {
+  const known = loadTrustedHeader(proof.network_id);
+  const trust = await (async (): Promise<VerifyRequest['trust']> => {
     if (blockHash !== '') return { kind: 'block', hash: blockHash };
     if (known !== null) return { kind: 'header', header: known.header };
     return { kind: 'genesis', genesis: await (await fetch('v1/genesis')).text() };
   })();
   const proven = await answerOf({ proof, address, trust });
   const since_ms = known !== null && blockHash === '' ? known.since_ms : Date.now();
-  const trusted: Trusted = { header: proven.header, height: proof.height, since_ms };
+  const trusted: TrustedHeader = { header: proven.header, height: proof.height, since_ms };
   localStorage.setItem(keyOf(proof.network_id), JSON.stringify(trusted));
   return proven;
 }
 
-function answerOf(question: Question): Promise<Proven> {
-  return new Promise<Proven>((resolve, reject) => {
+function answerOf(question: VerifyRequest): Promise<VerifiedBalance> {
+  return new Promise<VerifiedBalance>((resolve, reject) => {
     const worker = new Worker(new URL(LIGHT_CLIENT, import.meta.url), { type: 'module' });
     const end = (settle: () => void): void => {
       worker.terminate();
       settle();
     };
-    worker.onmessage = ({ data }: MessageEvent<Proven | { code: string; message: string }>) =>
+    worker.onmessage = ({ data }: MessageEvent<VerifiedBalance | { code: string; message: string }>) =>
       end(() => ('code' in data ? reject(new ApiError(data.code, data.message, false)) : resolve(data)));
     worker.onerror = () =>
       end(() => reject(new ApiError('LIGHT_CLIENT_FAILED', 'The light client did not load.', false)));

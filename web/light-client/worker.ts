@@ -22,7 +22,7 @@ import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 /** Names of the files of kernels beside this one, by those of the build. */
 declare const KERNELS: Readonly<Record<string, string>>;
 
-export interface Question {
+export interface VerifyRequest {
   /** Answer of /v1/proof/account. */
   readonly proof: unknown;
   /** Hex address that the proof must be about. */
@@ -34,7 +34,7 @@ export interface Question {
     | { readonly kind: 'block'; readonly hash: string };
 }
 
-export interface Proven {
+export interface VerifiedBalance {
   /** uPOKT. */
   readonly amount: string;
   /** Canonical bytes of the newly trusted header, hex. */
@@ -46,14 +46,14 @@ export interface Proven {
   readonly validators: number;
 }
 
-addEventListener('message', ({ data }: MessageEvent<Question>) => {
+addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
   answer(data).then(postMessage, (error: unknown) => {
     const { code, message } = toErrorRecord(error);
     postMessage({ code, message });
   });
 });
 
-async function answer({ proof: document, address, trust }: Question): Promise<Proven> {
+async function answer({ proof: document, address, trust }: VerifyRequest): Promise<VerifiedBalance> {
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
@@ -71,7 +71,7 @@ async function answer({ proof: document, address, trust }: Question): Promise<Pr
   };
 }
 
-function trustOf(trust: Question['trust']): Trust {
+function trustOf(trust: VerifyRequest['trust']): Trust {
   switch (trust.kind) {
     case 'genesis':
       return trustGenesis(parseGenesis(trust.genesis));

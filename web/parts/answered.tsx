@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
-import type { Answer, ApiError } from '../data/asking.ts';
+import type { ApiError, QueryState } from '../data/asking.ts';
 
 interface AnsweredProps<T> {
-  readonly answer: Answer<T>;
+  readonly answer: QueryState<T>;
   /** Completes the text "Loading …". */
   readonly what: string;
   readonly children: (value: T) => ComponentChildren;
 }
 
 /** Shows a response, a loading indicator or an error. The last response stays visible during a transient error. */
-export function Answered<T>({ answer: { value, error }, what, children }: AnsweredProps<T>) {
+export function QueryResult<T>({ answer: { value, error }, what, children }: AnsweredProps<T>) {
   if (value !== undefined) return <>{children(value)}</>;
   return error === undefined ? <Loading what={what} /> : <Failure error={error} />;
 }
@@ -27,8 +27,8 @@ export function Loading({ what }: { what: string }) {
 
 export function Failure({ error }: { error: ApiError }) {
   return (
-    <div class={error.passes ? 'notice warn' : 'notice'} role="status">
-      <strong>{error.passes ? 'Temporarily unavailable. Retrying.' : 'Nothing to show.'}</strong>
+    <div class={error.isTransient ? 'notice warn' : 'notice'} role="status">
+      <strong>{error.isTransient ? 'Temporarily unavailable. Retrying.' : 'Nothing to show.'}</strong>
       <p>
         {error.message} <code>{error.code}</code>
       </p>

@@ -1,8 +1,8 @@
 import type { BlockLine } from '../data/answers.ts';
-import { bytes, number, UNKNOWN } from '../text/format.ts';
+import { formatBytes, formatNumber, UNKNOWN } from '../text/format.ts';
 import { Address, Height, Hex, Time } from './values.tsx';
 
-export interface BlocksAnswer {
+export interface BlocksResponse {
   readonly blocks: readonly BlockLine[];
   readonly total_pages: number;
 }
@@ -31,11 +31,11 @@ export function BlockTable({ blocks }: { blocks: readonly BlockLine[] }) {
               <td>
                 <Time at_ms={one.timestamp_ms} />
               </td>
-              <td class="end number">{one.transactions === null ? UNKNOWN : number(one.transactions)}</td>
-              <td class="end wide number">{one.size_bytes === null ? UNKNOWN : bytes(one.size_bytes)}</td>
+              <td class="end number">{one.transactions === null ? UNKNOWN : formatNumber(one.transactions)}</td>
+              <td class="end wide number">{one.size_bytes === null ? UNKNOWN : formatBytes(one.size_bytes)}</td>
               <td class="end wide number">
                 {one.round > 0 && <span class="tag warn">round {one.round}</span>}{' '}
-                {one.missed === null ? 'pending' : number(one.signers.length)}
+                {one.missed === null ? 'pending' : formatNumber(one.signers.length)}
               </td>
               <td class="wide">
                 <Address value={one.proposer} />

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Point } from '../data/samples.ts';
-import { clockTime, count } from '../text/format.ts';
+import { formatCount, formatTime } from '../text/format.ts';
 
 interface ChartProps {
   /** Oldest first. */
@@ -36,7 +36,7 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
     const range = (): [number, number] => [(right_ms.current - span_ms) / 1_000, right_ms.current / 1_000];
     const read = (of: uPlot): void => {
       const [at, value] = of.cursor.idx == null ? [] : of.data.map((values) => values[of.cursor.idx!]);
-      readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${clockTime(at * 1_000)}`;
+      readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatTime(at * 1_000)}`;
     };
     const options = { ...optionsOf(element.clientWidth, range, text), hooks: { setCursor: [read] } };
     const made = new uPlot(options, [[], []], element);
@@ -57,7 +57,7 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
   const summary =
     known.length === 0
       ? 'no values yet'
-      : `${count(known.length, 'value')}, latest ${text(known.at(-1)!)}, highest ${text(Math.max(...known))}`;
+      : `${formatCount(known.length, 'value')}, latest ${text(known.at(-1)!)}, highest ${text(Math.max(...known))}`;
   return (
     <div class="chart" ref={box} role="img" aria-label={`${label} over the last two minutes: ${summary}`}>
       <p class="readout number" ref={readout} />

@@ -1,8 +1,8 @@
 import type { Claim } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
-import { beat } from '../data/live.ts';
-import { number } from '../text/format.ts';
-import { Answered, Empty } from './answered.tsx';
+import { useQuery } from '../data/ask.ts';
+import { refreshCount } from '../data/live.ts';
+import { formatNumber } from '../text/format.ts';
+import { Empty, QueryResult } from './answered.tsx';
 import { Pager } from './pager.tsx';
 import { Address, Amount, ChainText, Height } from './values.tsx';
 
@@ -23,16 +23,16 @@ interface ClaimsProps {
 /** Relay claims that are not settled yet. */
 export function Claims({ parties, page }: ClaimsProps) {
   const question = { ...parties, page: page ?? 1, per_page: LINES };
-  const answer = useAnswer<ClaimsAnswer>('v1/query/claims', question, beat.value);
+  const answer = useQuery<ClaimsAnswer>('v1/query/claims', question, refreshCount.value);
   return (
-    <Answered answer={answer} what="claims">
+    <QueryResult answer={answer} what="claims">
       {({ claims, total_pages }) => (
         <>
           <ClaimTable claims={claims} />
           {page !== undefined && <Pager view="relays" page={page} pages={total_pages} />}
         </>
       )}
-    </Answered>
+    </QueryResult>
   );
 }
 
@@ -72,7 +72,7 @@ function ClaimTable({ claims }: { claims: readonly Claim[] }) {
                 <Amount upokt={claim.amount} />
               </td>
               <td class="end number" data-label="Settles at block">
-                {claim.proved && <span class="tag up">proved</span>} {number(claim.settle_height)}
+                {claim.proved && <span class="tag up">proved</span>} {formatNumber(claim.settle_height)}
               </td>
             </tr>
           ))}

@@ -1,4 +1,4 @@
-import { number } from '../text/format.ts';
+import { formatNumber } from '../text/format.ts';
 import { fieldName } from '../text/message.ts';
 import { Facts } from './facts.tsx';
 import { Address, Amount, ChainText, Hex } from './values.tsx';
@@ -13,7 +13,7 @@ export function Field({ name, value }: { name: string; value: unknown }) {
       <Facts facts={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} />])} />
     );
   }
-  if (typeof value === 'number') return <>{number(value)}</>;
+  if (typeof value === 'number') return <>{formatNumber(value)}</>;
   const text = String(value);
   // A URL is free text, even if it looks like an address.
   if (name === 'service_url') return <ChainText value={text} />;

@@ -1,5 +1,5 @@
-import { hrefOf } from '../data/route.ts';
-import { number } from '../text/format.ts';
+import { toHref } from '../data/route.ts';
+import { formatNumber } from '../text/format.ts';
 
 interface PagerProps {
   readonly view: string;
@@ -12,11 +12,11 @@ export function Pager({ view, id = '', page, pages }: PagerProps) {
   if (pages <= 1) return null;
   return (
     <nav class="pager" aria-label="Pages">
-      {page > 1 ? <a href={hrefOf(view, id, page - 1)}>Previous</a> : <span />}
+      {page > 1 ? <a href={toHref(view, id, page - 1)}>Previous</a> : <span />}
       <span class="soft number">
-        Page {number(page)} of {number(pages)}
+        Page {formatNumber(page)} of {formatNumber(pages)}
       </span>
-      {page < pages ? <a href={hrefOf(view, id, page + 1)}>Next</a> : <span />}
+      {page < pages ? <a href={toHref(view, id, page + 1)}>Next</a> : <span />}
     </nav>
   );
 }

@@ -1,4 +1,4 @@
-import { adviceOf, causesOf } from '../../actors/pocket/rpc/core/advice.ts';
+import { findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
 import { connection, node, now_ms } from '../data/live.ts';
 
 /** Shorter disconnects, such as a restart of the rpc actor, are not shown. */
@@ -8,12 +8,12 @@ const READ_ms = 1_500;
 export function Problems() {
   const { value: link } = connection;
   if (link.state === 'away') return now_ms.value - link.since_ms < READ_ms ? null : <Away reason={link.reason} />;
-  const causes = causesOf(node.value?.health.reasons ?? []);
+  const causes = findRootCauses(node.value?.health.reasons ?? []);
   if (causes.length === 0) return null;
   return (
     <section class="notice down" aria-label="Problems">
       {causes.map((cause) => {
-        const { todo, page } = adviceOf(cause);
+        const { todo, page } = getAdvice(cause);
         return (
           // A cause may contain a running counter. It is still the same problem.
           <div key={cause.replaceAll(/\d+/g, '')}>

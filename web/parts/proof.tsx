@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks';
-import { plainHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { ApiError } from '../data/asking.ts';
-import { forget, type ProofDocument, proofOf, trustedOf, verify } from '../data/verify.ts';
-import type { Proven } from '../light-client/worker.ts';
-import { count, number } from '../text/format.ts';
+import { clearTrustedHeader, fetchProof, loadTrustedHeader, type ProofDocument, verify } from '../data/verify.ts';
+import type { VerifiedBalance } from '../light-client/worker.ts';
+import { formatCount, formatNumber } from '../text/format.ts';
 import { Amount, Height, Hex, Time } from './values.tsx';
 
 type State =
   | { readonly step: 'idle' | 'working' }
-  | { readonly step: 'proven'; readonly proof: ProofDocument; readonly proven: Proven }
+  | { readonly step: 'proven'; readonly proof: ProofDocument; readonly proven: VerifiedBalance }
   | { readonly step: 'refused'; readonly proof: ProofDocument | null; readonly error: ApiError };
 
 /** Verifies a balance in the browser with the light client. */
@@ -18,7 +18,7 @@ export function Proof({ address }: { address: string }) {
     setState({ step: 'working' });
     let proof = known;
     try {
-      proof ??= await proofOf(address);
+      proof ??= await fetchProof(address);
       setState({ step: 'proven', proof, proven: await verify(address, proof, blockHash) });
     } catch (error) {
       setState({ step: 'refused', proof, error: error as ApiError });
@@ -41,8 +41,8 @@ export function Proof({ address }: { address: string }) {
 }
 
 /** The chain of evidence, from the balance to the trusted header. */
-function Evidence({ proof, proven }: { proof: ProofDocument; proven: Proven }) {
-  const since_ms = trustedOf(proof.network_id)?.since_ms ?? Date.now();
+function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBalance }) {
+  const since_ms = loadTrustedHeader(proof.network_id)?.since_ms ?? Date.now();
   return (
     <>
       <h2>
@@ -62,7 +62,7 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: Proven }) {
           of block <Height value={proof.height} /> <Hex value={proof.block_hash} what="block hash" />
         </li>
         <li>
-          which {number(proven.signers)} of {count(proven.validators, 'validator')} signed.
+          which {formatNumber(proven.signers)} of {formatCount(proven.validators, 'validator')} signed.
         </li>
         <li>
           Your browser first trusted this chain of headers <Time at_ms={since_ms} />.
@@ -92,12 +92,12 @@ function Refusal({ proof, error, again }: RefusalProps) {
         <form
           onSubmit={(event) => {
             event.preventDefault();
-            forget(proof.network_id);
-            again(plainHex(String(new FormData(event.currentTarget).get('hash')).trim()));
+            clearTrustedHeader(proof.network_id);
+            again(normalizeHex(String(new FormData(event.currentTarget).get('hash')).trim()));
           }}
         >
           <label>
-            Hash of block {number(proof.height)}, from another node or a source that you trust
+            Hash of block {formatNumber(proof.height)}, from another node or a source that you trust
             <input name="hash" required pattern="\s*(0[xX])?[0-9a-fA-F]{64}\s*" autocomplete="off" spellcheck={false} />
           </label>
           <button type="submit">Trust this block</button>

@@ -1,12 +1,12 @@
 import type { BlockLine } from '../data/answers.ts';
-import { hrefOf } from '../data/route.ts';
-import { count, number } from '../text/format.ts';
+import { toHref } from '../data/route.ts';
+import { formatCount, formatNumber } from '../text/format.ts';
 
 /** The lowest bar: a block without transactions is a block. */
 const LEAST = 0.04;
 
 /** Recent blocks as bars. The height shows the transaction count; blocks that needed extra rounds are marked. */
-export function Pulse({ blocks }: { blocks: readonly BlockLine[] }) {
+export function BlockBars({ blocks }: { blocks: readonly BlockLine[] }) {
   const most = Math.max(1, ...blocks.map(({ transactions }) => transactions ?? 0));
   const total = blocks.reduce((sum, { transactions }) => sum + (transactions ?? 0), 0);
   return (
@@ -20,9 +20,9 @@ export function Pulse({ blocks }: { blocks: readonly BlockLine[] }) {
             <a
               key={height}
               tabIndex={-1}
-              href={hrefOf('block', height)}
+              href={toHref('block', height)}
               class={round > 0 ? 'late' : undefined}
-              title={`Block ${number(height)}: ${count(transactions ?? 0, 'transaction')}${lost}`}
+              title={`Block ${formatNumber(height)}: ${formatCount(transactions ?? 0, 'transaction')}${lost}`}
             >
               <i style={{ height: `${share * 100}%` }} />
             </a>
@@ -30,7 +30,7 @@ export function Pulse({ blocks }: { blocks: readonly BlockLine[] }) {
         })}
       </div>
       <figcaption class="soft">
-        {count(total, 'transaction')} in the last {count(blocks.length, 'block')}
+        {formatCount(total, 'transaction')} in the last {formatCount(blocks.length, 'block')}
       </figcaption>
     </figure>
   );

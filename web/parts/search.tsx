@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { searchTarget } from '../data/route.ts';
+import { resolveSearch } from '../data/route.ts';
 
 /** The search field. The / key focuses it. */
 export function Search() {
@@ -20,7 +20,7 @@ export function Search() {
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          const target = searchTarget(field.current!.value);
+          const target = resolveSearch(field.current!.value);
           setUnknown(target === null);
           if (target === null) return;
           location.hash = target;

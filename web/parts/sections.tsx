@@ -1,4 +1,4 @@
-import { hrefOf, type Route } from '../data/route.ts';
+import { type Route, toHref } from '../data/route.ts';
 
 /** Views below Explore, with their ids where one has several lists. */
 const SECTIONS = [
@@ -23,7 +23,7 @@ export function Sections({ view, id }: Route) {
       {SECTIONS.map(([name, itsView, itsId]) => {
         const isCurrent = itsView === (LISTS[view] ?? view) && (itsId === '' || itsId === id);
         return (
-          <a key={name} href={hrefOf(itsView, itsId)} aria-current={isCurrent ? 'page' : undefined}>
+          <a key={name} href={toHref(itsView, itsId)} aria-current={isCurrent ? 'page' : undefined}>
             {name}
           </a>
         );

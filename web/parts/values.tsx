@@ -1,6 +1,14 @@
 import { now_ms } from '../data/live.ts';
-import { hrefOf } from '../data/route.ts';
-import { ago, escapeInvisible, moment, number, pokt, shortened, UNKNOWN } from '../text/format.ts';
+import { toHref } from '../data/route.ts';
+import {
+  escapeInvisible,
+  formatAge,
+  formatDateTime,
+  formatNumber,
+  formatPokt,
+  shortenHex,
+  UNKNOWN,
+} from '../text/format.ts';
 import { Copy } from './copy.tsx';
 
 interface HexProps {
@@ -16,13 +24,13 @@ interface HexProps {
 /** A hash, key or address. */
 export function Hex({ value, what, view, isWhole = false }: HexProps) {
   if (value === '') return <span class="soft">{UNKNOWN}</span>;
-  const text = isWhole ? value : shortened(value);
+  const text = isWhole ? value : shortenHex(value);
   return (
     <span class={isWhole ? 'hex whole' : 'hex'}>
       {view === undefined ? (
         <code title={value}>{text}</code>
       ) : (
-        <a href={hrefOf(view, value)} title={value}>
+        <a href={toHref(view, value)} title={value}>
           <code>{text}</code>
         </a>
       )}
@@ -42,15 +50,15 @@ export function ChainText({ value }: { value: string }) {
 
 export function Height({ value }: { value: number | bigint }) {
   return (
-    <a class="number" href={hrefOf('block', value)}>
-      {number(value)}
+    <a class="number" href={toHref('block', value)}>
+      {formatNumber(value)}
     </a>
   );
 }
 
 /** @param upokt as returned by the API. This is the value that is copied, because commands take uPOKT */
 export function Amount({ upokt }: { upokt: string }) {
-  const text = pokt(upokt);
+  const text = formatPokt(upokt);
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
       {text} <small>POKT</small>
@@ -61,8 +69,8 @@ export function Amount({ upokt }: { upokt: string }) {
 
 /** A relative time, with the exact time as its tooltip. */
 export function Time({ at_ms, isWhole = false }: { at_ms: number; isWhole?: boolean }) {
-  const exact = moment(at_ms);
-  const since = ago(at_ms, now_ms.value);
+  const exact = formatDateTime(at_ms);
+  const since = formatAge(at_ms, now_ms.value);
   return (
     <time class="number" dateTime={new Date(at_ms).toISOString()} title={exact}>
       {isWhole ? `${exact} (${since})` : since}

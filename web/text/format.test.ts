@@ -1,26 +1,35 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ago, bytes, count, duration, escapeInvisible, number, pokt, shortened } from './format.ts';
+import {
+  escapeInvisible,
+  formatAge,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPokt,
+  shortenHex,
+} from './format.ts';
 
 /** Digits and their order, whatever the locale of the machine writes between them. */
 const digits = (text: string): string => text.replaceAll(/[^\d-]/g, '');
 
 test('amounts are exact, beyond what a double holds', () => {
-  assert.equal(digits(pokt('90071992547409931234')), '90071992547409931234');
-  assert.equal(digits(pokt('1000000')), '1');
-  assert.equal(digits(pokt('-1500000')), '-15');
-  assert.equal(digits(pokt(1n)), '0000001');
-  assert.equal(pokt('0'), number(0));
+  assert.equal(digits(formatPokt('90071992547409931234')), '90071992547409931234');
+  assert.equal(digits(formatPokt('1000000')), '1');
+  assert.equal(digits(formatPokt('-1500000')), '-15');
+  assert.equal(digits(formatPokt(1n)), '0000001');
+  assert.equal(formatPokt('0'), formatNumber(0));
 });
 
 test('times get the unit that people would use', () => {
-  assert.match(duration(411.6), /^412 ms$/);
-  assert.match(duration(1_240), /^1.2 s$/);
-  assert.equal(duration(185_000), '3 min');
-  assert.equal(duration(2 * 3_600_000 + 5 * 60_000), '2 h 05 min');
-  assert.equal(duration(12 * 86_400_000 + 4 * 3_600_000), '12 d 4 h');
-  assert.equal(duration(-5), '0 ms', 'the clock of a proposer may be ahead');
-  assert.deepEqual([ago(1_000, 1_400), ago(1_000, 13_400)], ['now', '12 s ago']);
+  assert.match(formatDuration(411.6), /^412 ms$/);
+  assert.match(formatDuration(1_240), /^1.2 s$/);
+  assert.equal(formatDuration(185_000), '3 min');
+  assert.equal(formatDuration(2 * 3_600_000 + 5 * 60_000), '2 h 05 min');
+  assert.equal(formatDuration(12 * 86_400_000 + 4 * 3_600_000), '12 d 4 h');
+  assert.equal(formatDuration(-5), '0 ms', 'the clock of a proposer may be ahead');
+  assert.deepEqual([formatAge(1_000, 1_400), formatAge(1_000, 13_400)], ['now', '12 s ago']);
 });
 
 test('invisible characters are shown as escapes', () => {
@@ -28,9 +37,9 @@ test('invisible characters are shown as escapes', () => {
 });
 
 test('sizes, counts and hashes are short', () => {
-  assert.deepEqual([bytes(0), bytes(999)], ['0 B', '999 B']);
-  assert.match(bytes(302_400_000), /^302 MB$/);
-  assert.match(bytes(1_500), /^1.5 kB$/);
-  assert.deepEqual([count(1, 'block'), count(2, 'block')], ['1 block', '2 blocks']);
-  assert.equal(shortened('da034209758b78eaea06dd99c07909ab54c99b45'), 'da034209…c99b45');
+  assert.deepEqual([formatBytes(0), formatBytes(999)], ['0 B', '999 B']);
+  assert.match(formatBytes(302_400_000), /^302 MB$/);
+  assert.match(formatBytes(1_500), /^1.5 kB$/);
+  assert.deepEqual([formatCount(1, 'block'), formatCount(2, 'block')], ['1 block', '2 blocks']);
+  assert.equal(shortenHex('da034209758b78eaea06dd99c07909ab54c99b45'), 'da034209…c99b45');
 });

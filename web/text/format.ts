@@ -11,21 +11,21 @@ const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 /** What stands for a value that is not known. */
 export const UNKNOWN = '–';
 
-export function number(value: number | bigint): string {
+export function formatNumber(value: number | bigint): string {
   return whole.format(value);
 }
 
 /** With always as many digits, so that a value that changes does not jump. */
-export function decimal(value: number, digits: 0 | 1 | 2 | 3): string {
+export function formatDecimal(value: number, digits: 0 | 1 | 2 | 3): string {
   return fixed[digits]!.format(value);
 }
 
-export function percent(share: number): string {
-  return `${decimal(share * 100, 0)} %`;
+export function formatPercent(share: number): string {
+  return `${formatDecimal(share * 100, 0)} %`;
 }
 
 /** uPOKT of any size, as the API gives them, in POKT: a millionth is the smallest part, so nothing is rounded. */
-export function pokt(upokt: string | number | bigint): string {
+export function formatPokt(upokt: string | number | bigint): string {
   const amount = BigInt(upokt);
   const [size, sign] = amount < 0n ? [-amount, '-'] : [amount, ''];
   const parts = `${sign}${size / 1_000_000n}.${(size % 1_000_000n).toString().padStart(6, '0')}`;
@@ -34,42 +34,42 @@ export function pokt(upokt: string | number | bigint): string {
 
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 
-export function bytes(value: number): string {
+export function formatBytes(value: number): string {
   const power = value < 1_000 ? 0 : Math.min(Math.floor(Math.log10(value) / 3), BYTE_UNITS.length - 1);
   const scaled = value / 1_000 ** power;
-  return `${decimal(scaled, power === 0 || scaled >= 100 ? 0 : 1)} ${BYTE_UNITS[power]}`;
+  return `${formatDecimal(scaled, power === 0 || scaled >= 100 ? 0 : 1)} ${BYTE_UNITS[power]}`;
 }
 
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000] as const;
 
 /** `412 ms`, `1.2 s`, `3 min`, `2 h 05 min`, `12 d 4 h`. */
-export function duration(value_ms: number): string {
+export function formatDuration(value_ms: number): string {
   const ms = Math.max(0, value_ms);
-  if (ms < SECOND) return `${number(Math.round(ms))} ms`;
-  if (ms < MINUTE) return `${decimal(ms / SECOND, 1)} s`;
-  if (ms < HOUR) return `${number(Math.floor(ms / MINUTE))} min`;
+  if (ms < SECOND) return `${formatNumber(Math.round(ms))} ms`;
+  if (ms < MINUTE) return `${formatDecimal(ms / SECOND, 1)} s`;
+  if (ms < HOUR) return `${formatNumber(Math.floor(ms / MINUTE))} min`;
   const [hours, minutes] = [Math.floor(ms / HOUR), Math.floor((ms % HOUR) / MINUTE)];
-  if (ms < DAY) return `${number(hours)} h ${String(minutes).padStart(2, '0')} min`;
-  return `${number(Math.floor(ms / DAY))} d ${hours % 24} h`;
+  if (ms < DAY) return `${formatNumber(hours)} h ${String(minutes).padStart(2, '0')} min`;
+  return `${formatNumber(Math.floor(ms / DAY))} d ${hours % 24} h`;
 }
 
-export function ago(at_ms: number, now_ms: number): string {
+export function formatAge(at_ms: number, now_ms: number): string {
   const since_ms = now_ms - at_ms;
   if (since_ms < SECOND) return 'now';
-  return `${since_ms < MINUTE ? `${number(Math.floor(since_ms / SECOND))} s` : duration(since_ms)} ago`;
+  return `${since_ms < MINUTE ? `${formatNumber(Math.floor(since_ms / SECOND))} s` : formatDuration(since_ms)} ago`;
 }
 
-export function moment(at_ms: number): string {
+export function formatDateTime(at_ms: number): string {
   return dateAndTime.format(at_ms);
 }
 
-export function clockTime(at_ms: number): string {
+export function formatTime(at_ms: number): string {
   return timeOfDay.format(at_ms);
 }
 
 /** `1 block`, `2 blocks`. */
-export function count(value: number, one: string, many = `${one}s`): string {
-  return `${number(value)} ${value === 1 ? one : many}`;
+export function formatCount(value: number, one: string, many = `${one}s`): string {
+  return `${formatNumber(value)} ${value === 1 ? one : many}`;
 }
 
 /** Makes control and formatting characters visible, so that text from the chain cannot hide or reorder anything. */
@@ -78,6 +78,6 @@ export function escapeInvisible(text: string): string {
 }
 
 /** The start and end of a long hash. */
-export function shortened(hex: string): string {
+export function shortenHex(hex: string): string {
   return hex.length > 20 ? `${hex.slice(0, 8)}…${hex.slice(-6)}` : hex;
 }

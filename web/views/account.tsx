@@ -1,18 +1,18 @@
 import type { Actor, Balance, Transaction } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
-import { beat } from '../data/live.ts';
-import { hrefOf, type Route } from '../data/route.ts';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { useQuery } from '../data/ask.ts';
+import { refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Claims } from '../parts/claims.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Proof } from '../parts/proof.tsx';
 import { Session } from '../parts/session.tsx';
-import { Standing } from '../parts/standing.tsx';
+import { StakingStatus } from '../parts/standing.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';
-import { number, pokt, UNKNOWN } from '../text/format.ts';
+import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
 const LINES = 25;
 /** Balances beside the transactions; all of them have a view of their own. */
@@ -25,14 +25,14 @@ interface BalancesAnswer {
 
 /** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const history = useAnswer<BalancesAnswer>('v1/query/balances', { address, per_page: FIRST }, beat.value);
+  const history = useQuery<BalancesAnswer>('v1/query/balances', { address, per_page: FIRST }, refreshCount.value);
   return (
     <>
       <Title>Account</Title>
       <p class="lead">
         <Hex value={address} what="address" isWhole />
       </p>
-      <Answered answer={history} what="account">
+      <QueryResult answer={history} what="account">
         {({ balances, total_pages }) => (
           <>
             <p class="huge">
@@ -46,33 +46,33 @@ export function Account({ id: address, page }: Route) {
             <section>
               <header class="title">
                 <h2>Balance history</h2>
-                {total_pages > 1 && <a href={hrefOf('balances', address)}>Show all</a>}
+                {total_pages > 1 && <a href={toHref('balances', address)}>Show all</a>}
               </header>
               <BalanceTable balances={balances} isEnd={total_pages === 1} />
             </section>
           </>
         )}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
 
 export function Balances({ id: address, page }: Route) {
-  const answer = useAnswer<BalancesAnswer>('v1/query/balances', { address, page, per_page: LINES });
+  const answer = useQuery<BalancesAnswer>('v1/query/balances', { address, page, per_page: LINES });
   return (
     <>
       <Title>Balance history</Title>
       <p class="lead">
         <Address value={address} isWhole />
       </p>
-      <Answered answer={answer} what="balances">
+      <QueryResult answer={answer} what="balances">
         {({ balances, total_pages }) => (
           <>
             <BalanceTable balances={balances} isEnd={page === total_pages} />
             <Pager view="balances" id={address} page={page} pages={total_pages} />
           </>
         )}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
@@ -113,7 +113,7 @@ function BalanceTable({ balances, isEnd }: { balances: readonly Balance[]; isEnd
 function Change({ from, to }: { from: string | null; to: string }) {
   if (from === null) return <span class="soft">{UNKNOWN}</span>;
   const change = BigInt(to) - BigInt(from);
-  return change > 0n ? <span class="received">+{pokt(change)}</span> : pokt(change);
+  return change > 0n ? <span class="received">+{formatPokt(change)}</span> : formatPokt(change);
 }
 
 interface AccountTxsAnswer {
@@ -122,22 +122,22 @@ interface AccountTxsAnswer {
 }
 
 function History({ address, page }: { address: string; page: number }) {
-  const answer = useAnswer<AccountTxsAnswer>(
+  const answer = useQuery<AccountTxsAnswer>(
     'v1/query/account_txs',
     { address, page, per_page: LINES },
-    page === 1 ? beat.value : 0,
+    page === 1 ? refreshCount.value : 0,
   );
   return (
     <section>
       <h2>Transactions</h2>
-      <Answered answer={answer} what="transactions">
+      <QueryResult answer={answer} what="transactions">
         {({ txs, total_pages }) => (
           <>
             <Transactions transactions={txs} of={address} />
             <Pager view="account" id={address} page={page} pages={total_pages} />
           </>
         )}
-      </Answered>
+      </QueryResult>
     </section>
   );
 }
@@ -151,14 +151,14 @@ const ROLES = [
 ] as const;
 
 function Role({ route, name, address }: { route: string; name: string; address: string }) {
-  const { value: actor } = useAnswer<Actor>(`v1/query/${route}`, { address }, beat.value);
+  const { value: actor } = useQuery<Actor>(`v1/query/${route}`, { address }, refreshCount.value);
   if (actor === undefined) return null;
   const { chains, gateways = [] } = actor;
   return (
     <section>
       <header class="title">
         <h2>{name}</h2>
-        <Standing actor={actor} />
+        <StakingStatus actor={actor} />
       </header>
       <Facts
         facts={[
@@ -167,7 +167,7 @@ function Role({ route, name, address }: { route: string; name: string; address: 
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
-          ...(route === 'validator' ? [['Consecutive missed blocks', number(actor.missed_blocks)] as const] : []),
+          ...(route === 'validator' ? [['Consecutive missed blocks', formatNumber(actor.missed_blocks)] as const] : []),
           ...(gateways.length > 0
             ? [['Gateways', gateways.map((one) => <Address key={one} value={one} />)] as const]
             : []),

@@ -1,15 +1,15 @@
 import type { Block as BlockAnswer, BlockLine, Transaction } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
+import { useQuery } from '../data/ask.ts';
 import { blocks } from '../data/live.ts';
-import { hrefOf, type Route } from '../data/route.ts';
-import { Answered } from '../parts/answered.tsx';
-import type { BlocksAnswer } from '../parts/block-table.tsx';
+import { type Route, toHref } from '../data/route.ts';
+import { QueryResult } from '../parts/answered.tsx';
+import type { BlocksResponse } from '../parts/block-table.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../parts/values.tsx';
-import { count, number } from '../text/format.ts';
+import { formatCount, formatNumber } from '../text/format.ts';
 
 const LINES = 25;
 
@@ -18,19 +18,19 @@ export function Block({ id, page }: Route) {
   const asked = Number(id);
   const isFirst = asked === 0;
   // The API reads height 0 as the latest block. The first block, genesis unless the node started from a snapshot, is found by hash.
-  const first = useAnswer<BlocksAnswer>('v1/query/blocks', { per_page: 1, sort: 'asc' });
+  const first = useQuery<BlocksResponse>('v1/query/blocks', { per_page: 1, sort: 'asc' });
   // Reloads until the next block, which makes the signers final, is committed.
   const progress = Math.min(blocks.value[0]?.height ?? 0, asked + 1);
   const hash = first.value?.blocks[0]?.hash;
   const isKnown = !isFirst || hash !== undefined;
-  const answer = useAnswer<BlockAnswer>(
+  const answer = useQuery<BlockAnswer>(
     isKnown ? 'v1/query/block' : null,
     isFirst ? { hash } : { height: asked },
     Math.max(asked - 1, Math.min(progress, asked)),
   );
   const height = answer.value?.block.block_header.height ?? asked;
   const position = height - (first.value?.blocks[0]?.height ?? Number.POSITIVE_INFINITY) + 1;
-  const listed = useAnswer<BlocksAnswer>(
+  const listed = useQuery<BlocksResponse>(
     answer.value && position > 0 ? 'v1/query/blocks' : null,
     { page: position, per_page: 1, sort: 'asc' },
     progress,
@@ -38,15 +38,15 @@ export function Block({ id, page }: Route) {
   return (
     <>
       <header class="title">
-        <Title>{Number.isNaN(height) ? 'Block' : `Block ${number(height)}`}</Title>
+        <Title>{Number.isNaN(height) ? 'Block' : `Block ${formatNumber(height)}`}</Title>
         <nav class="steps" aria-label="Adjacent blocks">
-          {height > 0 && <a href={hrefOf('block', height - 1)}>Previous</a>}
-          {height < (blocks.value[0]?.height ?? 0) && <a href={hrefOf('block', height + 1)}>Next</a>}
+          {height > 0 && <a href={toHref('block', height - 1)}>Previous</a>}
+          {height < (blocks.value[0]?.height ?? 0) && <a href={toHref('block', height + 1)}>Next</a>}
         </nav>
       </header>
-      <Answered answer={answer} what="block">
+      <QueryResult answer={answer} what="block">
         {(block) => <BlockFacts block={block} line={listed.value?.blocks[0]} />}
-      </Answered>
+      </QueryResult>
       {height > 0 && answer.value && <Contents height={height} page={page} />}
     </>
   );
@@ -61,19 +61,19 @@ function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswe
           ['Time', <Time key="time" at_ms={Date.parse(header.timestamp)} isWhole />],
           ['Hash', <Hex key="hash" value={header.block_hash} what="hash" isWhole />],
           ['Proposer', <Address key="proposer" value={header.proposer_addr} isWhole />],
-          ['Transactions', number(block.transactions.length)],
-          ['Round', number(commit_cert?.round ?? 0)],
+          ['Transactions', formatNumber(block.transactions.length)],
+          ['Round', formatNumber(commit_cert?.round ?? 0)],
           ['Network', <ChainText key="network" value={header.network_id} />],
         ]}
       />
       {line && (
         <Validators
-          summary={`${count(line.signers.length, 'signer')}${line.missed === null ? ' so far' : ''}`}
+          summary={`${formatCount(line.signers.length, 'signer')}${line.missed === null ? ' so far' : ''}`}
           addresses={line.signers}
         />
       )}
       {line?.missed && line.missed.length > 0 && (
-        <Validators summary={`Missed by ${count(line.missed.length, 'validator')}`} addresses={line.missed} />
+        <Validators summary={`Missed by ${formatCount(line.missed.length, 'validator')}`} addresses={line.missed} />
       )}
       <details>
         <summary>Header hashes</summary>
@@ -120,18 +120,18 @@ interface BlockTxsAnswer {
 }
 
 function Contents({ height, page }: { height: number; page: number }) {
-  const answer = useAnswer<BlockTxsAnswer>('v1/query/block_txs', { height, page, per_page: LINES, sort: 'asc' });
+  const answer = useQuery<BlockTxsAnswer>('v1/query/block_txs', { height, page, per_page: LINES, sort: 'asc' });
   return (
     <section>
       <h2>Transactions</h2>
-      <Answered answer={answer} what="transactions">
+      <QueryResult answer={answer} what="transactions">
         {({ transactions, total_pages }) => (
           <>
             <Transactions transactions={transactions} hasHeights={false} />
             <Pager view="block" id={String(height)} page={page} pages={total_pages} />
           </>
         )}
-      </Answered>
+      </QueryResult>
     </section>
   );
 }

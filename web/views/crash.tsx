@@ -1,22 +1,22 @@
 import type { CrashReport } from '../../runtime/crash-report.ts';
-import { useAnswer } from '../data/ask.ts';
+import { useQuery } from '../data/ask.ts';
 import type { Route } from '../data/route.ts';
-import { Answered } from '../parts/answered.tsx';
+import { QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
-import { bytes, clockTime, decimal, duration, number } from '../text/format.ts';
+import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
-  const answer = useAnswer<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
+  const answer = useQuery<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
   const { value: report } = answer;
   return (
     <>
       <Title>{report ? `${report.actor} crashed: ${report.reason.code}` : 'Crash report'}</Title>
-      <Answered answer={answer} what="crash report">
+      <QueryResult answer={answer} what="crash report">
         {(report) => <Report report={report} />}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
@@ -31,13 +31,13 @@ function Report({ report }: { report: CrashReport }) {
           ['Time', <Time key="when" at_ms={Date.parse(report.time)} isWhole />],
           ['Supervisor action', report.decision],
           ['Suspected message', report.blamed ?? 'none'],
-          ['Incarnation', number(report.incarnation)],
-          ['Uptime', duration(report.lived_ms)],
-          ['Event loop blocked for', duration(report.silent_ms)],
-          ['CPU time', `${decimal(report.cpu_s, 1)} s`],
-          ['Heap', `${bytes(memory.heap_bytes)} of ${bytes(memory.heap_limit_bytes)}`],
-          ['External memory', bytes(memory.external_bytes)],
-          ['Process memory', bytes(memory.process_rss_bytes)],
+          ['Incarnation', formatNumber(report.incarnation)],
+          ['Uptime', formatDuration(report.lived_ms)],
+          ['Event loop blocked for', formatDuration(report.silent_ms)],
+          ['CPU time', `${formatDecimal(report.cpu_s, 1)} s`],
+          ['Heap', `${formatBytes(memory.heap_bytes)} of ${formatBytes(memory.heap_limit_bytes)}`],
+          ['External memory', formatBytes(memory.external_bytes)],
+          ['Process memory', formatBytes(memory.process_rss_bytes)],
           ['Software', report.software],
         ]}
       />
@@ -74,7 +74,7 @@ function Messages({ messages }: Pick<CrashReport, 'messages'>) {
           {[...messages].reverse().map(({ at, from, message, inHand }, i) => (
             // A report never changes
             <tr key={i}>
-              <td class="number">{clockTime(Date.parse(at))}</td>
+              <td class="number">{formatTime(Date.parse(at))}</td>
               <td>{from}</td>
               <td>
                 <code>{message}</code>

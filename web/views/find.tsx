@@ -1,9 +1,9 @@
 import { useEffect } from 'preact/hooks';
 import type { Block, Transaction } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
+import { useQuery } from '../data/ask.ts';
 import { ApiError } from '../data/asking.ts';
-import { beat } from '../data/live.ts';
-import { hrefOf, type Route } from '../data/route.ts';
+import { refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
 import { Failure, Loading } from '../parts/answered.tsx';
 import { Title } from '../parts/title.tsx';
 import { Hex } from '../parts/values.tsx';
@@ -16,11 +16,11 @@ const NOT_FOUND = new ApiError(
 
 /** Redirects to the transaction or block with this hash. Searches again after every block. */
 export function Find({ id: hash }: Route) {
-  const transaction = useAnswer<Transaction>('v1/query/tx', { hash }, beat.value);
-  const block = useAnswer<Block>('v1/query/block', { hash }, beat.value);
+  const transaction = useQuery<Transaction>('v1/query/tx', { hash }, refreshCount.value);
+  const block = useQuery<Block>('v1/query/block', { hash }, refreshCount.value);
   const target = transaction.value
-    ? hrefOf('transaction', hash)
-    : block.value && hrefOf('block', block.value.block.block_header.height);
+    ? toHref('transaction', hash)
+    : block.value && toHref('block', block.value.block.block_header.height);
   useEffect(() => {
     if (target !== undefined) location.replace(target);
   }, [target]);
@@ -34,7 +34,7 @@ export function Find({ id: hash }: Route) {
       {errors.includes(undefined) ? (
         <Loading what="search results" />
       ) : (
-        <Failure error={errors.find((error) => error?.passes) ?? NOT_FOUND} />
+        <Failure error={errors.find((error) => error?.isTransient) ?? NOT_FOUND} />
       )}
     </>
   );

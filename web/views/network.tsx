@@ -1,15 +1,15 @@
 import type { Actor } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
+import { useQuery } from '../data/ask.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
-import { beat, blocks, connection, now_ms, samples } from '../data/live.ts';
-import { hrefOf } from '../data/route.ts';
+import { blocks, connection, now_ms, refreshCount, samples } from '../data/live.ts';
+import { toHref } from '../data/route.ts';
 import { type Sample, SPAN_ms, toPoints } from '../data/samples.ts';
-import { Answered } from '../parts/answered.tsx';
+import { QueryResult } from '../parts/answered.tsx';
 import { Chart } from '../parts/chart.tsx';
-import { Pulse } from '../parts/pulse.tsx';
+import { BlockBars } from '../parts/pulse.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, Height } from '../parts/values.tsx';
-import { count, decimal, duration, number, percent, UNKNOWN } from '../text/format.ts';
+import { formatCount, formatDecimal, formatDuration, formatNumber, formatPercent, UNKNOWN } from '../text/format.ts';
 
 /** Validators shown here. The full list is paginated. */
 const SHOWN = 100;
@@ -35,11 +35,11 @@ function Head() {
         <h2>Height</h2>
         <p class="huge number">{latest === undefined ? UNKNOWN : <Height value={latest.height} />}</p>
         <p class="soft">
-          <span class="number">{age_ms === null ? UNKNOWN : duration(Math.floor(age_ms / 500) * 500)}</span> since the
-          last block
+          <span class="number">{age_ms === null ? UNKNOWN : formatDuration(Math.floor(age_ms / 500) * 500)}</span> since
+          the last block
         </p>
       </div>
-      <Pulse blocks={blocks.value} />
+      <BlockBars blocks={blocks.value} />
     </section>
   );
 }
@@ -51,15 +51,15 @@ interface Figure {
 }
 
 const FIGURES: readonly Figure[] = [
-  { name: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: duration },
+  { name: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: formatDuration },
   {
     name: 'Transactions/s (10 blocks)',
     select: (sample) => sample.transactions_per_s,
-    text: (value) => decimal(value, value < 100 ? 1 : 0),
+    text: (value) => formatDecimal(value, value < 100 ? 1 : 0),
   },
-  { name: 'Time to commit', select: (sample) => sample.commit_ms, text: duration },
-  { name: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: number },
-  { name: 'Peers', select: (sample) => sample.peers, text: number },
+  { name: 'Time to commit', select: (sample) => sample.commit_ms, text: formatDuration },
+  { name: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: formatNumber },
+  { name: 'Peers', select: (sample) => sample.peers, text: formatNumber },
 ];
 
 function Figures() {
@@ -91,7 +91,11 @@ interface ValidatorsAnswer {
 }
 
 function Validators() {
-  const answer = useAnswer<ValidatorsAnswer>('v1/query/validators', { per_page: SHOWN, sort: 'asc' }, beat.value);
+  const answer = useQuery<ValidatorsAnswer>(
+    'v1/query/validators',
+    { per_page: SHOWN, sort: 'asc' },
+    refreshCount.value,
+  );
   const seen = [...blocks.value].reverse();
   return (
     <section>
@@ -112,7 +116,7 @@ function Validators() {
           </span>
         </p>
       </header>
-      <Answered answer={answer} what="validators">
+      <QueryResult answer={answer} what="validators">
         {({ validators, total_validators }) => (
           <div class="scroll">
             <table class="validators">
@@ -120,7 +124,7 @@ function Validators() {
                 <tr>
                   <th>Validator</th>
                   <th class="wide end">Stake</th>
-                  <th class="parts">Last {count(seen.length, 'block')}</th>
+                  <th class="parts">Last {formatCount(seen.length, 'block')}</th>
                   <th class="end">Signed</th>
                   <th class="wide end">Proposed</th>
                 </tr>
@@ -133,12 +137,12 @@ function Validators() {
             </table>
             {total_validators > SHOWN && (
               <p>
-                <a href={hrefOf('staked', 'validators')}>All {number(total_validators)} validators</a>
+                <a href={toHref('staked', 'validators')}>All {formatNumber(total_validators)} validators</a>
               </p>
             )}
           </div>
         )}
-      </Answered>
+      </QueryResult>
     </section>
   );
 }
@@ -166,8 +170,8 @@ function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof bloc
           <path class="proposed" d={path('proposed')} />
         </svg>
       </td>
-      <td class="end number signed-share">{signed === null ? UNKNOWN : percent(signed)}</td>
-      <td class="wide end number">{seen.length === 0 ? UNKNOWN : percent(proposed / seen.length)}</td>
+      <td class="end number signed-share">{signed === null ? UNKNOWN : formatPercent(signed)}</td>
+      <td class="wide end number">{seen.length === 0 ? UNKNOWN : formatPercent(proposed / seen.length)}</td>
     </tr>
   );
 }

@@ -1,13 +1,21 @@
 import type { Figures, NodeEvent } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
+import { useQuery } from '../data/ask.ts';
 import { lifePath } from '../data/lifeline.ts';
 import { node, now_ms, outages, samples } from '../data/live.ts';
-import { hrefOf } from '../data/route.ts';
+import { toHref } from '../data/route.ts';
 import { SPAN_ms, toPoints } from '../data/samples.ts';
-import { Answered, Empty, Loading } from '../parts/answered.tsx';
+import { Empty, Loading, QueryResult } from '../parts/answered.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
-import { ago, bytes, count, duration, number, percent, UNKNOWN } from '../text/format.ts';
+import {
+  formatAge,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  UNKNOWN,
+} from '../text/format.ts';
 
 /** What happens when the actors of a group crash repeatedly. */
 const GROUP_POLICIES: Readonly<Record<string, string>> = {
@@ -55,9 +63,9 @@ function Totals({ event }: { event: NodeEvent }) {
   return (
     <dl class="totals">
       <Total name="Running" value={`${running} of ${actors.length}`} />
-      <Total name="Restarts" value={number(restartsOf(event))} />
-      <Total name="CPU" value={percent(cpu)} />
-      <Total name="Memory" value={memory_bytes === null ? UNKNOWN : bytes(memory_bytes)} />
+      <Total name="Restarts" value={formatNumber(restartsOf(event))} />
+      <Total name="CPU" value={formatPercent(cpu)} />
+      <Total name="Memory" value={memory_bytes === null ? UNKNOWN : formatBytes(memory_bytes)} />
       <Total name="Version" value={version} />
     </dl>
   );
@@ -128,12 +136,12 @@ function ActorRow({ actor, now }: { actor: Figures; now: number }) {
       <td class="life">
         <Life name={name} now={now} />
       </td>
-      <td class="end number">{cpu === null ? UNKNOWN : percent(cpu)}</td>
-      <td class="end wide number">{delay_ms === null ? UNKNOWN : duration(delay_ms)}</td>
-      <td class="end wide number">{mailbox === null ? UNKNOWN : number(mailbox)}</td>
-      <td class="end wide number">{memory_bytes === null ? UNKNOWN : bytes(memory_bytes)}</td>
-      <td class="end number">{number(restarts)}</td>
-      <td class="end wide number">{uptime_s === null ? UNKNOWN : duration(uptime_s * 1_000)}</td>
+      <td class="end number">{cpu === null ? UNKNOWN : formatPercent(cpu)}</td>
+      <td class="end wide number">{delay_ms === null ? UNKNOWN : formatDuration(delay_ms)}</td>
+      <td class="end wide number">{mailbox === null ? UNKNOWN : formatNumber(mailbox)}</td>
+      <td class="end wide number">{memory_bytes === null ? UNKNOWN : formatBytes(memory_bytes)}</td>
+      <td class="end number">{formatNumber(restarts)}</td>
+      <td class="end wide number">{uptime_s === null ? UNKNOWN : formatDuration(uptime_s * 1_000)}</td>
     </tr>
   );
 }
@@ -143,11 +151,11 @@ function LastDeath({ actor: { phase, last_death: death, recovery_ms } }: { actor
   if (death === null) return null;
   const at_ms = Date.parse(death.time);
   if (phase === 'running' && now_ms.value - at_ms > NEWS_ms) return null;
-  const back = phase === 'running' && recovery_ms !== null ? `, recovered in ${duration(recovery_ms)}` : '';
+  const back = phase === 'running' && recovery_ms !== null ? `, recovered in ${formatDuration(recovery_ms)}` : '';
   return (
     <small class="soft">
-      {death.report === null ? death.code : <a href={hrefOf('crash', death.report)}>{death.code}</a>}{' '}
-      {ago(at_ms, now_ms.value)}
+      {death.report === null ? death.code : <a href={toHref('crash', death.report)}>{death.code}</a>}{' '}
+      {formatAge(at_ms, now_ms.value)}
       {back}
     </small>
   );
@@ -200,7 +208,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
   const hasRecentCrash = event?.actors.some(
     ({ last_death: death }) => death !== null && event.time_ms - Date.parse(death.time) < REPORT_DELAY_MS,
   );
-  const answer = useAnswer<CrashesAnswer>(
+  const answer = useQuery<CrashesAnswer>(
     'v1/node/crashes',
     undefined,
     hasRecentCrash ? event?.time_ms : restartsOf(event),
@@ -210,7 +218,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
       <header class="title">
         <h2>Crash reports</h2>
       </header>
-      <Answered answer={answer} what="crash reports">
+      <QueryResult answer={answer} what="crash reports">
         {({ crashes }) =>
           crashes.length === 0 ? (
             <Empty>No crashes. A requested restart does not create a report.</Empty>
@@ -232,7 +240,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
                       </td>
                       <td>{actor}</td>
                       <td class="written">
-                        <a href={hrefOf('crash', name)}>{code}</a> <span class="wide soft">{message}</span>
+                        <a href={toHref('crash', name)}>{code}</a> <span class="wide soft">{message}</span>
                       </td>
                     </tr>
                   ))}
@@ -240,13 +248,13 @@ function Crashes({ event }: { event: NodeEvent | null }) {
               </table>
               {crashes.length > REPORTS && (
                 <p class="soft">
-                  {count(crashes.length - REPORTS, 'older report')} in the node's <code>crashes</code> directory.
+                  {formatCount(crashes.length - REPORTS, 'older report')} in the node's <code>crashes</code> directory.
                 </p>
               )}
             </div>
           )
         }
-      </Answered>
+      </QueryResult>
     </section>
   );
 }

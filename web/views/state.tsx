@@ -1,17 +1,17 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { Actor } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
-import { beat } from '../data/live.ts';
+import { useQuery } from '../data/ask.ts';
+import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Answered, Empty } from '../parts/answered.tsx';
+import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Claims } from '../parts/claims.tsx';
 import { Copy } from '../parts/copy.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Session } from '../parts/session.tsx';
-import { Standing } from '../parts/standing.tsx';
+import { StakingStatus } from '../parts/standing.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, ChainText } from '../parts/values.tsx';
-import { number } from '../text/format.ts';
+import { formatNumber } from '../text/format.ts';
 
 const LINES = 50;
 
@@ -27,18 +27,18 @@ type ActorsAnswer = Readonly<Record<string, readonly Actor[] | number>> & { read
 
 export function Staked({ id, page }: Route) {
   const kind = Object.hasOwn(KINDS, id) ? id : 'validators';
-  const answer = useAnswer<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: LINES, sort: 'asc' }, beat.value);
+  const answer = useQuery<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: LINES, sort: 'asc' }, refreshCount.value);
   return (
     <>
       <Title>{KINDS[kind]!}</Title>
-      <Answered answer={answer} what={kind}>
+      <QueryResult answer={answer} what={kind}>
         {(found) => (
           <>
             <ActorTable actors={found[kind] as readonly Actor[]} />
             <Pager view="staked" id={kind} page={page} pages={found.total_pages} />
           </>
         )}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
@@ -67,7 +67,7 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
                 <Amount upokt={actor.staked_amount} />
               </td>
               <td>
-                <Standing actor={actor} />
+                <StakingStatus actor={actor} />
               </td>
               <td class="wide">
                 <ChainText value={actor.chains.join(', ')} />
@@ -87,7 +87,7 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
 const SESSIONS = 6;
 
 export function Relays({ page }: Route) {
-  const answer = useAnswer<{ apps: readonly Actor[] }>('v1/query/apps', { per_page: SESSIONS });
+  const answer = useQuery<{ apps: readonly Actor[] }>('v1/query/apps', { per_page: SESSIONS });
   return (
     <>
       <Title>Relays</Title>
@@ -97,9 +97,9 @@ export function Relays({ page }: Route) {
       </section>
       <section>
         <h2>Sessions</h2>
-        <Answered answer={answer} what="applications">
+        <QueryResult answer={answer} what="applications">
           {({ apps }) => <Sessions apps={apps} />}
-        </Answered>
+        </QueryResult>
       </section>
     </>
   );
@@ -127,11 +127,11 @@ interface SupplyAnswer {
 }
 
 export function Supply() {
-  const answer = useAnswer<SupplyAnswer>('v1/query/supply', {});
+  const answer = useQuery<SupplyAnswer>('v1/query/supply', {});
   return (
     <>
       <Title>Supply</Title>
-      <Answered answer={answer} what="supply">
+      <QueryResult answer={answer} what="supply">
         {({ pools, accounts }) => {
           const lines = [{ address: '', name: 'All accounts', amount: accounts.amount }, ...pools];
           const total = lines.reduce((sum, { amount }) => sum + BigInt(amount), 0n);
@@ -170,7 +170,7 @@ export function Supply() {
             </>
           );
         }}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
@@ -179,20 +179,20 @@ type ParamsAnswer = readonly { readonly parameter_name: string; readonly paramet
 
 /** @param id name of the parameter that is looked for */
 export function Parameters({ id }: Route) {
-  const answer = useAnswer<ParamsAnswer>('v1/query/all_chain_params');
+  const answer = useQuery<ParamsAnswer>('v1/query/all_chain_params');
   const wanted = useRef<HTMLTableRowElement>(null);
   // When the list is there, or another one is looked for
   useEffect(() => wanted.current?.scrollIntoView({ block: 'center' }), [answer.value, id]);
   return (
     <>
       <Title>Parameters</Title>
-      <Answered answer={answer} what="parameters">
+      <QueryResult answer={answer} what="parameters">
         {(params) => (
           <>
             {id !== '' && !params.some((one) => one.parameter_name === id) && (
               <p class="notice">The network has no parameter named {id}.</p>
             )}
-            <p class="soft">{number(params.length)} governance parameters.</p>
+            <p class="soft">{formatNumber(params.length)} governance parameters.</p>
             <div class="scroll">
               <table class="cards">
                 <thead>
@@ -217,7 +217,7 @@ export function Parameters({ id }: Route) {
             </div>
           </>
         )}
-      </Answered>
+      </QueryResult>
     </>
   );
 }

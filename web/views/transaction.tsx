@@ -1,24 +1,24 @@
 import type { Transaction as TransactionAnswer } from '../data/answers.ts';
-import { useAnswer } from '../data/ask.ts';
-import { beat } from '../data/live.ts';
+import { useQuery } from '../data/ask.ts';
+import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Answered } from '../parts/answered.tsx';
+import { QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Field } from '../parts/field.tsx';
 import { Title } from '../parts/title.tsx';
 import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';
-import { number } from '../text/format.ts';
+import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 
 export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
-  const answer = useAnswer<TransactionAnswer>('v1/query/tx', { hash: id }, beat.value);
+  const answer = useQuery<TransactionAnswer>('v1/query/tx', { hash: id }, refreshCount.value);
   return (
     <>
       <Title>{answer.value ? messageName(answer.value.message_type) : 'Transaction'}</Title>
-      <Answered answer={answer} what="transaction">
+      <QueryResult answer={answer} what="transaction">
         {(transaction) => <Contents transaction={transaction} />}
-      </Answered>
+      </QueryResult>
     </>
   );
 }
@@ -49,11 +49,11 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
             [
               'Block',
               <span key="block">
-                <Height value={height} />, index {number(index)}
+                <Height value={height} />, index {formatNumber(index)}
               </span>,
             ],
             ['Fee', <Amount key="fee" upokt={fee.amount} />],
-            ['Valid until block', number(valid_until_height)],
+            ['Valid until block', formatNumber(valid_until_height)],
             ['Nonce', <ChainText key="nonce" value={nonce} />],
             ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],
             ['Signature', <Hex key="signature" value={signature.signature} what="signature" isWhole />],

@@ -1,7 +1,7 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import { crc32 } from '../../../wasm/hash.ts';
 import { ROOT_BYTES } from './hashes.ts';
-import type { Reader } from './reader.ts';
+import type { CborReader } from './reader.ts';
 import { blob, embedded, head, join, record, uint } from './writer.ts';
 
 const ALPHABET = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
@@ -23,7 +23,7 @@ export interface Address {
   readonly unknownBytes: number;
 }
 
-export function readAddress(reader: Reader): Address {
+export function readAddress(reader: CborReader): Address {
   const start = reader.at;
   reader.record(2);
   reader.tag(24n);
@@ -47,13 +47,13 @@ export function readAddress(reader: Reader): Address {
 }
 
 /** Skips the encrypted HD derivation path, which only the wallet can read. */
-function skipPath(reader: Reader): void {
+function skipPath(reader: CborReader): void {
   reader.blob();
   reader.end();
 }
 
 /** Reads an attribute map (small integers to bytes), the extension mechanism of Byron formats. */
-export function readAttributes(reader: Reader): Map<number, Uint8Array> {
+export function readAttributes(reader: CborReader): Map<number, Uint8Array> {
   const values = new Map<number, Uint8Array>();
   let last = -1;
   for (let left = reader.map(); left > 0; left--) {
@@ -72,7 +72,7 @@ export function totalBytes(values: ReadonlyMap<number, Uint8Array>): number {
   return total;
 }
 
-function readMagic(reader: Reader): number {
+function readMagic(reader: CborReader): number {
   const magic = reader.small();
   reader.end();
   return magic;

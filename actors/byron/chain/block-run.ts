@@ -1,5 +1,5 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { Reader } from './reader.ts';
+import { CborReader } from './reader.ts';
 
 /** Larger than any block that a Byron network allowed. */
 export const STORED_BLOCK_BYTES = 4_000_000;
@@ -9,8 +9,8 @@ export const STORED_BLOCK_BYTES = 4_000_000;
  * @param isLast no more data follows
  * @throws CodedError BYRON_MALFORMED
  */
-export function* cutBlocks(run: Uint8Array, isLast: boolean): Generator<Uint8Array> {
-  const reader = new Reader(run);
+export function* splitBlocks(run: Uint8Array, isLast: boolean): Generator<Uint8Array> {
+  const reader = new CborReader(run);
   while (reader.at < run.length && (isLast || run.length - reader.at >= STORED_BLOCK_BYTES)) {
     const block = reader.value();
     if (block.length > STORED_BLOCK_BYTES) {

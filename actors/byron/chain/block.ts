@@ -1,4 +1,4 @@
-import { type LotteryParts, readLottery, readLotteryKind } from './body-proof.ts';
+import { readSscKind, readSscPayload, type SscParts } from './body-proof.ts';
 import {
   type Certificate,
   type Proposal,
@@ -10,7 +10,7 @@ import {
   type Vote,
 } from './governance.ts';
 import { HASH_BYTES, KEY_BYTES, ROOT_BYTES } from './hashes.ts';
-import { Reader } from './reader.ts';
+import { CborReader } from './reader.ts';
 import { readTransaction, type Transaction } from './transaction.ts';
 import { join } from './writer.ts';
 
@@ -51,7 +51,7 @@ export interface MainBlock extends Common {
   readonly version: Version;
   readonly transactions: readonly Transaction[];
   /** The SSC (shared seed computation) payload. It is unused, but the header commits to it. */
-  readonly lottery: LotteryParts;
+  readonly lottery: SscParts;
   readonly certificateBytes: Uint8Array;
   readonly certificates: readonly Certificate[];
   readonly updateBytes: Uint8Array;
@@ -66,7 +66,7 @@ interface BodyProof {
   readonly transactions: number;
   readonly merkleRoot: Uint8Array;
   readonly witnesses: Uint8Array;
-  readonly lottery: LotteryParts;
+  readonly lottery: SscParts;
   readonly certificates: Uint8Array;
   readonly update: Uint8Array;
 }
@@ -89,7 +89,7 @@ export interface Header {
 
 /** Decodes a standalone header. @param kind 0 boundary, 1 main @throws CodedError BYRON_MALFORMED */
 export function decodeHeader(kind: number, bytes: Uint8Array): Header {
-  const reader = new Reader(bytes);
+  const reader = new CborReader(bytes);
   const header = readAnyHeader(reader, kind === 0);
   reader.end();
   return header;
@@ -97,14 +97,14 @@ export function decodeHeader(kind: number, bytes: Uint8Array): Header {
 
 /** Decodes only the header of a stored block. @throws CodedError BYRON_MALFORMED */
 export function headerOf(stored: Uint8Array): Header {
-  const reader = new Reader(stored);
+  const reader = new CborReader(stored);
   reader.record(2);
   const isBoundary = reader.small(1) === 0;
   reader.record(3);
   return readAnyHeader(reader, isBoundary);
 }
 
-function readAnyHeader(reader: Reader, isBoundary: boolean): Header {
+function readAnyHeader(reader: CborReader, isBoundary: boolean): Header {
   if (isBoundary) {
     const { header: bytes, magic, previous, epoch, number } = readBoundaryHeader(reader);
     return { isBoundary, bytes, magic, previous, epoch, number, slotInEpoch: 0, delegate: undefined };
@@ -114,13 +114,13 @@ function readAnyHeader(reader: Reader, isBoundary: boolean): Header {
 }
 
 /** The bytes that the block hash covers. */
-export function hashedHeader(isBoundary: boolean, header: Uint8Array): Uint8Array {
+export function headerHashInput(isBoundary: boolean, header: Uint8Array): Uint8Array {
   return join(isBoundary ? BOUNDARY_HEAD : MAIN_HEAD, header);
 }
 
 /** Decodes a stored block: [kind, block], with kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */
 export function decodeBlock(bytes: Uint8Array): Block {
-  const reader = new Reader(bytes);
+  const reader = new CborReader(bytes);
   reader.record(2);
   const isMain = reader.small(1) === 1;
   const block = isMain ? readMain(reader) : readBoundary(reader);
@@ -128,7 +128,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
   return block;
 }
 
-function readBoundary(reader: Reader): BoundaryBlock {
+function readBoundary(reader: CborReader): BoundaryBlock {
   const start = reader.at;
   reader.record(3);
   const { header, magic, previous, bodyHash, epoch, number } = readBoundaryHeader(reader);
@@ -141,7 +141,7 @@ function readBoundary(reader: Reader): BoundaryBlock {
   return { kind: 'boundary', size: reader.at - start, header, magic, previous, epoch, number, bodyHash, body };
 }
 
-function readBoundaryHeader(reader: Reader) {
+function readBoundaryHeader(reader: CborReader) {
   const start = reader.at;
   reader.record(5);
   const magic = reader.small();
@@ -154,13 +154,13 @@ function readBoundaryHeader(reader: Reader) {
   return { header: reader.since(start), magic, previous, bodyHash, epoch, number };
 }
 
-function readMain(reader: Reader): MainBlock {
+function readMain(reader: CborReader): MainBlock {
   const start = reader.at;
   reader.record(3);
   const header = readHeader(reader);
   reader.record(4);
   const transactions = reader.list(() => readTransaction(reader));
-  const lottery = readLottery(reader);
+  const lottery = readSscPayload(reader);
   const certificateStart = reader.at;
   const certificates = reader.list(() => readCertificate(reader));
   const certificateBytes = reader.since(certificateStart);
@@ -199,7 +199,7 @@ function readMain(reader: Reader): MainBlock {
   };
 }
 
-function readHeader(reader: Reader) {
+function readHeader(reader: CborReader) {
   const start = reader.at;
   reader.record(5);
   const magic = reader.small();
@@ -244,18 +244,18 @@ function readHeader(reader: Reader) {
   };
 }
 
-function readNumber(reader: Reader): bigint {
+function readNumber(reader: CborReader): bigint {
   reader.record(1);
   return reader.uint();
 }
 
-function readProof(reader: Reader) {
+function readProof(reader: CborReader) {
   reader.record(4);
   reader.record(3);
   const transactions = reader.small();
   const merkleRoot = reader.blob(HASH_BYTES);
   const witnesses = reader.blob(HASH_BYTES);
-  const { kind, hasFirst } = readLotteryKind(reader);
+  const { kind, hasFirst } = readSscKind(reader);
   const first = hasFirst ? reader.blob(HASH_BYTES) : undefined;
   const lottery = { kind, first, certificates: reader.blob(HASH_BYTES) };
   return {
@@ -268,7 +268,7 @@ function readProof(reader: Reader) {
   };
 }
 
-function readSignature(reader: Reader): { delegate: Uint8Array; signature: Uint8Array } {
+function readSignature(reader: CborReader): { delegate: Uint8Array; signature: Uint8Array } {
   reader.record(2);
   const start = reader.at;
   if (reader.small() !== DELEGATED) throw reader.fault('a delegate signature (type 2)', start);

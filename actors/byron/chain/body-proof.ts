@@ -1,6 +1,6 @@
 import { compareBytes } from '../../../wasm/bytes.ts';
-import { digest, digests, KEY_BYTES, roots } from './hashes.ts';
-import type { Reader } from './reader.ts';
+import { addressHashes, digest, digests, KEY_BYTES } from './hashes.ts';
+import type { CborReader } from './reader.ts';
 import { blob, head, join } from './writer.ts';
 
 const LEAF = Uint8Array.of(0);
@@ -24,12 +24,12 @@ function combine(leaves: readonly Uint8Array[]): Uint8Array {
 }
 
 /** All witness lists of a block as one list. */
-export function witnessList(lists: readonly Uint8Array[]): Uint8Array {
+export function encodeWitnessList(lists: readonly Uint8Array[]): Uint8Array {
   return join(Uint8Array.of(0x9f), ...lists, Uint8Array.of(0xff));
 }
 
 /** The hashed parts of an SSC payload. */
-export interface LotteryParts {
+export interface SscParts {
   readonly kind: number;
   /** `undefined` for a certificates-only payload. */
   readonly first: Uint8Array | undefined;
@@ -37,8 +37,8 @@ export interface LotteryParts {
 }
 
 /** The certificates are a set in the payload, but are hashed as a map keyed by key hash. */
-export function readLottery(reader: Reader): LotteryParts {
-  const { kind, hasFirst } = readLotteryKind(reader);
+export function readSscPayload(reader: CborReader): SscParts {
+  const { kind, hasFirst } = readSscKind(reader);
   const first = hasFirst ? reader.value() : undefined;
   reader.tag(SET);
   const count = reader.array();
@@ -51,7 +51,7 @@ export function readLottery(reader: Reader): LotteryParts {
     reader.skipBlob(KEY_BYTES);
     return { key: reader.since(from), bytes: reader.since(start) };
   });
-  const names = roots(entries.map(({ key }) => key));
+  const names = addressHashes(entries.map(({ key }) => key));
   const named = entries.map(({ bytes }, i) => ({ name: names[i] as Uint8Array, bytes }));
   named.sort((a, b) => compareBytes(a.name, b.name));
   const certificates = join(head(5, count), ...named.map(({ name, bytes }) => join(blob(name), bytes)));
@@ -59,7 +59,7 @@ export function readLottery(reader: Reader): LotteryParts {
 }
 
 /** Payload and proof start alike: a pair for certificates only (tag 3), otherwise a triple. */
-export function readLotteryKind(reader: Reader): { kind: number; hasFirst: boolean } {
+export function readSscKind(reader: CborReader): { kind: number; hasFirst: boolean } {
   const start = reader.at;
   const length = reader.array();
   const kind = reader.small(CERTIFICATES_ONLY);

@@ -2,8 +2,8 @@ import { equalBytes } from '../../../wasm/bytes.ts';
 import { verifyAll, verifyBatch } from '../../../wasm/ed25519.ts';
 import { verifyPlain } from '../../../wasm/ed25519-plain.ts';
 import type { SignedMessage } from '../../../wasm/verify-format.ts';
-import { type Block, hashedHeader, type MainBlock } from './block.ts';
-import { merkleRoot, witnessList } from './body-proof.ts';
+import { type Block, headerHashInput, type MainBlock } from './block.ts';
+import { encodeWitnessList, merkleRoot } from './body-proof.ts';
 import { digests } from './hashes.ts';
 import { signedByDelegate, signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from './signing.ts';
 
@@ -20,7 +20,7 @@ export interface CheckedBlock {
   readonly unsigned: ReadonlySet<object>;
 }
 
-const NO_WITNESSES = witnessList([]);
+const NO_WITNESSES = encodeWitnessList([]);
 /** Never equal to a hash. */
 const NONE = new Uint8Array();
 
@@ -92,7 +92,7 @@ class HashBatch {
 
 function planOf(block: Block, batch: HashBatch): Plan {
   const isMain = block.kind === 'main';
-  const header = batch.add(hashedHeader(!isMain, block.header));
+  const header = batch.add(headerHashInput(!isMain, block.header));
   const claim = (part: string, bytes: Uint8Array, proof: Uint8Array): Claim => ({
     part,
     message: batch.share(bytes),
@@ -102,7 +102,8 @@ function planOf(block: Block, batch: HashBatch): Plan {
   const { transactions, proposal, proof, lottery } = block;
   for (const { bytes } of transactions) batch.add(bytes);
   if (proposal !== undefined) batch.add(proposal.bytes);
-  const witnesses = transactions.length === 0 ? NO_WITNESSES : witnessList(transactions.map((one) => one.witnessBytes));
+  const witnesses =
+    transactions.length === 0 ? NO_WITNESSES : encodeWitnessList(transactions.map((one) => one.witnessBytes));
   const isSameKind = lottery.kind === proof.lottery.kind;
   const claims = [
     claim('SSC shares', lottery.certificates, isSameKind ? proof.lottery.certificates : NONE),

@@ -4,9 +4,9 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { verify } from '../../../wasm/ed25519.ts';
 import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
 import type { Certificate } from './governance.ts';
-import { digest, digests, ED25519_BYTES, KEY_BYTES, keyName, rootMessage, roots } from './hashes.ts';
+import { addressHashes, addressRootInput, digest, digests, ED25519_BYTES, hashKey, KEY_BYTES } from './hashes.ts';
 import type { Parameters } from './parameters.ts';
-import { Reader } from './reader.ts';
+import { CborReader } from './reader.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 
@@ -114,8 +114,10 @@ function canonical(value: unknown): string {
 function redeemable(keys: Readonly<Record<string, bigint>>, addressMagic: number | undefined): [Uint8Array, bigint][] {
   const attributes = magicAttributes(addressMagic);
   const all = Object.entries(keys);
-  const messages = all.map(([key]) => rootMessage(REDEEM_KEY, base64(key, ED25519_BYTES, 'avvmDistr'), attributes));
-  const names = roots(messages);
+  const messages = all.map(([key]) =>
+    addressRootInput(REDEEM_KEY, base64(key, ED25519_BYTES, 'avvmDistr'), attributes),
+  );
+  const names = addressHashes(messages);
   return all.map(([, lovelace], i) => [encodeAddress(names[i] as Uint8Array, attributes, REDEEM_KEY), lovelace]);
 }
 
@@ -123,7 +125,7 @@ function ordinary(balances: Readonly<Record<string, bigint>>): [Uint8Array, bigi
   return Object.entries(balances).map(([text, lovelace]) => {
     const address = fromBase58(text);
     if (address === undefined) throw wrong(`nonAvvmBalances: ${text.slice(0, 80)} is not an address`);
-    const reader = new Reader(address);
+    const reader = new CborReader(address);
     readAddress(reader);
     reader.end();
     return [address, lovelace];
@@ -140,7 +142,7 @@ function delegations(file: z.infer<typeof FILE>, magic: number): Map<string, Cer
       delegate: base64(delegatePk, KEY_BYTES, name),
       signature: new Uint8Array(Buffer.from(cert, 'hex')),
     };
-    if (keyName(certificate.issuer) !== name) throw wrong(`heavyDelegation: ${name} is not the hash of its issuerPk`);
+    if (hashKey(certificate.issuer) !== name) throw wrong(`heavyDelegation: ${name} is not the hash of its issuerPk`);
     const { publicKey, message, signature } = signedByIssuer(certificate, magic);
     if (signature.length !== SIGNATURE_BYTES || !verify(publicKey, message, signature))
       throw wrong(`heavyDelegation: the certificate of ${name} is not signed by its issuer`);

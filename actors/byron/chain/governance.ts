@@ -1,6 +1,6 @@
 import { HASH_BYTES, KEY_BYTES } from './hashes.ts';
 import { type Parameters, readChanges } from './parameters.ts';
-import type { Reader } from './reader.ts';
+import type { CborReader } from './reader.ts';
 
 const SIGNATURE_BYTES = 64;
 
@@ -36,12 +36,12 @@ export interface Vote {
   readonly signature: Uint8Array;
 }
 
-export function readVersion(reader: Reader): Version {
+export function readVersion(reader: CborReader): Version {
   reader.record(3);
   return [reader.small(0xffff), reader.small(0xffff), reader.small(0xff)];
 }
 
-export function readCertificate(reader: Reader): Certificate {
+export function readCertificate(reader: CborReader): Certificate {
   reader.record(4);
   return {
     epoch: reader.uint(),
@@ -51,7 +51,7 @@ export function readCertificate(reader: Reader): Certificate {
   };
 }
 
-export function readProposal(reader: Reader): Proposal {
+export function readProposal(reader: CborReader): Proposal {
   const start = reader.at;
   reader.record(7);
   const from = reader.at;
@@ -74,7 +74,7 @@ export function readProposal(reader: Reader): Proposal {
   return { bytes, signedBytes, version, changes, application, applicationVersion, systems, proposer, signature };
 }
 
-export function readVote(reader: Reader): Vote {
+export function readVote(reader: CborReader): Vote {
   reader.record(4);
   const voter = reader.blob(KEY_BYTES);
   const proposal = reader.blob(HASH_BYTES);

@@ -34,22 +34,22 @@ export function digests(messages: readonly Uint8Array[]): Uint8Array[] {
 }
 
 /** BLAKE2b-224 of the SHA3-256 of each message, in one batch. Used for key hashes and address roots. */
-export function roots(messages: readonly Uint8Array[]): Uint8Array[] {
+export function addressHashes(messages: readonly Uint8Array[]): Uint8Array[] {
   return split(hashMany('blake2b-224', split(hashMany('sha3-256', messages), HASH_BYTES)), ROOT_BYTES);
 }
 
 /** The hex hash of a 64-byte key. Results are cached, because only a few keys sign blocks. */
-export function keyName(key: Uint8Array): string {
+export function hashKey(key: Uint8Array): string {
   const bytes = latin1(key);
   const known = keyNames.get(bytes);
   if (known !== undefined) return known;
-  const name = toHex(roots([blob(key)])[0] as Uint8Array);
+  const name = toHex(addressHashes([blob(key)])[0] as Uint8Array);
   keyNames.set(bytes, name);
   return name;
 }
 
 /** The preimage of an address root: the key type (0 wallet, 2 redeem), the key and the original attribute bytes. */
-export function rootMessage(type: number, key: Uint8Array, attributes: Uint8Array): Uint8Array {
+export function addressRootInput(type: number, key: Uint8Array, attributes: Uint8Array): Uint8Array {
   return join(Uint8Array.of(0x83), uint(type), record(uint(type), blob(key)), attributes);
 }
 

@@ -1,4 +1,4 @@
-import { merkleRoot, witnessList } from './body-proof.ts';
+import { encodeWitnessList, merkleRoot } from './body-proof.ts';
 import type { Version } from './governance.ts';
 import { digest } from './hashes.ts';
 import { blockMessage } from './signing.ts';
@@ -10,14 +10,14 @@ const EMPTY_LOTTERY = record(uint(3), join(head(6, 258), head(4, 0)));
 const LOTTERY_PROOF = record(uint(3), blob(digest(EMPTY_MAP)));
 const TEXT = new TextEncoder();
 
-export interface Made {
+export interface ForgedBlock {
   /** A block in its stored form, or a transaction without its witnesses. */
   readonly bytes: Uint8Array;
   readonly hash: Uint8Array;
 }
 
 /** A transaction and its witnesses, kept separate because a block hashes them separately. */
-export interface MadeTransaction extends Made {
+export interface SignedTransaction extends ForgedBlock {
   readonly witnesses: Uint8Array;
 }
 
@@ -35,20 +35,20 @@ export interface BlockParts {
   readonly mandate: Uint8Array;
   readonly version: Version;
   readonly application: { readonly name: string; readonly version: number };
-  readonly transactions: readonly Pick<MadeTransaction, 'bytes' | 'witnesses'>[];
+  readonly transactions: readonly Pick<SignedTransaction, 'bytes' | 'witnesses'>[];
   readonly certificates: readonly Uint8Array[];
   readonly proposal: Uint8Array | undefined;
   readonly votes: readonly Uint8Array[];
 }
 
 /** Forges a main block. @param sign signs with the delegate key of the certificate */
-export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint8Array): Made {
+export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint8Array): ForgedBlock {
   const { magic, slots, slot, transactions, version, application, proposal, genesisKey } = parts;
   const payments = list(...transactions.map((one) => record(one.bytes, one.witnesses)));
   const certificates = list(...parts.certificates);
   const update = record(proposal === undefined ? record() : record(proposal), list(...parts.votes));
   const root = merkleRoot(transactions.map(({ bytes }) => bytes));
-  const witnesses = digest(witnessList(transactions.map((one) => one.witnesses)));
+  const witnesses = digest(encodeWitnessList(transactions.map((one) => one.witnesses)));
   const proof = record(
     record(uint(transactions.length), blob(root), blob(witnesses)),
     LOTTERY_PROOF,
@@ -81,13 +81,13 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
  * nodes.
  * @param number the previous block's number
  */
-export function makeBoundaryBlock(magic: number, previous: Uint8Array, epoch: bigint, number: bigint): Made {
+export function makeBoundaryBlock(magic: number, previous: Uint8Array, epoch: bigint, number: bigint): ForgedBlock {
   const leaders = list();
   const place = record(uint(epoch), record(uint(number)));
   const header = record(uint(magic), blob(previous), blob(digest(leaders)), place, record(EMPTY_MAP));
   return made(0, header, record(header, leaders, record(EMPTY_MAP)));
 }
 
-function made(kind: number, header: Uint8Array, block: Uint8Array): Made {
+function made(kind: number, header: Uint8Array, block: Uint8Array): ForgedBlock {
   return { bytes: record(uint(kind), block), hash: digest(record(uint(kind), header)) };
 }

@@ -1,11 +1,11 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import { toBase58 } from './address.ts';
-import { keyName } from './hashes.ts';
+import { hashKey } from './hashes.ts';
 import { certificateMessage } from './signing.ts';
 import { blob, record, uint } from './writer.ts';
 
 /** A genesis key and its delegate. */
-export interface Maker {
+export interface GenesisDelegation {
   readonly genesisKey: Uint8Array;
   readonly delegate: Uint8Array;
   /** Signs with the genesis key. */
@@ -17,7 +17,7 @@ export interface GenesisPlan {
   readonly k: number;
   readonly startTime_s: number;
   readonly slotDuration_ms: number;
-  readonly makers: readonly Maker[];
+  readonly makers: readonly GenesisDelegation[];
   readonly balances: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[];
   /** AVVM balances, by 32-byte redeem key. */
   readonly redeemable: readonly { readonly key: Uint8Array; readonly lovelace: bigint }[];
@@ -32,7 +32,7 @@ export function makeGenesis(plan: GenesisPlan): string {
       delegatePk: Buffer.from(delegate).toString('base64'),
       cert: toHex(sign(certificateMessage(delegate, 0n, plan.magic))),
     };
-    return [keyName(genesisKey), heavy] as const;
+    return [hashKey(genesisKey), heavy] as const;
   });
   return JSON.stringify({
     startTime: plan.startTime_s,
@@ -65,7 +65,11 @@ export function makeGenesis(plan: GenesisPlan): string {
 }
 
 /** Encodes a delegation certificate as it appears in blocks. */
-export function makeCertificate({ genesisKey, delegate, sign }: Maker, epoch: bigint, magic: number): Uint8Array {
+export function makeCertificate(
+  { genesisKey, delegate, sign }: GenesisDelegation,
+  epoch: bigint,
+  magic: number,
+): Uint8Array {
   const signature = sign(certificateMessage(delegate, epoch, magic));
   return record(uint(epoch), blob(genesisKey), blob(delegate), blob(signature));
 }

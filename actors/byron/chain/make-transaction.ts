@@ -1,6 +1,6 @@
 import { encodeAddress, magicAttributes, REDEEM_KEY, VERIFICATION_KEY } from './address.ts';
-import { digest, ED25519_BYTES, rootMessage, roots } from './hashes.ts';
-import type { MadeTransaction } from './make-block.ts';
+import { addressHashes, addressRootInput, digest, ED25519_BYTES } from './hashes.ts';
+import type { SignedTransaction } from './make-block.ts';
 import { witnessMessage } from './signing.ts';
 import { blob, embedded, head, list, record, uint } from './writer.ts';
 
@@ -12,7 +12,7 @@ interface Spender {
 }
 
 /** The inputs for building a transaction. */
-export interface Payment {
+export interface TransactionPlan {
   readonly inputs: readonly { readonly transaction: Uint8Array; readonly index: number }[];
   readonly outputs: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[];
   /** One for each input. */
@@ -23,11 +23,11 @@ export interface Payment {
 export function addressOfKey(key: Uint8Array, magic: number | undefined): Uint8Array {
   const type = typeOf(key);
   const attributes = magicAttributes(magic);
-  const [root] = roots([rootMessage(type, key, attributes)]) as [Uint8Array];
+  const [root] = addressHashes([addressRootInput(type, key, attributes)]) as [Uint8Array];
   return encodeAddress(root, attributes, type);
 }
 
-export function makeTransaction({ inputs, outputs, spenders }: Payment, magic: number): MadeTransaction {
+export function makeTransaction({ inputs, outputs, spenders }: TransactionPlan, magic: number): SignedTransaction {
   const bytes = record(
     list(...inputs.map((one) => record(uint(0), embedded(record(blob(one.transaction), uint(one.index)))))),
     list(...outputs.map(({ address, lovelace }) => record(address, uint(lovelace)))),

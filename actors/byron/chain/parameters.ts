@@ -1,4 +1,4 @@
-import type { Reader } from './reader.ts';
+import type { CborReader } from './reader.ts';
 
 /** The updatable protocol parameters, in wire order. Fractions and fees are scaled by 10^9 or 10^15, as on the wire. */
 export const PARAMETERS = [
@@ -24,7 +24,7 @@ export const PARAMETERS = [
 export type Parameters = Readonly<Record<(typeof PARAMETERS)[number], bigint>>;
 
 /** The parameters that a proposal would change. */
-export function readChanges(reader: Reader): Partial<Parameters> {
+export function readChanges(reader: CborReader): Partial<Parameters> {
   const changes: Partial<Record<keyof Parameters, bigint>> = {};
   const optional = (read: () => void): void => {
     const start = reader.at;

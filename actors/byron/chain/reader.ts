@@ -18,7 +18,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
  * A sequential CBOR reader that returns views of the original bytes. Byron hashes and signatures cover those bytes, and
  * re-encoding a value may produce different ones.
  */
-export class Reader {
+export class CborReader {
   readonly bytes: Uint8Array;
   at: number;
   /** Accept only canonical CBOR: shortest integers and sorted keys. */
@@ -31,8 +31,8 @@ export class Reader {
   }
 
   /** A reader for CBOR embedded in a byte string, with the same strictness. */
-  inner(bytes: Uint8Array): Reader {
-    return new Reader(bytes, this.isStrict);
+  inner(bytes: Uint8Array): CborReader {
+    return new CborReader(bytes, this.isStrict);
   }
 
   /** What was read since `start`. */
@@ -105,7 +105,7 @@ export class Reader {
   }
 
   /** A byte string that holds CBOR (tag 24), read to its end. */
-  embedded<T>(read: (inner: Reader) => T): T {
+  embedded<T>(read: (inner: CborReader) => T): T {
     this.tag(EMBEDDED_CBOR);
     const inner = this.inner(this.blob());
     const value = read(inner);

@@ -1,13 +1,13 @@
 import { publicKeyOf, sign } from '../../../wasm/ed25519.ts';
 import { encodeAddress, magicAttributes, VERIFICATION_KEY } from './address.ts';
 import type { Version } from './governance.ts';
-import { digest, rootMessage, roots } from './hashes.ts';
-import { type Made, type MadeTransaction, makeBlock, makeBoundaryBlock } from './make-block.ts';
-import { type Maker, makeCertificate, makeGenesis } from './make-genesis.ts';
+import { addressHashes, addressRootInput, digest } from './hashes.ts';
+import { type ForgedBlock, makeBlock, makeBoundaryBlock, type SignedTransaction } from './make-block.ts';
+import { type GenesisDelegation, makeCertificate, makeGenesis } from './make-genesis.ts';
 import { makeTransaction } from './make-transaction.ts';
 import { blob, head, join, record, uint } from './writer.ts';
 
-export type { Made } from './make-block.ts';
+export type { ForgedBlock } from './make-block.ts';
 
 /** A network of seven makers of blocks with k = 50, for tests: whatever it signs is made here, by the rules of the formats. */
 export const MAGIC = 459_045_235;
@@ -34,7 +34,7 @@ export const delegateOf = (maker: number): Signer => signer(maker + 101);
 export const RICH = signer(200);
 
 export function addressOf({ key }: Signer, attributes = magicAttributes(MAGIC)): Uint8Array {
-  const [root] = roots([rootMessage(VERIFICATION_KEY, key, attributes)]) as [Uint8Array];
+  const [root] = addressHashes([addressRootInput(VERIFICATION_KEY, key, attributes)]) as [Uint8Array];
   return encodeAddress(root, attributes, VERIFICATION_KEY);
 }
 
@@ -42,7 +42,7 @@ export function certificate(maker: number, delegate: Signer, epoch: bigint): Uin
   return makeCertificate(makerOf(maker, delegate), epoch, MAGIC);
 }
 
-function makerOf(maker: number, delegate = delegateOf(maker)): Maker {
+function makerOf(maker: number, delegate = delegateOf(maker)): GenesisDelegation {
   const { key, seed } = genesisSigner(maker);
   return { genesisKey: key, delegate: delegate.key, sign: (message) => sign(seed, message) };
 }
@@ -67,12 +67,12 @@ export interface Payment {
   readonly signers: readonly Signer[];
 }
 
-export function pay({ inputs, outputs, signers }: Payment): MadeTransaction {
+export function pay({ inputs, outputs, signers }: Payment): SignedTransaction {
   const spenders = signers.map(({ key, seed }) => ({ key, sign: (message: Uint8Array) => sign(seed, message) }));
   return makeTransaction({ inputs, outputs, spenders }, MAGIC);
 }
 
-export function boundaryBlock(previous: Uint8Array, epoch: bigint, number: bigint): Made {
+export function boundaryBlock(previous: Uint8Array, epoch: bigint, number: bigint): ForgedBlock {
   return makeBoundaryBlock(MAGIC, previous, epoch, number);
 }
 
@@ -82,7 +82,7 @@ export interface Draft {
   readonly number: bigint;
   readonly maker?: Signer;
   readonly version?: Version;
-  readonly transactions?: readonly MadeTransaction[];
+  readonly transactions?: readonly SignedTransaction[];
   readonly certificates?: readonly Uint8Array[];
   readonly proposal?: Uint8Array;
   readonly votes?: readonly Uint8Array[];
@@ -91,7 +91,7 @@ export interface Draft {
 }
 
 /** A block by the maker whose turn it is, unless another one is named. */
-export function mainBlock(draft: Draft): Made {
+export function mainBlock(draft: Draft): ForgedBlock {
   const turn = Number(draft.slot % BigInt(MAKERS));
   const { maker = delegateOf(turn), sign: signed = (message) => sign(maker.seed, message), ...rest } = draft;
   const genesisKey = genesisSigner(turn).key;
@@ -114,7 +114,7 @@ export function mainBlock(draft: Draft): Made {
 const TEXT = new TextEncoder();
 
 /** Proposes a version of the protocol with another maximum for transactions, and version 1 of an application. */
-export function proposal(proposer: Signer, version: Version, maxTxSize: bigint): Made {
+export function proposal(proposer: Signer, version: Version, maxTxSize: bigint): ForgedBlock {
   const changes = Array.from({ length: 14 }, (_, i) => (i === 4 ? record(uint(maxTxSize)) : record()));
   const fields = [
     record(...version.map(uint)),

@@ -1,6 +1,6 @@
 import { type Address, readAddress, readAttributes, totalBytes } from './address.ts';
 import { ED25519_BYTES, HASH_BYTES, KEY_BYTES } from './hashes.ts';
-import type { Reader } from './reader.ts';
+import type { CborReader } from './reader.ts';
 
 /** An upper bound on the lovelace supply. */
 export const LOVELACE_MAX = 45_000_000_000_000_000n;
@@ -39,7 +39,7 @@ export interface Transaction {
 }
 
 /** A transaction with its witnesses. */
-export function readTransaction(reader: Reader): Transaction {
+export function readTransaction(reader: CborReader): Transaction {
   const start = reader.at;
   reader.record(2);
   const from = reader.at;
@@ -55,7 +55,7 @@ export function readTransaction(reader: Reader): Transaction {
   return { size: reader.at - start, bytes, witnessBytes, inputs, outputs, unknownBytes, witnesses };
 }
 
-function readInput(reader: Reader): Input {
+function readInput(reader: CborReader): Input {
   reader.record(2);
   reader.small(0);
   return reader.embedded((inner) => {
@@ -64,14 +64,14 @@ function readInput(reader: Reader): Input {
   });
 }
 
-function readOutput(reader: Reader): Output {
+function readOutput(reader: CborReader): Output {
   reader.record(2);
   const start = reader.at;
   const address = readAddress(reader);
   return { address, addressBytes: reader.since(start), lovelace: reader.uint(LOVELACE_MAX) };
 }
 
-function readWitness(reader: Reader): Witness {
+function readWitness(reader: CborReader): Witness {
   reader.record(2);
   const start = reader.at;
   const type = reader.small();

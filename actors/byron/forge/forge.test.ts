@@ -9,14 +9,14 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { startActor } from '../../../test/support/start-actor.ts';
 import { decodeBlock } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
-import { keyName } from '../chain/hashes.ts';
+import { hashKey } from '../chain/hashes.ts';
 import { addressOf, delegateOf, genesisText, K, MAKERS, pay, RICH, RICH_INPUT } from '../chain/testing.ts';
 import { record } from '../chain/writer.ts';
 import storageActor from '../storage/index.ts';
 import type { StorageProtocol } from '../storage/protocol.ts';
-import { temporaryFolder } from '../storage/testing/chains.ts';
+import { temporaryDirectory } from '../storage/testing/chains.ts';
 import forgeActor from './index.ts';
-import { keyFile } from './io/keys.ts';
+import { formatKeyFile } from './io/keys.ts';
 
 const genesis = genesisText();
 const { startTime_s, certificates } = readGenesis(genesis);
@@ -26,7 +26,7 @@ const MAKER = delegateOf(3);
 /** The first slot of this maker: genesis keys take turns in the order of their names. */
 const TURN = [...certificates.keys()]
   .sort()
-  .findIndex((name) => keyName(certificates.get(name)!.delegate) === keyName(MAKER.key));
+  .findIndex((name) => hashKey(certificates.get(name)!.delegate) === hashKey(MAKER.key));
 
 function clockAt(slot: number): VirtualClock {
   return new VirtualClock((startTime_s + slot) * 1000);
@@ -34,8 +34,8 @@ function clockAt(slot: number): VirtualClock {
 
 /** The folder of a maker of blocks, with its keys. */
 function makerFolder(t: TestContext): string {
-  const folder = temporaryFolder(t);
-  writeFileSync(join(folder, 'key.json'), keyFile(MAKER.seed, MAKER.key.subarray(32)));
+  const folder = temporaryDirectory(t);
+  writeFileSync(join(folder, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
   const name = [...certificates.keys()].sort()[TURN] as string;
   writeFileSync(join(folder, 'certificate.json'), JSON.stringify(JSON.parse(genesis).heavyDelegation[name]));
   return folder;
@@ -52,7 +52,7 @@ class Maker {
   }
 
   static async start(t: TestContext, folder: string, clock: VirtualClock): Promise<Maker> {
-    const database = temporaryFolder(t);
+    const database = temporaryDirectory(t);
     const storage = await startActor(storageActor, { database, genesis, signatureShare: 0.22 }, {}, clock);
     const start = {
       genesis,

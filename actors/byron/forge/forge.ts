@@ -6,14 +6,14 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { sign } from '../../../wasm/ed25519.ts';
 import { type Genesis, readGenesis } from '../chain/genesis.ts';
-import { keyName } from '../chain/hashes.ts';
-import { type Made, makeBlock, makeBoundaryBlock } from '../chain/make-block.ts';
-import { Reader } from '../chain/reader.ts';
+import { hashKey } from '../chain/hashes.ts';
+import { type ForgedBlock, makeBlock, makeBoundaryBlock } from '../chain/make-block.ts';
+import { CborReader } from '../chain/reader.ts';
 import { slotAt, slotStart_ms } from '../chain/slots.ts';
 import { readTransaction } from '../chain/transaction.ts';
-import type { Prospect, StorageProtocol } from '../storage/protocol.ts';
+import type { BlockTemplate, StorageProtocol } from '../storage/protocol.ts';
 import type { ForgeStart } from './config.ts';
-import { type MakerKeys, readMakerKeys } from './io/keys.ts';
+import { type LeaderCredentials, readLeaderCredentials } from './io/keys.ts';
 import { SlotRecord } from './io/slot-record.ts';
 import { type ForgeMetrics, forgeMetrics } from './metrics.ts';
 
@@ -32,7 +32,7 @@ export class Forge {
   readonly #config: ForgeStart;
   readonly #environment: Environment;
   readonly #genesis: Genesis;
-  readonly #keys: MakerKeys;
+  readonly #keys: LeaderCredentials;
   readonly #record: SlotRecord;
   readonly #metrics: ForgeMetrics;
   /** Slots up to this one were already checked, or must not be signed. */
@@ -46,7 +46,7 @@ export class Forge {
     this.#config = config;
     this.#environment = environment;
     this.#genesis = readGenesis(config.genesis);
-    this.#keys = readMakerKeys(config.key_file, config.certificate_file, this.#genesis.magic);
+    this.#keys = readLeaderCredentials(config.key_file, config.certificate_file, this.#genesis.magic);
     this.#record = SlotRecord.open(config.record_file);
     this.#metrics = forgeMetrics(metrics);
     const present = this.#present();
@@ -109,17 +109,17 @@ export class Forge {
   }
 
   /** Requests the block template. On an empty private chain, it first adds the boundary block that every node creates. */
-  async #prospect(slot: bigint): Promise<Prospect> {
+  async #prospect(slot: bigint): Promise<BlockTemplate> {
     const { storage } = this.#environment;
     const { magic, hash, addressMagic } = this.#genesis;
-    const delegate = keyName(this.#keys.delegate);
+    const delegate = hashKey(this.#keys.delegate);
     const prospect = await storage.ask('prospect', { slot, delegate });
     if (prospect.standing !== 'empty' || addressMagic === undefined) return prospect;
     await storage.ask('add', { blocks: [makeBoundaryBlock(magic, hash, 0n, 0n).bytes] });
     return storage.ask('prospect', { slot, delegate });
   }
 
-  async #make(slot: bigint, prospect: Prospect): Promise<void> {
+  async #make(slot: bigint, prospect: BlockTemplate): Promise<void> {
     const { storage, log } = this.#environment;
     const { bytes, hash } = this.#sign(slot, prospect);
     this.#metrics.forged.inc();
@@ -132,7 +132,7 @@ export class Forge {
   }
 
   /** The slot is synced to disk before the signature is made. */
-  #sign(slot: bigint, { previous, number, items }: Prospect): Made {
+  #sign(slot: bigint, { previous, number, items }: BlockTemplate): ForgedBlock {
     const { version, application } = this.#config;
     const { seed, genesisKey, mandate } = this.#keys;
     const { magic, k } = this.#genesis;
@@ -141,7 +141,7 @@ export class Forge {
     const parts = {
       ...{ magic, slots: BigInt(10 * k), previous, slot, number, genesisKey, mandate, version, application },
       transactions: bytesOf(0).map((item) => {
-        const { bytes, witnessBytes } = readTransaction(new Reader(item));
+        const { bytes, witnessBytes } = readTransaction(new CborReader(item));
         return { bytes, witnesses: witnessBytes };
       }),
       certificates: bytesOf(1),

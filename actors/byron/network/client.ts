@@ -4,16 +4,16 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { headerOf } from '../chain/block.ts';
-import { Reader } from '../chain/reader.ts';
+import { CborReader } from '../chain/reader.ts';
 import type { Point } from '../storage/protocol.ts';
-import { placeOf } from './core/header.ts';
+import { positionOf } from './core/header.ts';
 import { type ChainSyncMessage, localChainSync, readBlock } from './core/protocols/chain-sync.ts';
 import { isSamePoint } from './core/protocols/point.ts';
-import { Trail } from './core/trail.ts';
+import { RecentPoints } from './core/trail.ts';
 import type { Channel } from './io/link/channel.ts';
 import { Connection } from './io/link/connection.ts';
-import { introduce } from './io/link/handshake.ts';
-import { rest } from './io/wait.ts';
+import { initiateHandshake } from './io/link/handshake.ts';
+import { sleep } from './io/wait.ts';
 
 /** Pipelined requests, so that the next blocks arrive while one is processed. */
 const AHEAD = 50;
@@ -43,14 +43,14 @@ export interface FollowOptions {
  * @throws PEER_REFUSED, or the error of the first connection attempt
  */
 export async function* followChain({ socket, magic, k, from }: FollowOptions): AsyncGenerator<ChainEvent, never> {
-  let trail = from && new Trail(from);
+  let trail = from && new RecentPoints(from);
   let hasBegun = false;
   for (let failures = 0; ; failures++) {
     const connection = new Connection(connect(socket), systemClock, { moved: () => undefined });
     try {
-      await introduce(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
+      await initiateHandshake(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
       const channel = connection.open(localChainSync, 'client');
-      trail ??= new Trail(await tipOf(channel));
+      trail ??= new RecentPoints(await tipOf(channel));
       await channel.send({ type: 'find', points: trail.checkpoints() });
       await channel.receive();
       hasBegun = true;
@@ -59,20 +59,20 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
     } catch (error) {
       if (!hasBegun || hasCode(error, 'PEER_REFUSED')) throw error;
       if (failures === 0) yield { type: 'lost', reason: (error as Error).message };
-      await rest(systemClock, backoff_ms(failures, systemRandom.fraction(), LONGEST_REST_ms));
+      await sleep(systemClock, backoff_ms(failures, systemRandom.fraction(), LONGEST_REST_ms));
     } finally {
       connection.close(new CodedError('PEER_CLOSED', 'the client closed the connection'));
     }
   }
 }
 
-async function* follow(channel: Channel<ChainSyncMessage>, trail: Trail, k: number): AsyncGenerator<ChainEvent> {
+async function* follow(channel: Channel<ChainSyncMessage>, trail: RecentPoints, k: number): AsyncGenerator<ChainEvent> {
   for (;;) {
     while (channel.unanswered < AHEAD) await channel.send({ type: 'next' });
     const message = await channel.receive();
     if (message.type === 'forward') {
-      const bytes = readBlock(new Reader(message.content));
-      const { point, blockNumber } = placeOf(headerOf(bytes), k);
+      const bytes = readBlock(new CborReader(message.content));
+      const { point, blockNumber } = positionOf(headerOf(bytes), k);
       trail.add(point);
       yield { type: 'block', point, blockNumber, bytes };
     } else if (message.type === 'backward' && !isSamePoint(message.point, trail.last)) {

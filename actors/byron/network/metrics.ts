@@ -1,14 +1,14 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { Phase } from './core/governor.ts';
+import type { PeerStatus } from './core/governor.ts';
 
 /** Values that are read at scrape time. */
 export interface NetworkGauges {
-  peers(phase: Phase): number;
+  peers(phase: PeerStatus): number;
   inbound(): number;
   clients(): number;
 }
 
-const PHASES: readonly Phase[] = ['cold', 'dialling', 'warm', 'hot'];
+const PHASES: readonly PeerStatus[] = ['cold', 'dialling', 'warm', 'hot'];
 
 /** The metrics of the Byron network. */
 export class NetworkMetrics {

@@ -8,8 +8,8 @@ import { latin1 } from '../chain/hashes.ts';
 import { slotStart_ms } from '../chain/slots.ts';
 import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing.ts';
 import { saveState } from '../ledger/core/saved-state.ts';
-import type { Chain } from './chain.ts';
-import type { KindedHeader, Point } from './protocol.ts';
+import type { ChainDb } from './chain.ts';
+import type { Point, TaggedHeader } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 import {
   boundary,
@@ -20,26 +20,26 @@ import {
   grow,
   lineOf,
   openChain,
-  temporaryFolder,
+  temporaryDirectory,
 } from './testing/chains.ts';
 
 const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
 const namesOf = (points: readonly { hash: Uint8Array }[]): string[] => points.map(({ hash }) => toHex(hash));
 
-function headersOf(blocks: readonly Grown[]): KindedHeader[] {
+function headersOf(blocks: readonly Grown[]): TaggedHeader[] {
   return blocks.map(({ bytes }) => {
     const { isBoundary, bytes: header } = headerOf(bytes);
     return { kind: isBoundary ? 0 : 1, header };
   });
 }
 
-function assertTip(chain: Chain, expected: Grown): void {
+function assertTip(chain: ChainDb, expected: Grown): void {
   assert.equal(toHex(chain.tip?.hash ?? new Uint8Array()), toHex(expected.hash));
 }
 
-async function chainOf(t: TestContext, blocks: readonly Grown[]): Promise<Chain> {
-  const chain = await openChain(temporaryFolder(t));
+async function chainOf(t: TestContext, blocks: readonly Grown[]): Promise<ChainDb> {
+  const chain = await openChain(temporaryDirectory(t));
   t.after(() => chain.close());
   const { refused } = await chain.add(bytesOf(blocks));
   assert.equal(refused, null);
@@ -118,7 +118,7 @@ test('what is new at the tip must have a signature that other nodes take, too', 
   const old = await chainOf(t, [FIRST, first]);
   assert.equal((await old.add([second.bytes])).refused, null);
   const clock = { ...systemClock, now: () => slotStart_ms(genesis, second.slot) };
-  const fresh = await openChain(temporaryFolder(t), { clock });
+  const fresh = await openChain(temporaryDirectory(t), { clock });
   t.after(() => fresh.close());
   const { added, refused } = await fresh.add(bytesOf([FIRST, first, second]));
   assert.deepEqual([added, refused?.code], [2, 'BYRON_SIGNATURE']);

@@ -10,20 +10,20 @@ import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { BYRON_ERRORS } from '../chain/errors.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { latin1 } from '../chain/hashes.ts';
-import type { Draft } from '../ledger/core/draft.ts';
+import type { PendingState } from '../ledger/core/draft.ts';
 import { Ledger, type LedgerState, type Undo } from '../ledger/core/ledger.ts';
 import type { Tip } from '../ledger/core/succession.ts';
-import { type Blocks, baseOf, endOf } from './blocks.ts';
-import { type BranchBlock, Branches, isBetter } from './core/branches.ts';
-import { FormerState } from './core/former-state.ts';
+import { baseOf, type ChainState, endOf } from './blocks.ts';
+import { BlockTree, isPreferred, type VolatileBlock } from './core/branches.ts';
+import { PastLedgerView } from './core/former-state.ts';
 import { Fragment } from './core/fragment.ts';
-import { branchBlock, hashOf, hashOfHeader } from './core/stored-block.ts';
-import { Examiner } from './examiner.ts';
-import { type Folder, takeFolder } from './io/folder.ts';
-import { Immutable } from './io/immutable.ts';
+import { hashOf, hashOfHeader, toVolatileBlock } from './core/stored-block.ts';
+import { BlockPrecheck } from './examiner.ts';
+import { type DatabaseDirectory, lockDirectory } from './io/folder.ts';
+import { ImmutableDb } from './io/immutable.ts';
 import { Snapshots } from './io/snapshots.ts';
-import { VolatileFiles } from './io/volatile-files.ts';
-import type { Point, Refusal } from './protocol.ts';
+import { VolatileDb } from './io/volatile-files.ts';
+import type { Point, Rejection } from './protocol.ts';
 import { asTip } from './reader.ts';
 
 /** Blocks applied before yielding to the event loop: a few milliseconds of work. */
@@ -36,7 +36,7 @@ const PROGRESS_ms = 5_000;
 /** Rolled-back blocks whose hashes are kept: more than the largest rollback on mainnet. */
 const FORKS_KEPT = 10_000;
 
-export interface ChainOptions {
+export interface ChainDbOptions {
   readonly folder: string;
   readonly genesis: Genesis;
   /** The fraction of the last k blocks that one genesis key may sign. */
@@ -44,13 +44,13 @@ export interface ChainOptions {
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when the selected chain changes, with the blocks that were rolled back. */
-  readonly onChange?: (takenBack: readonly BranchBlock[]) => void;
+  readonly onChange?: (takenBack: readonly VolatileBlock[]) => void;
   readonly blocksPerFile?: number;
 }
 
-export interface Added {
+export interface AddBlocksResult {
   readonly added: number;
-  readonly refused: Refusal | null;
+  readonly refused: Rejection | null;
 }
 
 /** A block that failed ledger validation. */
@@ -63,44 +63,50 @@ interface Invalid {
 type Known = ReadonlyMap<string, CheckedBlock>;
 
 /** The ChainDB: stores blocks, runs chain selection, and keeps the ledger state at the tip. */
-export class Chain {
-  readonly blocks: Blocks;
-  readonly #options: ChainOptions;
-  readonly #folder: Folder;
+export class ChainDb {
+  readonly blocks: ChainState;
+  readonly #options: ChainDbOptions;
+  readonly #folder: DatabaseDirectory;
   readonly #snapshots: Snapshots;
   readonly #ledger: Ledger;
-  readonly examiner: Examiner;
+  readonly examiner: BlockPrecheck;
   /** One for each block in the fragment. */
   readonly #undos: Undo[] = [];
   /** The snapshot that is being written. */
-  #snapshot: { readonly former: FormerState; readonly done: Promise<void> } | undefined;
+  #snapshot: { readonly former: PastLedgerView; readonly done: Promise<void> } | undefined;
   /** The `add` in progress. */
   #work: Promise<unknown> | undefined;
   #isClosing = false;
   #finalSinceSnapshot = 0;
   #nextSnapshot_ms = 0;
 
-  private constructor(options: ChainOptions, folder: Folder, snapshots: Snapshots, ledger: Ledger, blocks: Blocks) {
+  private constructor(
+    options: ChainDbOptions,
+    folder: DatabaseDirectory,
+    snapshots: Snapshots,
+    ledger: Ledger,
+    blocks: ChainState,
+  ) {
     this.#options = options;
     this.#folder = folder;
     this.#snapshots = snapshots;
     this.#ledger = ledger;
     this.blocks = blocks;
-    this.examiner = new Examiner(blocks, () => this.#makers(), options.clock);
+    this.examiner = new BlockPrecheck(blocks, () => this.#makers(), options.clock);
   }
 
   /**
    * Opens or creates the database. Corruption is repaired and logged.
    * @throws CodedError BYRON_DATABASE_…, or the reason why a stored block is invalid
    */
-  static async open(options: ChainOptions): Promise<Chain> {
+  static async open(options: ChainDbOptions): Promise<ChainDb> {
     const { genesis, log, signatureShare } = options;
-    const folder = await takeFolder(options.folder, genesis, log);
+    const folder = await lockDirectory(options.folder, genesis, log);
     const open: { close(): void }[] = [];
     try {
-      const volatile = new VolatileFiles(join(options.folder, 'volatile'), options.blocksPerFile);
+      const volatile = new VolatileDb(join(options.folder, 'volatile'), options.blocksPerFile);
       open.push(volatile);
-      const immutable = Immutable.open({
+      const immutable = ImmutableDb.open({
         folder: join(options.folder, 'immutable'),
         genesis,
         isThorough: !folder.isClean,
@@ -114,13 +120,13 @@ export class Chain {
         (path) => log.warn({ path }, 'removed a ledger snapshot that is corrupt or from another chain'),
       );
       const empty = {
-        branches: new Branches(),
+        branches: new BlockTree(),
         fragment: new Fragment(),
         forks: new LruMap<string, Point>(FORKS_KEPT),
       };
       const blocks = { genesis, immutable, volatile, ...empty };
       const ledger = new Ledger(genesis, state, signatureShare);
-      const chain = new Chain(options, folder, snapshots, ledger, blocks);
+      const chain = new ChainDb(options, folder, snapshots, ledger, blocks);
       await chain.#replay();
       await chain.#collect();
       return chain;
@@ -145,7 +151,7 @@ export class Chain {
   }
 
   /** The state that a block in this slot would start from. */
-  draft(slot: bigint): Draft {
+  draft(slot: bigint): PendingState {
     return this.#ledger.draft(slot);
   }
 
@@ -153,18 +159,20 @@ export class Chain {
    * Adds blocks, parents first, and runs chain selection. Calls must not overlap.
    * @throws CodedError BYRON_DATABASE_…, after which the blocks may be added again
    */
-  add(stored: readonly Uint8Array[]): Promise<Added> {
+  add(stored: readonly Uint8Array[]): Promise<AddBlocksResult> {
     const added = this.#add(stored);
     this.#work = added.catch(() => undefined);
     return added;
   }
 
-  async #add(stored: readonly Uint8Array[]): Promise<Added> {
+  async #add(stored: readonly Uint8Array[]): Promise<AddBlocksResult> {
     this.#settle();
     const { fresh, refused } = this.examiner.examine(stored);
     const places = fresh.length === 0 ? [] : this.blocks.volatile.append(fresh.map(({ bytes }) => bytes));
     for (const [i, { header, checked }] of fresh.entries())
-      this.blocks.branches.add(branchBlock(header, checked.hash, this.#slots, places[i] as (typeof places)[number]));
+      this.blocks.branches.add(
+        toVolatileBlock(header, checked.hash, this.#slots, places[i] as (typeof places)[number]),
+      );
     const known = new Map(fresh.map(({ checked }) => [latin1(checked.hash), checked]));
     const invalid = await this.#choose(known.keys(), known);
     const index = invalid === undefined ? -1 : fresh.findIndex(({ checked }) => latin1(checked.hash) === invalid.hash);
@@ -217,7 +225,7 @@ export class Chain {
     const cut = ({ path, bytes }: { path: string; bytes: number }): void =>
       log.warn({ path, bytes }, 'truncated a torn VolatileDB file after its last complete block');
     for (const { header, place } of volatile.blocks(cut)) {
-      const block = branchBlock(header, hashOfHeader(header), this.#slots, place);
+      const block = toVolatileBlock(header, hashOfHeader(header), this.#slots, place);
       if (block.slot < oldest || branches.get(block.hash) !== undefined) volatile.forget([place]);
       else branches.add(block);
     }
@@ -244,12 +252,12 @@ export class Chain {
     }
   }
 
-  #betterPath(starts: readonly string[]): BranchBlock[] | undefined {
+  #betterPath(starts: readonly string[]): VolatileBlock[] | undefined {
     const { branches, fragment } = this.blocks;
     const base = baseOf(this.blocks);
     const isChosen = (hash: string): boolean => hash === base || fragment.indexOf(hash) !== undefined;
     for (const end of branches.ends(starts)) {
-      if (!isBetter(end, this.tip)) return undefined;
+      if (!isPreferred(end, this.tip)) return undefined;
       const path = branches.pathTo(end, isChosen);
       if (path !== undefined) return path;
     }
@@ -257,14 +265,14 @@ export class Chain {
   }
 
   /** Rolls back to the intersection and applies the path. After an invalid block, the better of the two chains is kept. */
-  async #follow(path: readonly BranchBlock[], known: Known): Promise<Invalid | undefined> {
+  async #follow(path: readonly VolatileBlock[], known: Known): Promise<Invalid | undefined> {
     const { fragment, branches, volatile } = this.blocks;
     const former = this.tip;
-    const shared = (fragment.indexOf((path[0] as BranchBlock).previous) ?? -1) + 1;
+    const shared = (fragment.indexOf((path[0] as VolatileBlock).previous) ?? -1) + 1;
     const takenBack = fragment.slice(shared);
     this.#takeBack(shared);
     const fork = asTip(this.tip).point;
-    const isAhead = (): boolean => this.tip !== undefined && isBetter(this.tip, former);
+    const isAhead = (): boolean => this.tip !== undefined && isPreferred(this.tip, former);
     let invalid: Invalid | undefined;
     let isNews = takenBack.length > 0;
     for (let at = 0; at < path.length && invalid === undefined; at += BATCH) {
@@ -287,9 +295,9 @@ export class Chain {
     return invalid;
   }
 
-  #apply(path: readonly BranchBlock[], known: Known): Invalid | undefined {
+  #apply(path: readonly VolatileBlock[], known: Known): Invalid | undefined {
     for (const [i, checked] of this.#checked(path, known).entries()) {
-      const block = path[i] as BranchBlock;
+      const block = path[i] as VolatileBlock;
       try {
         const undo = this.#ledger.apply(checked);
         this.#snapshot?.former.note(undo.outputs);
@@ -313,7 +321,7 @@ export class Chain {
   }
 
   /** Reads the blocks from disk unless they were just received. */
-  #checked(path: readonly BranchBlock[], known: Known): CheckedBlock[] {
+  #checked(path: readonly VolatileBlock[], known: Known): CheckedBlock[] {
     const read = path.filter(({ hash }) => !known.has(hash));
     const blocks = read.map(({ place }) => decodeBlock(this.blocks.volatile.read(place)));
     const checked = checkBlocks(blocks, this.blocks.genesis.magic);
@@ -357,7 +365,7 @@ export class Chain {
     if (this.#snapshot !== undefined || this.#finalSinceSnapshot < SNAPSHOT_BLOCKS || start_ms < this.#nextSnapshot_ms)
       return;
     this.#finalSinceSnapshot = 0;
-    const former = new FormerState(this.#ledger.state, this.#undos, this.blocks.genesis.k);
+    const former = new PastLedgerView(this.#ledger.state, this.#undos, this.blocks.genesis.k);
     const done = this.#snapshots
       .write(former)
       .catch((error: unknown) =>

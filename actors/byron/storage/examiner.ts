@@ -4,13 +4,13 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { type Block, decodeBlock, decodeHeader, type Header, headerOf } from '../chain/block.ts';
 import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
-import { keyName, latin1 } from '../chain/hashes.ts';
+import { hashKey, latin1 } from '../chain/hashes.ts';
 import { slotAt, slotStart_ms } from '../chain/slots.ts';
-import { checkAlone } from '../ledger/core/ledger.ts';
-import { succeed, type Tip } from '../ledger/core/succession.ts';
-import { type Blocks, baseOf, endOf, tipOf } from './blocks.ts';
+import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
+import { type Tip, validateEnvelope } from '../ledger/core/succession.ts';
+import { baseOf, type ChainState, endOf, tipOf } from './blocks.ts';
 import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
-import type { KindedHeader, Point, Refusal } from './protocol.ts';
+import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 
 /** Allowed clock skew. */
 const TOLERANCE_ms = 2_000;
@@ -21,7 +21,7 @@ const BRANCH_BLOCKS_MIN = 1_000;
 const BRANCH_BLOCKS_PER_K = 5;
 
 /** A new block that passed the checks that need no ledger state. */
-export interface Fresh {
+export interface NewBlock {
   /** Its index in the examined batch. */
   readonly index: number;
   readonly bytes: Uint8Array;
@@ -30,8 +30,8 @@ export interface Fresh {
 }
 
 /** Checks headers and blocks from peers before anything is stored. */
-export class Examiner {
-  readonly #blocks: Blocks;
+export class BlockPrecheck {
+  readonly #blocks: ChainState;
   readonly #makers: () => readonly string[];
   readonly #clock: Clock;
   readonly #heirs = new LruMap<string, true>(HEIRS_KEPT);
@@ -39,7 +39,7 @@ export class Examiner {
   #waiting = 0;
 
   /** @param makers key hashes of the current and scheduled delegates on the selected chain */
-  constructor(blocks: Blocks, makers: () => readonly string[], clock: Clock) {
+  constructor(blocks: ChainState, makers: () => readonly string[], clock: Clock) {
     this.#blocks = blocks;
     this.#makers = makers;
     this.#clock = clock;
@@ -51,15 +51,15 @@ export class Examiner {
   }
 
   /** Returns the new blocks, up to the first one that is rejected. */
-  examine(stored: readonly Uint8Array[]): { fresh: Fresh[]; refused: Refusal | null } {
+  examine(stored: readonly Uint8Array[]): { fresh: NewBlock[]; refused: Rejection | null } {
     const blocks: Block[] = [];
-    let refused: Refusal | null = null;
+    let refused: Rejection | null = null;
     try {
       for (const bytes of stored) blocks.push(decodeBlock(bytes));
     } catch (error) {
       refused = refusalOf(blocks.length, error);
     }
-    const fresh: Fresh[] = [];
+    const fresh: NewBlock[] = [];
     const names = new Set<string>();
     const makers = new Set(this.#makers());
     for (const [index, checked] of checkBlocks(blocks, this.#blocks.genesis.magic, this.#isNew(blocks)).entries()) {
@@ -69,7 +69,7 @@ export class Examiner {
       if (names.has(name) || this.isKnown(header, checked.hash)) continue;
       try {
         if (!names.has(latin1(header.previous))) this.#checkParent(header);
-        checkAlone(checked);
+        checkBlockIntegrity(checked);
         this.#checkTime(header);
         this.#checkMaker(header, makers);
         this.#checkRoom();
@@ -77,7 +77,7 @@ export class Examiner {
         return { fresh, refused: refusalOf(index, error) };
       }
       if (checked.block.kind === 'main')
-        for (const { delegate } of checked.block.certificates) this.#heirs.set(keyName(delegate), true);
+        for (const { delegate } of checked.block.certificates) this.#heirs.set(hashKey(delegate), true);
       names.add(name);
       fresh.push({ index, bytes, header, checked });
     }
@@ -85,7 +85,7 @@ export class Examiner {
   }
 
   /** Implements the `wanted` request. @throws CodedError BYRON_POINT_UNKNOWN */
-  wanted(after: Point, headers: readonly KindedHeader[]) {
+  wanted(after: Point, headers: readonly TaggedHeader[]) {
     const { genesis, immutable } = this.#blocks;
     const wanted: boolean[] = [];
     const makers = new Set(this.#makers());
@@ -95,7 +95,7 @@ export class Examiner {
     for (const [index, { kind, header: bytes }] of headers.entries()) {
       try {
         const header = decodeHeader(kind, bytes);
-        const slot = succeed(header, header.isBoundary, last, genesis);
+        const slot = validateEnvelope(header, header.isBoundary, last, genesis);
         const hash = hashOfHeader(header);
         const isKnown = this.isKnown(header, hash);
         if (!isKnown) {
@@ -154,7 +154,7 @@ export class Examiner {
    */
   #checkMaker({ delegate }: Header, makers: ReadonlySet<string>): void {
     if (delegate === undefined) return;
-    const name = keyName(delegate);
+    const name = hashKey(delegate);
     if (makers.has(name) || this.#heirs.get(name) !== undefined) return;
     throw new CodedError(
       'BYRON_DELEGATE',
@@ -199,7 +199,7 @@ function tooDeep(): CodedError {
 }
 
 /** @throws any error that is not a validation failure */
-function refusalOf(index: number, error: unknown): Refusal {
+function refusalOf(index: number, error: unknown): Rejection {
   if (!(error instanceof CodedError) || error.code.startsWith('BYRON_DATABASE')) throw error;
   return { index, code: error.code, message: error.message };
 }

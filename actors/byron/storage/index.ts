@@ -1,12 +1,12 @@
 import { defineActor } from '../../../runtime/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { readGenesis } from '../chain/genesis.ts';
-import { Chain } from './chain.ts';
+import { ChainDb } from './chain.ts';
 import type { StorageStart } from './config.ts';
-import type { BranchBlock } from './core/branches.ts';
-import { Intake } from './intake.ts';
+import type { VolatileBlock } from './core/branches.ts';
+import { MempoolAdmission } from './intake.ts';
 import { type StorageMetrics, storageMetrics } from './metrics.ts';
-import { prospectOf } from './prospect.ts';
+import { buildBlockTemplate } from './prospect.ts';
 import { type StorageProtocol, storageProtocol } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 
@@ -21,14 +21,14 @@ export default defineActor<StorageProtocol, StorageStart>({
     const { clock, log, config } = context;
     const genesis = readGenesis(config.genesis);
     const metrics = storageMetrics(context.metrics);
-    let follow: (takenBack: readonly BranchBlock[]) => void = () => undefined;
-    const chain = await Chain.open({
+    let follow: (takenBack: readonly VolatileBlock[]) => void = () => undefined;
+    const chain = await ChainDb.open({
       folder: config.database,
       ...{ genesis, clock, log, signatureShare: config.signatureShare },
       onChange: (takenBack) => follow(takenBack),
     });
     const draft = () => chain.draft((chain.tip?.slot ?? -1n) + 1n);
-    const intake = new Intake({ genesis, clock, log, metrics, draft: draft() });
+    const intake = new MempoolAdmission({ genesis, clock, log, metrics, draft: draft() });
     const reader = new ChainReader(chain.blocks);
     measure(chain, metrics);
 
@@ -65,7 +65,7 @@ export default defineActor<StorageProtocol, StorageStart>({
             throw error;
           }
         },
-        prospect: ({ slot, delegate }) => prospectOf(chain, intake.mempool, slot, delegate),
+        prospect: ({ slot, delegate }) => buildBlockTemplate(chain, intake.mempool, slot, delegate),
         submit: async ({ items, wait }) => {
           const { ticket } = intake.mempool;
           const verdicts = await intake.submit(items, wait);
@@ -94,7 +94,7 @@ export default defineActor<StorageProtocol, StorageStart>({
   },
 });
 
-function measure({ blocks, tip }: Chain, metrics: StorageMetrics): void {
+function measure({ blocks, tip }: ChainDb, metrics: StorageMetrics): void {
   const { fragment, branches, genesis } = blocks;
   metrics.branchBlocks.set(branches.size);
   if (tip === undefined) return;

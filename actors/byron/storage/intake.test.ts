@@ -8,14 +8,20 @@ import { makeTransaction } from '../chain/make-transaction.ts';
 import { addressOf, MAGIC, RICH, RICH_INPUT } from '../chain/testing.ts';
 import { record } from '../chain/writer.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
-import { Intake } from './intake.ts';
+import { MempoolAdmission } from './intake.ts';
 import { storageMetrics } from './metrics.ts';
 import { genesis } from './testing/chains.ts';
 
 test('a transaction whose signature has a part of small order does not come to the mempool', async () => {
   const log = pino({ level: 'silent' });
   const draft = new Ledger(genesis).draft(0n);
-  const intake = new Intake({ genesis, draft, clock: systemClock, log, metrics: storageMetrics(new Registry()) });
+  const intake = new MempoolAdmission({
+    genesis,
+    draft,
+    clock: systemClock,
+    log,
+    metrics: storageMetrics(new Registry()),
+  });
   const submit = async (part: bigint): Promise<string | undefined> => {
     const sign = (message: Uint8Array): Uint8Array =>
       signWithTorsion(message, littleEndian(1n), littleEndian(part), RICH.seed).signature;

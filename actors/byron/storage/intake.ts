@@ -8,40 +8,40 @@ import { decodeBlock } from '../chain/block.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { digest } from '../chain/hashes.ts';
 import { record } from '../chain/writer.ts';
-import type { Draft } from '../ledger/core/draft.ts';
+import type { PendingState } from '../ledger/core/draft.ts';
 import { Mempool } from './core/mempool.ts';
 import { decodeItem, type Item, signaturesOf } from './core/mempool-item.ts';
-import { publishedReason } from './core/rejection.ts';
+import { encodeRejectReason } from './core/rejection.ts';
 import type { StorageMetrics } from './metrics.ts';
-import type { MempoolItem, Verdict } from './protocol.ts';
+import type { MempoolItem, SubmitResult } from './protocol.ts';
 
 /** Items validated before yielding to the event loop. A signature takes an eighth of a millisecond. */
 const TURN_ITEMS = 32;
 /** Maximum wait for room. The request itself times out after 30 s. */
 const ROOM_ms = 20_000;
 
-export interface IntakeOptions {
+export interface MempoolAdmissionOptions {
   readonly genesis: Genesis;
   /** The state at the tip. */
-  readonly draft: Draft;
+  readonly draft: PendingState;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: StorageMetrics;
 }
 
 /** Validates mempool submissions and keeps the mempool consistent with the chain. */
-export class Intake {
+export class MempoolAdmission {
   readonly mempool: Mempool;
-  readonly #options: IntakeOptions;
+  readonly #options: MempoolAdmissionOptions;
   readonly #waiting = new Set<() => void>();
 
-  constructor(options: IntakeOptions) {
+  constructor(options: MempoolAdmissionOptions) {
     this.#options = options;
     this.mempool = new Mempool(options.draft);
   }
 
-  async submit(items: readonly MempoolItem[], wait: boolean): Promise<Verdict[]> {
-    const verdicts: Verdict[] = [];
+  async submit(items: readonly MempoolItem[], wait: boolean): Promise<SubmitResult[]> {
+    const verdicts: SubmitResult[] = [];
     for (const [i, { kind, bytes }] of items.entries()) {
       if (i % TURN_ITEMS === TURN_ITEMS - 1) await turn();
       verdicts.push(await this.#judge(kind, bytes, wait));
@@ -51,7 +51,7 @@ export class Intake {
   }
 
   /** Handles a chain change. @param takenBack the rolled-back blocks, oldest first */
-  follow(draft: Draft, takenBack: readonly Uint8Array[]): void {
+  follow(draft: PendingState, takenBack: readonly Uint8Array[]): void {
     const removed = this.mempool.renew(draft, takenBack.flatMap(itemsOf));
     for (const { kind, id } of removed) this.#trace('removed from the mempool', kind, id);
     this.#options.metrics.processed.inc(removed.length);
@@ -59,7 +59,7 @@ export class Intake {
     for (const wake of this.#waiting) wake();
   }
 
-  async #judge(kind: number, bytes: Uint8Array, wait: boolean): Promise<Verdict> {
+  async #judge(kind: number, bytes: Uint8Array, wait: boolean): Promise<SubmitResult> {
     let item: Item;
     try {
       item = decodeItem(kind, bytes);
@@ -85,7 +85,7 @@ export class Intake {
     return { id, code: '', message: '', reason: new Uint8Array() };
   }
 
-  #add(item: Item): Verdict | undefined {
+  #add(item: Item): SubmitResult | undefined {
     const { magic, addressMagic, k } = this.#options.genesis;
     const { draft } = this.mempool;
     const signatures = signaturesOf(item, magic);
@@ -99,14 +99,14 @@ export class Intake {
         item.kind,
         item.id,
         error,
-        publishedReason(item, error, { draft, magic, addressMagic, epoch }),
+        encodeRejectReason(item, error, { draft, magic, addressMagic, epoch }),
       );
     }
     this.#trace('added to the mempool', item.kind, item.id);
     return undefined;
   }
 
-  #refuse(kind: number, id: Uint8Array, { code, message }: CodedError, reason: Uint8Array): Verdict {
+  #refuse(kind: number, id: Uint8Array, { code, message }: CodedError, reason: Uint8Array): SubmitResult {
     this.#options.metrics.refused.inc({ code });
     this.#trace(`rejected: ${code}`, kind, id);
     return { id, code, message, reason };

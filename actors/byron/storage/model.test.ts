@@ -8,7 +8,7 @@ import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { replay } from '../ledger/core/replay.ts';
 import { saveState } from '../ledger/core/saved-state.ts';
-import type { Chain } from './chain.ts';
+import type { ChainDb } from './chain.ts';
 import {
   boundary,
   bytesOf,
@@ -18,7 +18,7 @@ import {
   grow,
   lineOf,
   openChain,
-  temporaryFolder,
+  temporaryDirectory,
 } from './testing/chains.ts';
 
 const FEE = 200_000n;
@@ -122,7 +122,7 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
   const model = new Model();
   const purses = new Purses();
   const all = new Map<string, Grown>();
-  let chain: Chain = await openChain(folder);
+  let chain: ChainDb = await openChain(folder);
   await chain.add([FIRST.bytes]);
   for (const one of events) {
     if (one.kind === 'grow') {
@@ -150,7 +150,7 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
 
 test('forks, deaths and torn files leave the chain and the ledger that a plain model has', async (t) => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryFolder(t), events)),
+    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(t), events)),
     { seed: 1, numRuns: 12, endOnFailure: true },
   );
 });

@@ -1,12 +1,12 @@
 import { leaderAt } from '../ledger/core/delegation.ts';
-import type { Chain } from './chain.ts';
+import type { ChainDb } from './chain.ts';
 import { bodyBytes, type Mempool } from './core/mempool.ts';
-import type { Prospect } from './protocol.ts';
+import type { BlockTemplate } from './protocol.ts';
 
 /** Builds the block template for a slot, if the delegate may forge in it. */
-export function prospectOf(chain: Chain, mempool: Mempool, slot: bigint, delegate: string): Prospect {
+export function buildBlockTemplate(chain: ChainDb, mempool: Mempool, slot: bigint, delegate: string): BlockTemplate {
   const { tip } = chain;
-  const none = (standing: string): Prospect => ({ standing, previous: new Uint8Array(), number: 0n, items: [] });
+  const none = (standing: string): BlockTemplate => ({ standing, previous: new Uint8Array(), number: 0n, items: [] });
   if (tip === undefined) return none('empty');
   const draft = chain.draft(slot);
   const leader = leaderAt(draft.delegation, slot);

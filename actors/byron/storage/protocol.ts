@@ -13,12 +13,12 @@ export interface Tip {
 }
 
 /** A header in its original bytes. `kind` is 0 for a boundary block and 1 for a main block. */
-export interface KindedHeader {
+export interface TaggedHeader {
   kind: number;
   header: Uint8Array;
 }
 /** A header as served to chain-sync clients. */
-export interface StoredHeader extends KindedHeader {
+export interface StoredHeader extends TaggedHeader {
   point: Point;
   /** Size of the stored block, [kind, block]. */
   size: number;
@@ -43,7 +43,7 @@ export interface MempoolEntry {
   ticket: bigint;
 }
 /** The result of submitting an item. `code` is empty if it was accepted or already present. */
-export interface Verdict {
+export interface SubmitResult {
   id: Uint8Array;
   code: string;
   message: string;
@@ -52,7 +52,7 @@ export interface Verdict {
 }
 
 /** The template of the block for a slot. */
-export interface Prospect {
+export interface BlockTemplate {
   /**
    * `leader` if the delegate may forge. Otherwise the reason: `not_leader`; `empty` (no block to extend yet); `late` (the
    * chain is past the slot); `window` (its genesis key reached the signature threshold).
@@ -65,7 +65,7 @@ export interface Prospect {
 }
 
 /** The first invalid item of a batch, and the reason. */
-export interface Refusal {
+export interface Rejection {
   index: number;
   /** A BYRON_… error code. */
   code: string;
@@ -125,22 +125,22 @@ export const storageProtocol = defineProtocol('storage', {
      * @throws BYRON_POINT_UNKNOWN
      */
     wanted: question<
-      { after: Point; headers: KindedHeader[] },
-      { wanted: boolean[]; early_ms: number; refused: Refusal | null }
+      { after: Point; headers: TaggedHeader[] },
+      { wanted: boolean[]; early_ms: number; refused: Rejection | null }
     >('sync', 10_000, ['after', 'headers'], ['wanted', 'early_ms', 'refused']),
     /**
      * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
      * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures are
      * verified in batches, and single blocks at the tip.
      */
-    add: question<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Refusal | null }>(
+    add: question<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
       'consensus',
       60_000,
       ['blocks'],
       ['tip', 'added', 'refused'],
     ),
     /** Builds a block template for the forge. @param delegate hash of the delegate key, hex */
-    prospect: question<{ slot: bigint; delegate: string }, Prospect>(
+    prospect: question<{ slot: bigint; delegate: string }, BlockTemplate>(
       'consensus',
       10_000,
       ['slot', 'delegate'],
@@ -150,7 +150,7 @@ export const storageProtocol = defineProtocol('storage', {
      * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
      * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.
      */
-    submit: question<{ items: MempoolItem[]; wait: boolean }, { verdicts: Verdict[] }>(
+    submit: question<{ items: MempoolItem[]; wait: boolean }, { verdicts: SubmitResult[] }>(
       'bulk',
       30_000,
       ['items', 'wait'],

@@ -1,11 +1,11 @@
 import { latin1 } from '../chain/hashes.ts';
 import type { Tip as ChainTip } from '../ledger/core/succession.ts';
-import { type Blocks, baseOf, tipOf } from './blocks.ts';
-import type { BranchBlock } from './core/branches.ts';
+import { baseOf, type ChainState, tipOf } from './blocks.ts';
+import type { VolatileBlock } from './core/branches.ts';
 import { hashOf } from './core/stored-block.ts';
 import { unknownPoint } from './examiner.ts';
-import { HEADER_AT } from './io/chunk.ts';
-import type { FinalPlace } from './io/immutable.ts';
+import { HEADER_OFFSET } from './io/chunk.ts';
+import type { ImmutableLocation } from './io/immutable.ts';
 import type { Point, StoredBlock, StoredHeader, Tip } from './protocol.ts';
 
 /** A response ends with the block that exceeds this size. */
@@ -14,13 +14,13 @@ const ANSWER_BYTES = 2_000_000;
 const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 
 /** A block that can be read. */
-type Found = { readonly final: FinalPlace } | { readonly recent: BranchBlock };
+type Found = { readonly final: ImmutableLocation } | { readonly recent: VolatileBlock };
 
 /** Serves chain-sync and block-fetch queries. */
 export class ChainReader {
-  readonly #blocks: Blocks;
+  readonly #blocks: ChainState;
 
-  constructor(blocks: Blocks) {
+  constructor(blocks: ChainState) {
     this.#blocks = blocks;
   }
 
@@ -48,7 +48,7 @@ export class ChainReader {
       depth < fragment.length;
       [depth, next] = [next, Math.max(next + 1, depth + next)]
     ) {
-      const { slot, hash } = fragment.at(fragment.length - 1 - depth) as BranchBlock;
+      const { slot, hash } = fragment.at(fragment.length - 1 - depth) as VolatileBlock;
       points.push({ slot, hash: hashOf(hash) });
     }
     return [...points, this.immutable().point];
@@ -88,7 +88,7 @@ export class ChainReader {
     if (final !== undefined) return { rollback: null, from: { final } };
     const name = latin1(after.hash);
     if (fragment.indexOf(name) !== undefined)
-      return { rollback: null, from: { recent: branches.get(name) as BranchBlock } };
+      return { rollback: null, from: { recent: branches.get(name) as VolatileBlock } };
     const base = baseOf(this.#blocks);
     for (let block = branches.get(name); block !== undefined; block = branches.get(block.previous)) {
       const { hash, slot, previous } = block;
@@ -102,7 +102,7 @@ export class ChainReader {
     return { rollback: rollback ?? fork, from };
   }
 
-  #lastFinal(): { final: FinalPlace } | undefined {
+  #lastFinal(): { final: ImmutableLocation } | undefined {
     const { immutable } = this.#blocks;
     const final = immutable.tip && immutable.find(immutable.tip.slot, immutable.tip.hash);
     return final && { final };
@@ -141,9 +141,9 @@ export class ChainReader {
     return this.#finalRun(start, stop, path);
   }
 
-  *#finalRun(start: FinalPlace, stop: FinalPlace, rest: readonly Found[]): Generator<Found> {
+  *#finalRun(start: ImmutableLocation, stop: ImmutableLocation, rest: readonly Found[]): Generator<Found> {
     const { immutable } = this.#blocks;
-    for (let final: FinalPlace | undefined = start; final !== undefined; final = immutable.next(final)) {
+    for (let final: ImmutableLocation | undefined = start; final !== undefined; final = immutable.next(final)) {
       yield { final };
       if (final.epoch === stop.epoch && final.position === stop.position) break;
     }
@@ -158,7 +158,7 @@ export class ChainReader {
 
   #header(found: Found): Uint8Array {
     if ('final' in found) return this.#blocks.immutable.header(found.final);
-    return this.#blocks.volatile.read(found.recent.place, HEADER_AT, found.recent.headerSize);
+    return this.#blocks.volatile.read(found.recent.place, HEADER_OFFSET, found.recent.headerSize);
   }
 
   #point(found: Found): Point {

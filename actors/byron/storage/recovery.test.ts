@@ -11,21 +11,21 @@ import { headerOf } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing.ts';
 import { saveState } from '../ledger/core/saved-state.ts';
-import type { Chain } from './chain.ts';
-import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryFolder } from './testing/chains.ts';
+import type { ChainDb } from './chain.ts';
+import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryDirectory } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;
 
 /** Everything of a chain that must survive. */
-function factsOf(chain: Chain): unknown {
+function factsOf(chain: ChainDb): unknown {
   return JSON.parse(saveState({ genesis, state: chain.state }), (key, value) =>
     key === 'outputs' ? [...value].sort() : value,
   );
 }
 
 /** Does what a peer does that has these blocks; returns how many had to be sent. */
-async function fetchMissing(chain: Chain, line: readonly Grown[]): Promise<number> {
+async function fetchMissing(chain: ChainDb, line: readonly Grown[]): Promise<number> {
   const headers = line.map(({ bytes }) => {
     const { isBoundary, bytes: header } = headerOf(bytes);
     return { kind: isBoundary ? 0 : 1, header };
@@ -44,7 +44,7 @@ function filesOf(folder: string): string[] {
 }
 
 test('whichever file has lost its end, the chain comes back and says so, and at most one block is fetched', async (t) => {
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t);
   // Two epochs and a half, and some states.
   const line = [FIRST, ...grow(FIRST, 25 * K)];
   const first = await openChain(folder);
@@ -80,7 +80,7 @@ test('whichever file has lost its end, the chain comes back and says so, and at 
 });
 
 test('a process that is killed has lost nothing', async (t) => {
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t);
   const line = [FIRST, ...grow(FIRST, 3 * K)];
   const child = fork(WRITER, [folder]);
   await once(child, 'message');
@@ -104,7 +104,7 @@ test('a process that is killed has lost nothing', async (t) => {
 });
 
 test('a database of another network is refused, and left alone', async (t) => {
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t);
   const chain = await openChain(folder);
   await chain.add(bytesOf([FIRST, ...grow(FIRST, 2 * K)]));
   await chain.close();
@@ -118,7 +118,7 @@ test('a database of another network is refused, and left alone', async (t) => {
 });
 
 test('a full disk refuses blocks with a code; once there is room, they are taken', async (t) => {
-  const folder = temporaryFolder(t);
+  const folder = temporaryDirectory(t);
   const line = [FIRST, ...grow(FIRST, 5)];
   const chain = await openChain(folder, { blocksPerFile: 3 });
   await chain.add(bytesOf(line.slice(0, 3)));

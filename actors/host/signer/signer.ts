@@ -21,10 +21,18 @@ import { addressOf } from '../../pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../pocket/chain/encoding/hex.ts';
 import type { SignerStart } from './config.ts';
 import { checkCertificateRequest } from './core/certify.ts';
-import { type Guard, guardRule, isUnknown, latched, oriented, type Shown, type Sighting } from './core/guard.ts';
+import {
+  checkGuard,
+  type Guard,
+  initializeFloor,
+  isUnknown,
+  markStale,
+  type ObservedMessage,
+  type ObservedSignature,
+} from './core/guard.ts';
 import { type CheckedRequest, checkRequest } from './core/request.ts';
 import { compareViews, decide } from './core/rules.ts';
-import { followed, knownFrom, type Voters, votersOf } from './core/voters.ts';
+import { applyValidatorChange, knownFrom, type Voters, votersOf } from './core/voters.ts';
 import { RecordFile } from './io/record-file.ts';
 import { VotersFile } from './io/voters-file.ts';
 import type { SignerMetrics } from './metrics.ts';
@@ -38,7 +46,7 @@ const FATAL = new Set(['SIGNER_RECORD_IO', 'SIGNER_RECORD_CHANGED']);
 
 type Questions = SignerProtocol['ask'];
 /** The request handlers of a signer, shared by the local actor and the remote server. */
-export type SignerAnswers = {
+export type SignerHandlers = {
   [K in keyof Questions]: (body: RequestOf<Questions[K]>) => ReplyOf<Questions[K]>;
 };
 
@@ -99,7 +107,7 @@ export class Signer {
   }
 
   /** @param fatal called with an error after which the signer cannot continue */
-  answers(fatal: (error: unknown) => void): SignerAnswers {
+  answers(fatal: (error: unknown) => void): SignerHandlers {
     const counted = <T>(action: () => T): T => {
       try {
         return action();
@@ -140,7 +148,7 @@ export class Signer {
     const checked = checkRequest(request);
     this.#look(checked);
     const { state, guard } = this.#record;
-    guardRule(guard, state, checked.height);
+    checkGuard(guard, state, checked.height);
     this.#verify(checked);
     const bytes = this.#signBytes(checked);
     const decision = decide(state, checked, sha256(bytes));
@@ -182,18 +190,18 @@ export class Signer {
 
   #witness(qc: QuorumCertificate): boolean {
     const { guard } = this.#record;
-    return this.#keep(qc, this.#isUnknownVote(qc) ? latched(guard, qc) : this.#oriented(guard, qc));
+    return this.#keep(qc, this.#isUnknownVote(qc) ? markStale(guard, qc) : this.#oriented(guard, qc));
   }
 
   #recognize({ signature, ...request }: SignRequest & { signature: Uint8Array }): boolean {
     const checked = checkRequest(request);
     const { guard } = this.#record;
     const isUnknown = this.#isUnknown(checked, this.#signBytes(checked), signature);
-    return this.#keep(checked, isUnknown ? latched(guard, checked) : guard);
+    return this.#keep(checked, isUnknown ? markStale(guard, checked) : guard);
   }
 
   /** @returns whether the signer can still sign */
-  #keep(shown: Sighting, next: Guard): boolean {
+  #keep(shown: ObservedSignature, next: Guard): boolean {
     if (next !== this.#record.guard) {
       this.#record.write({ guard: next });
       const { floor, stale } = next;
@@ -218,7 +226,7 @@ export class Signer {
   }
 
   /** Only this key can have made the signature, so the rest of the message or certificate need not be verified. */
-  #isUnknown(place: Omit<Shown, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
+  #isUnknown(place: Omit<ObservedMessage, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
     const { guard, state } = this.#record;
     return isUnknown(guard, state, { ...place, digest: sha256(signed) }) && verify(this.publicKey, signed, signature);
   }
@@ -227,11 +235,11 @@ export class Signer {
   #oriented(guard: Guard, qc: QuorumCertificate): Guard {
     if (!guard.fresh) return guard;
     verifyQc(qc, votersOf(this.#voters, qc.height), this.#networkId);
-    return oriented(guard, this.#record.state, qc.height);
+    return initializeFloor(guard, this.#record.state, qc.height);
   }
 
   #trust(shown: ShownHeader): bigint {
-    const voters = followed(this.#voters, this.#networkId, shown);
+    const voters = applyValidatorChange(this.#voters, this.#networkId, shown);
     if (voters !== this.#voters) {
       this.#voters = voters;
       this.#votersFile.write(voters);

@@ -4,8 +4,8 @@ import { type Behaviour, type Context, defineActor } from '../../../runtime/acto
 import { closeHttp } from '../../../runtime/listen.ts';
 import { mainProtocol } from '../../../runtime/main-protocol.ts';
 import type { TelemetryConfig } from './config.ts';
-import { collector } from './io/collector.ts';
-import { Memory } from './io/memory.ts';
+import { createCollector } from './io/collector.ts';
+import { CheckpointStore } from './io/memory.ts';
 import { createMetricsServer, listen } from './io/server.ts';
 import type { Traces } from './io/traces/traces.ts';
 import { telemetryMetrics, traceMetrics } from './metrics.ts';
@@ -15,16 +15,16 @@ import { type TelemetryProtocol, telemetryProtocol } from './protocol.ts';
 function start(context: Context<TelemetryProtocol, TelemetryConfig>): Behaviour<TelemetryProtocol> {
   const { clock, config, log } = context;
   const metrics = telemetryMetrics(context.metrics);
-  const memory = new Memory(context.peer(mainProtocol), log);
+  const memory = new CheckpointStore(context.peer(mainProtocol), log);
   let server: Server | undefined;
   let traces: Traces | undefined;
   return {
     tell: {},
     ask: {},
     async ready() {
-      const totals = await memory.recall();
-      const keep = () => memory.keep(totals);
-      const collect = collector({ clock, config, metrics, totals, keep, observe: () => context.observe() });
+      const totals = await memory.load();
+      const keep = () => memory.save(totals);
+      const collect = createCollector({ clock, config, metrics, totals, keep, observe: () => context.observe() });
       traces = await openTraces(context);
       server = createMetricsServer({ collect, traces, log });
       await listen(server, config, log);
@@ -50,7 +50,7 @@ async function openTraces({
   const exporter =
     otlp_url === ''
       ? null
-      : (await import('./io/traces/otlp.ts')).otlpExporter(otlp_url, `${hostname()}-${process.pid}`);
+      : (await import('./io/traces/otlp.ts')).createOtlpExporter(otlp_url, `${hostname()}-${process.pid}`);
   return new Traces({ clock, log, tracer, metrics: traceMetrics(metrics), exporter });
 }
 

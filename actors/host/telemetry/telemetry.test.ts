@@ -13,7 +13,7 @@ import type { CodedError } from '../../../runtime/errors.ts';
 import type { MainProtocol } from '../../../runtime/main-protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { type TelemetryConfig, telemetryConfigSchema } from './config.ts';
-import { exposition } from './core/exposition.ts';
+import { formatExposition } from './core/exposition.ts';
 import definition from './index.ts';
 import type { TelemetryProtocol } from './protocol.ts';
 
@@ -84,7 +84,7 @@ function height(value: number) {
 
 test('metrics of all threads are one text, each name described once', async () => {
   const both = [await observation('consensus', height(7)), await observation('persistence', height(6))];
-  const { text, conflicts } = exposition(both);
+  const { text, conflicts } = formatExposition(both);
   assert.equal(conflicts, 0);
   assert.equal(
     text,
@@ -103,7 +103,7 @@ test('histograms, special values, quotes and own actor labels are written as Pro
     );
     new Counter({ name: 'r', help: 'R', labelNames: ['actor'], registers }).inc({ actor: 'rpc' });
   });
-  const { text } = exposition([odd]);
+  const { text } = formatExposition([odd]);
   assert.match(text, /^h_bucket\{actor="a",le="1"\} 1$/m);
   assert.match(text, /^h_bucket\{actor="a",le="\+Inf"\} 1$/m);
   assert.match(text, /^h_sum\{actor="a"\} 0\.5$/m);
@@ -116,7 +116,7 @@ test('one name with two types is left out and counted', async () => {
   const counter = await observation('b', (registry) =>
     new Counter({ name: 'potoroo_height', help: 'Height.', registers: [registry] }).inc(),
   );
-  const { text, conflicts } = exposition([await observation('a', height(1)), counter]);
+  const { text, conflicts } = formatExposition([await observation('a', height(1)), counter]);
   assert.equal(conflicts, 1);
   assert.doesNotMatch(text, /actor="b"/);
 });

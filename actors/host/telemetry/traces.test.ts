@@ -7,7 +7,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Recorded, Span } from '../../../runtime/tracing/span.ts';
-import { otlpExporter } from './io/traces/otlp.ts';
+import { createOtlpExporter } from './io/traces/otlp.ts';
 import { Traces } from './io/traces/traces.ts';
 import { traceMetrics } from './metrics.ts';
 
@@ -40,7 +40,7 @@ test('a collector gets the spans as OpenTelemetry writes them, and one that fail
   const traces = new Traces({
     ...{ clock: systemClock, log: pino({ level: 'silent' }), metrics },
     tracer: { note: () => undefined, collect: async () => recorded },
-    exporter: otlpExporter(`http://127.0.0.1:${port}/`, 'me'),
+    exporter: createOtlpExporter(`http://127.0.0.1:${port}/`, 'me'),
   });
   try {
     await once(server, 'answered');

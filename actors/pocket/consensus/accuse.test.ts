@@ -10,7 +10,7 @@ import type { Evidence, Statement } from '../chain/transactions/evidence.ts';
 import { decodeTransaction } from '../chain/transactions/transaction.ts';
 import { testGenesis } from '../persistence/testing/harness.ts';
 import type { UtilityProtocol } from '../utility/protocol.ts';
-import { accuse } from './accuse.ts';
+import { submitEvidence } from './accuse.ts';
 
 const genesis = parseGenesis(testGenesis());
 const statement = (block: number): Statement => ({
@@ -33,7 +33,7 @@ async function asked(codes: string[], heights = 1_000): Promise<number> {
   const utility = { ask } as unknown as Peer<UtilityProtocol>;
   let ended = false;
   const court = { genesis, utility, clock, log: pino({ level: 'silent' }), isWanted: () => asks < heights };
-  const done = accuse(evidence, court).then(() => {
+  const done = submitEvidence(evidence, court).then(() => {
     ended = true;
   });
   while (!ended) {

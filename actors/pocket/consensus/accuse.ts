@@ -7,9 +7,9 @@ import type { Genesis } from '../chain/state/genesis.ts';
 import type { Evidence } from '../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../chain/transactions/transaction.ts';
 import type { UtilityProtocol } from '../utility/protocol.ts';
-import { AWAY, persist } from './asking.ts';
+import { retryWhileWanted, UNAVAILABLE_CODES } from './asking.ts';
 
-export interface Court {
+export interface EvidenceContext {
   readonly genesis: Genesis;
   readonly utility: Peer<UtilityProtocol>;
   readonly clock: Clock;
@@ -19,10 +19,10 @@ export interface Court {
 }
 
 /** The core reports an offender only once per height, so a busy ledger or a database outage must be retried. */
-const PASSING = new Set([...AWAY, 'INTAKE_FULL', 'JOURNAL_FULL']);
+const RETRYABLE_CODES = new Set([...UNAVAILABLE_CODES, 'INTAKE_FULL', 'JOURNAL_FULL']);
 
 /** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
-export async function accuse(evidence: Evidence, court: Court): Promise<void> {
+export async function submitEvidence(evidence: Evidence, court: EvidenceContext): Promise<void> {
   const { genesis, utility, clock, log } = court;
   const maxAge_blocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
   const { height, round, step } = evidence.first;
@@ -31,7 +31,7 @@ export async function accuse(evidence: Evidence, court: Court): Promise<void> {
   try {
     const isWanted = () => court.isWanted(height + maxAge_blocks);
     const submit = () => utility.ask('submit', { transactions: [transaction] });
-    const answer = await persist(clock, isWanted, submit, PASSING);
+    const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);
     const result = answer?.results[0];
     if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'submitted double-sign evidence');
   } catch (error) {

@@ -9,7 +9,7 @@ import { toHex } from '../chain/encoding/hex.ts';
 import type { P2pProtocol } from '../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityProtocol } from '../utility/protocol.ts';
-import type { Ask, Fetch, Restore } from './core/effect.ts';
+import type { CoreRequest, PeerRequest, RestoreRequest } from './core/effect.ts';
 import type { Input } from './core/input.ts';
 
 export interface Peers {
@@ -23,15 +23,15 @@ export interface Peers {
  * Temporary failures: an actor is restarting or overloaded, or the remote signer is unreachable. All requests here are
  * safe to retry.
  */
-const TRANSIENT: ReadonlySet<string> = new Set([
+const TRANSIENT_CODES: ReadonlySet<string> = new Set([
   'ACTOR_RESTARTED',
   'MAILBOX_FULL',
   'DEADLINE_EXCEEDED',
   'SIGNER_UNREACHABLE',
 ]);
 /** Also covers database outages, for requests that the core does not retry itself. */
-export const AWAY: ReadonlySet<string> = new Set([
-  ...TRANSIENT,
+export const UNAVAILABLE_CODES: ReadonlySet<string> = new Set([
+  ...TRANSIENT_CODES,
   'DATABASE_UNREACHABLE',
   'DATABASE_REFUSED',
   'SNAPSHOT_RESTORING',
@@ -45,11 +45,11 @@ const LAST_DELAY_MS = 1_000;
  * permanent failure.
  * @param passing the error codes to retry
  */
-export async function persist<T>(
+export async function retryWhileWanted<T>(
   clock: Clock,
   isWanted: () => boolean,
   once: () => Promise<T>,
-  passing = TRANSIENT,
+  passing = TRANSIENT_CODES,
 ): Promise<T | null> {
   for (let delay_ms = FIRST_DELAY_MS; isWanted(); delay_ms = Math.min(2 * delay_ms, LAST_DELAY_MS)) {
     try {
@@ -66,12 +66,12 @@ export async function persist<T>(
  * The trace id of one height. It is the same on every node, so their logs and spans can be correlated.
  * @returns a W3C trace id, 32 hex digits
  */
-export function heightTrace(networkId: string, height: bigint): string {
+export function heightTraceId(networkId: string, height: bigint): string {
   return toHex(sha256(new TextEncoder().encode(`${networkId}/${height}`))).slice(0, 32);
 }
 
 /** Sends one request of the core to the responsible actor, and returns the response as an input. */
-export async function put(peers: Peers, id: number, ask: Ask, trace: string): Promise<Input> {
+export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, trace: string): Promise<Input> {
   switch (ask.kind) {
     case 'sign': {
       const { signature } = await peers.signer.ask('sign', ask.request, { trace });
@@ -108,7 +108,7 @@ export async function put(peers: Peers, id: number, ask: Ask, trace: string): Pr
 }
 
 /** Writes the parts of a snapshot to the database. */
-async function restore({ persistence }: Peers, id: number, ask: Restore): Promise<Input> {
+async function restore({ persistence }: Peers, id: number, ask: RestoreRequest): Promise<Input> {
   if (ask.kind === 'restoreBegin') {
     const { missing } = await persistence.ask('restoreBegin', { manifest: ask.manifest });
     return { kind: 'missing', id, missing };
@@ -119,30 +119,34 @@ async function restore({ persistence }: Peers, id: number, ask: Restore): Promis
 }
 
 /** @returns the validator set of the next height */
-async function commit(peers: Peers, ask: Extract<Ask, { kind: 'commit' }>, trace: string): Promise<Validator[]> {
+async function commit(
+  peers: Peers,
+  ask: Extract<CoreRequest, { kind: 'commit' }>,
+  trace: string,
+): Promise<Validator[]> {
   const { blockHash, commitQc } = ask;
   const { validators } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
   return validators;
 }
 
 /** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */
-const BLOCK_PATIENCE_ms = 10_000;
+const BLOCK_TIMEOUT_MS = 10_000;
 
 /** A failure is never retried here, because the core asks another peer instead. */
-async function fetchFrom({ p2p }: Peers, id: number, ask: Fetch): Promise<Input> {
+async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
   try {
     const request = requestOf(ask);
-    const patience_ms = 'timeout_ms' in ask ? ask.timeout_ms : BLOCK_PATIENCE_ms;
+    const patience_ms = 'timeout_ms' in ask ? ask.timeout_ms : BLOCK_TIMEOUT_MS;
     const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patience_ms });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind) return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };
   } catch (error) {
-    return failure(id, error);
+    return toFailureInput(id, error);
   }
 }
 
-function requestOf(ask: Fetch): SyncRequest {
+function requestOf(ask: PeerRequest): SyncRequest {
   switch (ask.kind) {
     case 'fetchBlock':
       return { kind: 'block', blockHash: ask.blockHash };
@@ -159,7 +163,7 @@ function requestOf(ask: Fetch): SyncRequest {
   }
 }
 
-export function failure(id: number, error: unknown): Input {
+export function toFailureInput(id: number, error: unknown): Input {
   const { code, message } = toErrorRecord(error);
   return { kind: 'failed', id, code, message };
 }

@@ -7,7 +7,7 @@ const SILENT_HEIGHTS = 3n;
 const SILENT_ns = 10_000_000_000n;
 
 /** Tracks which validators are reachable, either directly or through forwarded messages. */
-export class Earshot {
+export class Reachability {
   /** The addresses of the peers with a two-way connection. */
   connected: readonly Uint8Array[] = [];
   readonly #clock: Clock;
@@ -24,14 +24,14 @@ export class Earshot {
   }
 
   /** Records a verified message that another peer forwarded. */
-  heard(author: Uint8Array): void {
+  onForwardedMessage(author: Uint8Array): void {
     this.#heard_ns.set(toHex(author), this.#clock.monotonic_ns());
   }
 
   /**
    * Records that this node is a full node. Validators do not dial it, so they get a grace period when it joins them.
    */
-  follows(): void {
+  markFullNode(): void {
     this.#followed_ns = this.#clock.monotonic_ns();
   }
 

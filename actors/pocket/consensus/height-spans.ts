@@ -1,7 +1,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Tracer } from '../../../runtime/tracing/span.ts';
-import { heightTrace } from './asking.ts';
-import type { Fact } from './core/effect.ts';
+import { heightTraceId } from './asking.ts';
+import type { CoreEvent } from './core/effect.ts';
 import { PHASES } from './reporter.ts';
 
 /** Records a span for each height and each of its steps, from the first view to the commit. */
@@ -19,7 +19,7 @@ export class HeightSpans {
     this.#networkId = networkId;
   }
 
-  heard(fact: Fact): void {
+  record(fact: CoreEvent): void {
     const now_ns = this.#clock.monotonic_ns();
     if (fact.fact === 'view' && fact.height !== this.#height) {
       this.#height = fact.height;
@@ -39,7 +39,7 @@ export class HeightSpans {
   }
 
   get #trace(): string {
-    return heightTrace(this.#networkId, this.#height);
+    return heightTraceId(this.#networkId, this.#height);
   }
 
   #noteStep(): void {

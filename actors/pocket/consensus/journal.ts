@@ -3,18 +3,24 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { Input } from './core/input.ts';
-import { memoryOf, type Past, recover, type Taken, type Unfit } from './core/recovery.ts';
+import {
+  type JournalContents,
+  type JournaledInput,
+  type RecoveryFailure,
+  recover,
+  takeCheckpoint,
+} from './core/recovery.ts';
 import type { Settings, Start, State } from './core/state.ts';
-import type { Begun } from './core/step.ts';
+import type { StartResult } from './core/step.ts';
 import { JournalFile } from './io/journal-file.ts';
 import {
-  beginsAsJournal,
   decodeHead,
-  decodeTaken,
+  decodeInput,
   encodeHead,
-  encodeTaken,
+  encodeInput,
+  hasJournalMagic,
   NAME_BYTES,
-  scan,
+  scanRecords,
 } from './io/journal-format.ts';
 import type { ConsensusMetrics } from './metrics.ts';
 
@@ -22,13 +28,13 @@ import type { ConsensusMetrics } from './metrics.ts';
 const MAX_RECOVERIES = 3;
 
 /** Why a journal is discarded. `too_large` means that it would exceed `consensus.journal_max_mb`. */
-type Discarded = Unfit | 'other_circumstances' | 'recovered_too_often' | 'too_large' | 'unreadable';
+type Discarded = RecoveryFailure | 'other_circumstances' | 'recovered_too_often' | 'too_large' | 'unreadable';
 
 export interface JournalOptions {
   /** Absolute path. */
   readonly path: string;
   readonly maxBytes: number;
-  /** The result of `circumstancesOf`. */
+  /** The result of `digestSettings`. */
   readonly circumstances: string;
   readonly metrics: ConsensusMetrics['journal'];
   readonly log: Logger;
@@ -62,7 +68,7 @@ export class Journal {
     const { path } = options;
     const file = JournalFile.open(path);
     // An unusable journal is truncated. That must not happen to another file that was configured by mistake.
-    if (beginsAsJournal(file.read(NAME_BYTES))) return new Journal(file, options);
+    if (hasJournalMagic(file.read(NAME_BYTES))) return new Journal(file, options);
     file.close();
     throw new CodedError(
       'CONSENSUS_JOURNAL_FOREIGN',
@@ -76,7 +82,7 @@ export class Journal {
    * forever.
    * @returns null if no journal matches `start`. In that case, call `begin` and then `follow`.
    */
-  recover(start: Start, now_ms: number): Begun | null {
+  recover(start: Start, now_ms: number): StartResult | null {
     return this.#attempt(() => {
       const past = this.#read();
       if (!past) return null;
@@ -122,11 +128,11 @@ export class Journal {
     return this.#sequence > 0;
   }
 
-  #read(): Past | null {
+  #read(): JournalContents | null {
     const { maxBytes, circumstances, metrics, log } = this.#options;
     if (this.#file.length === 0) return null;
     if (this.#file.length > maxBytes) return this.#discard('too_large');
-    const { payloads, whole } = scan(this.#file.read());
+    const { payloads, whole } = scanRecords(this.#file.read());
     const torn = this.#file.length - whole;
     if (torn > 0) {
       this.#file.cut(whole);
@@ -138,7 +144,7 @@ export class Journal {
     try {
       const head = decodeHead(first);
       if (head.circumstances !== circumstances) return this.#discard('other_circumstances');
-      const inputs = others.map(decodeTaken);
+      const inputs = others.map(decodeInput);
       const recoveries = inputs.filter(({ input }) => input.kind === 'recovered').length;
       if (recoveries >= MAX_RECOVERIES) return this.#discard('recovered_too_often');
       return { memory: head.memory, inputs };
@@ -147,7 +153,7 @@ export class Journal {
     }
   }
 
-  #resume({ tip, height, view }: State, past: Past) {
+  #resume({ tip, height, view }: State, past: JournalContents) {
     const { metrics, log } = this.#options;
     this.#tipHash = tip.blockHash;
     metrics.active.set(1);
@@ -155,9 +161,9 @@ export class Journal {
     log.info({ height, round: view.round, inputs: past.inputs.length }, 'consensus resumed its view from the journal');
   }
 
-  #write(taken: Taken) {
+  #write(taken: JournaledInput) {
     const { metrics, maxBytes } = this.#options;
-    const bytes = encodeTaken(this.#sequence, taken);
+    const bytes = encodeInput(this.#sequence, taken);
     if (this.#file.length + bytes.length > maxBytes) {
       this.#discard('too_large');
       return;
@@ -171,7 +177,7 @@ export class Journal {
   /** Starts the journal again from a checkpoint of this state, at a new height or in the middle of one. */
   #renew(s: State, put: (bytes: Uint8Array) => void) {
     const { circumstances, maxBytes, metrics } = this.#options;
-    const bytes = encodeHead({ circumstances, memory: memoryOf(s) });
+    const bytes = encodeHead({ circumstances, memory: takeCheckpoint(s) });
     // The journal is compacted at half its limit. With a checkpoint near that size, it would be compacted constantly.
     if (bytes.length > maxBytes / 4) {
       this.#discard('too_large');
@@ -225,7 +231,7 @@ export class Journal {
 }
 
 /** A digest of the software version and the settings. A replay is valid only if they have not changed. */
-export function circumstancesOf(version: string, manual: boolean, settings: Settings): string {
+export function digestSettings(version: string, manual: boolean, settings: Settings): string {
   const text = JSON.stringify([version, manual, settings], (_key, value: unknown) =>
     value instanceof Uint8Array ? toHex(value) : typeof value === 'bigint' ? value.toString() : value,
   );

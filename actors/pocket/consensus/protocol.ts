@@ -43,12 +43,12 @@ export interface SyncStatus {
 }
 
 /** How long a subscription to `step` events lasts. A subscriber renews it before it expires. */
-export const STEPS_TOLD_ms = 5_000;
+export const STEP_SUBSCRIPTION_MS = 5_000;
 
 /** The messages of the consensus actor. A lost message costs at most a round: the pacemaker resends the last one. */
 export const consensusProtocol = defineProtocol('consensus', {
   tell: {
-    /** Subscribes to `step` events for STEPS_TOLD_ms. */
+    /** Subscribes to `step` events for STEP_SUBSCRIPTION_MS. */
     follow: message<object>('control', []),
   },
   ask: {

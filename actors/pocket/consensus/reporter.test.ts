@@ -15,7 +15,7 @@ test('a signer that has stopped signing is an error when it begins and once a mi
   const log = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });
   const reporter = new Reporter(metrics, log, clock);
   const refuse = (code: string) => {
-    reporter.failedToSign(new CodedError(code, 'Nothing is signed.'));
+    reporter.recordSignerError(new CodedError(code, 'Nothing is signed.'));
     reporter.report({ fact: 'failed', ask: 'sign', code, message: 'Nothing is signed.' });
     reporter.report({ fact: 'refused', code, step: 1, height: 5n, round: 0 });
   };
@@ -61,9 +61,9 @@ test('a request that fails again and again is told once a minute', () => {
 test('the log says what a validator waits for, and that nothing comes', () => {
   const { reporter, clock, said } = reporting();
   for (const has of [false, false, true, true, false]) reporter.quorum(has, { peers: 1, validators: 4 });
-  reporter.standstill(1_000);
+  reporter.reportStall(1_000);
   clock.moveTo(61_500);
-  reporter.standstill(1_000);
+  reporter.reportStall(1_000);
   const waiting = 'waiting for validators: more than two thirds must be online to produce blocks';
   const standstill = 'no new block for 61 s: run `potoroo status` to find the cause';
   assert.deepEqual(said, [waiting, 'enough validators are online: block production resumes', waiting, standstill]);
@@ -73,12 +73,12 @@ test('a node without a peer for a minute is alone, counted from when it lost the
   const { reporter, clock } = reporting();
   clock.moveTo(61_500);
   assert.equal(reporter.alone_s, 61);
-  reporter.connected(2);
+  reporter.setPeerCount(2);
   assert.equal(reporter.alone_s, 0);
   clock.moveTo(200_000);
-  reporter.connected(0);
+  reporter.setPeerCount(0);
   clock.moveTo(260_000);
-  reporter.connected(0);
+  reporter.setPeerCount(0);
   assert.equal(reporter.alone_s, 0);
   clock.moveTo(262_000);
   assert.equal(reporter.alone_s, 62);
@@ -123,12 +123,12 @@ test('a signer that is away or refuses for good is said once, and until it signs
   for (const code of ['SIGNER_UNREACHABLE', 'SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR']) {
     const { reporter, said, gauge } = reporting();
     assert.equal(await gauge('signs'), 1);
-    reporter.failedToSign(new CodedError(code, 'at height 1'));
-    reporter.failedToSign(new CodedError(code, 'at height 2'));
+    reporter.recordSignerError(new CodedError(code, 'at height 1'));
+    reporter.recordSignerError(new CodedError(code, 'at height 2'));
     assert.equal(reporter.refusal, `${code}: at height 2`);
     assert.equal(await gauge('signs'), 0);
     reporter.report({ fact: 'phase', from: 'unsynced', to: 'pacemaker', height: 1n, target: 1n });
-    reporter.signs();
+    reporter.clearSignerError();
     assert.equal(reporter.refusal, '');
     assert.equal(await gauge('signs'), 1);
     assert.deepEqual(said, [
@@ -142,7 +142,7 @@ test('a signer that is away or refuses for good is said once, and until it signs
 test('a safety rule that forbids one message, or an actor that restarts, is no refusal to sign', async () => {
   const { reporter, said, gauge } = reporting();
   for (const code of ['SIGN_BEHIND', 'SIGN_CONFLICT', 'SIGN_LOCKED', 'ACTOR_RESTARTED'])
-    reporter.failedToSign(new CodedError(code, 'of a moment'));
+    reporter.recordSignerError(new CodedError(code, 'of a moment'));
   assert.equal(reporter.refusal, '');
   assert.equal(await gauge('signs'), 1);
   assert.deepEqual(said, []);

@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import { RateLimiter } from '../../../net/rate.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../runtime/errors.ts';
-import type { Fact, SyncPhase } from './core/effect.ts';
+import type { CoreEvent, SyncPhase } from './core/effect.ts';
 import type { ConsensusMetrics } from './metrics.ts';
 
 /** The names of the steps in metrics and traces, by step number. */
@@ -17,10 +17,10 @@ const PHASE_TEXTS: Readonly<Record<SyncPhase, string>> = {
 };
 
 /** The chain counts as stalled after this long without a block. A failed round takes only seconds. */
-const MIN_PATIENCE_s = 60;
-const PATIENCE_BLOCKS = 10;
+const MIN_STALL_S = 60;
+const STALL_BLOCKS = 10;
 /** The node counts as isolated after this long without a peer. A restart of either side takes only seconds. */
-const LONELINESS_s = 60;
+const ISOLATION_S = 60;
 
 /** A persistent failure is logged when it first occurs, and then once a minute. */
 const REMINDERS = { perSecond: 1 / 60, burst: 1 };
@@ -32,7 +32,7 @@ const MAX_COUNTED_PEERS = 100;
 const OTHER_PEERS = 'other';
 
 /** True for a signer error that affects later messages too. The other codes are safety rules working as intended. */
-function isLasting(code: string): boolean {
+function isPersistent(code: string): boolean {
   return code === 'SIGN_BELOW_FLOOR' || code.startsWith('SIGNER_');
 }
 
@@ -49,7 +49,7 @@ export class Reporter {
   /** When the last peer disconnected, or when this actor started. Null while a peer is connected. */
   #alone_ns: bigint | null;
   /** Whether a quorum is reachable. Null before the first check. */
-  #quorum: boolean | null = null;
+  #reportQuorum: boolean | null = null;
   /** Why the signer cannot sign, or null if it can. */
   #refusal: ErrorRecord | null = null;
 
@@ -70,48 +70,48 @@ export class Reporter {
   /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
   stalled_s(interval_ms: number): number {
     const passed_s = this.#secondsSince(this.#block_ns);
-    const patience_s = Math.max(MIN_PATIENCE_s, (PATIENCE_BLOCKS * interval_ms) / 1_000);
+    const patience_s = Math.max(MIN_STALL_S, (STALL_BLOCKS * interval_ms) / 1_000);
     return passed_s > patience_s ? Math.floor(passed_s) : 0;
   }
 
   /** Seconds without a peer if the node is isolated, otherwise 0. */
   get alone_s(): number {
     const passed_s = this.#alone_ns === null ? 0 : this.#secondsSince(this.#alone_ns);
-    return passed_s > LONELINESS_s ? Math.floor(passed_s) : 0;
+    return passed_s > ISOLATION_S ? Math.floor(passed_s) : 0;
   }
 
   /** @param peers the number of peers with a two-way connection */
-  connected(peers: number) {
+  setPeerCount(peers: number) {
     if (peers > 0) this.#alone_ns = null;
     else this.#alone_ns ??= this.#clock.monotonic_ns();
   }
 
   /** Logs when the quorum is lost and when it is restored. */
   quorum(has: boolean, facts: { peers: number; validators: number }) {
-    if (has === this.#quorum) return;
+    if (has === this.#reportQuorum) return;
     const text = 'waiting for validators: more than two thirds must be online to produce blocks';
     if (has) this.#goesOn();
-    else if (this.#quorum === null) this.#log.info(facts, text);
+    else if (this.#reportQuorum === null) this.#log.info(facts, text);
     else this.#log.warn(facts, text);
-    this.#quorum = has;
+    this.#reportQuorum = has;
   }
 
   /** A quorum is reachable, directly or through forwarding. A block decided by vote also proves that. */
   #goesOn() {
-    if (this.#quorum === false) this.#log.info('enough validators are online: block production resumes');
-    this.#quorum = true;
+    if (this.#reportQuorum === false) this.#log.info('enough validators are online: block production resumes');
+    this.#reportQuorum = true;
   }
 
   /** Logs a warning if the chain is stalled. `interval_ms` is the longest block interval. */
-  standstill(interval_ms: number) {
+  reportStall(interval_ms: number) {
     const stalled_s = this.stalled_s(interval_ms);
     if (stalled_s === 0) return;
-    const facts = { seconds: stalled_s, peers: this.#alone_ns === null, quorum: this.#quorum === true };
+    const facts = { seconds: stalled_s, peers: this.#alone_ns === null, quorum: this.#reportQuorum === true };
     this.#log.warn(facts, `no new block for ${stalled_s} s: run \`potoroo status\` to find the cause`);
   }
 
   /** Clears the signer error after a signature or a reconnect. The next request shows whether it really signs. */
-  signs() {
+  clearSignerError() {
     if (!this.#refusal) return;
     this.#refusal = null;
     this.metrics.signs.set(1);
@@ -119,9 +119,9 @@ export class Reporter {
   }
 
   /** Records a failed signer request, if later requests will fail in the same way. */
-  failedToSign(failure: ErrorRecord) {
+  recordSignerError(failure: ErrorRecord) {
     const { code, message } = failure;
-    if (!isLasting(code)) return;
+    if (!isPersistent(code)) return;
     const isReminder = this.#refusal?.code === code;
     this.#refusal = failure;
     this.metrics.signs.set(0);
@@ -133,12 +133,12 @@ export class Reporter {
   /** Passes a response through, and records a failure that shows that the signer cannot sign. */
   watchSigner<T>(response: Promise<T>): Promise<T> {
     return response.catch((error: unknown) => {
-      this.failedToSign(toErrorRecord(error));
+      this.recordSignerError(toErrorRecord(error));
       throw error;
     });
   }
 
-  report(fact: Fact) {
+  report(fact: CoreEvent) {
     const { metrics } = this;
     switch (fact.fact) {
       case 'view':
@@ -172,11 +172,11 @@ export class Reporter {
   }
 
   /** Records the duration of one phase of a block. */
-  timed(phase: string, since_ns: bigint) {
+  observePhase(phase: string, since_ns: bigint) {
     this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(since_ns));
   }
 
-  #view(fact: Extract<Fact, { fact: 'view' }>) {
+  #view(fact: Extract<CoreEvent, { fact: 'view' }>) {
     this.metrics.height.set(Number(fact.height));
     this.metrics.round.set(fact.round);
     this.metrics.views.inc({ cause: fact.cause });
@@ -187,12 +187,12 @@ export class Reporter {
 
   #step(step: number) {
     const name = this.#phase && PHASES[this.#phase.step];
-    if (this.#phase && name) this.timed(name, this.#phase.since_ns);
+    if (this.#phase && name) this.observePhase(name, this.#phase.since_ns);
     this.#phase = { step, since_ns: this.#clock.monotonic_ns() };
     this.metrics.step.set(step);
   }
 
-  #sync(fact: Extract<Fact, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
+  #sync(fact: Extract<CoreEvent, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
     const { metrics } = this;
     if (fact.fact === 'phase') {
       for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === fact.to ? 1 : 0);
@@ -221,7 +221,7 @@ export class Reporter {
 
   #trouble(
     fact: Extract<
-      Fact,
+      CoreEvent,
       {
         fact:
           | 'rejected'
@@ -250,8 +250,8 @@ export class Reporter {
       );
     } else if (fact.fact === 'refused') {
       metrics.refusals.inc({ code: fact.code });
-      // A persistent error was already logged by `failedToSign`.
-      if (!isLasting(fact.code)) this.#log.warn(fact, 'signer refused a message: this validator skips the step');
+      // A persistent error was already logged by `recordSignerError`.
+      if (!isPersistent(fact.code)) this.#log.warn(fact, 'signer refused a message: this validator skips the step');
     } else if (fact.fact === 'badPeer') {
       metrics.badPeers.inc({ reason: fact.reason });
       this.#log.warn(fact, 'peer did not serve the data it advertised: backing off');
@@ -266,7 +266,8 @@ export class Reporter {
     } else {
       metrics.failures.inc({ ask: fact.ask, code: fact.code });
       // The request is retried twice a second. Logging each failure could fill the disk.
-      if (!isLasting(fact.code) && this.#mayRemind(`${fact.ask} ${fact.code}`)) this.#log.warn(fact, 'request failed');
+      if (!isPersistent(fact.code) && this.#mayRemind(`${fact.ask} ${fact.code}`))
+        this.#log.warn(fact, 'request failed');
     }
   }
 

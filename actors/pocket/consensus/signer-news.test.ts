@@ -8,7 +8,7 @@ import type { SignerProtocol } from '../../host/signer/protocol.ts';
 import { encodeHeader } from '../chain/blocks/block.ts';
 import { testHeader } from '../chain/testing.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import { SignerNews } from './signer-news.ts';
+import { SignerUpdates } from './signer-news.ts';
 
 interface Body {
   qc: Uint8Array;
@@ -59,7 +59,7 @@ function told() {
       }),
     }),
   });
-  const news = new SignerNews({
+  const news = new SignerUpdates({
     signer: signer as unknown as Peer<SignerProtocol>,
     persistence: persistence as unknown as Peer<PersistenceProtocol>,
     clock,

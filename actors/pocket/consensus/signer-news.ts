@@ -8,7 +8,7 @@ import type { ConsensusMessage } from '../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../chain/consensus/validators.ts';
 import { equalBytes } from '../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import { AWAY, persist } from './asking.ts';
+import { retryWhileWanted, UNAVAILABLE_CODES } from './asking.ts';
 
 /**
  * The most certificates queued for a signer that is unreachable or slower than block sync. The oldest are dropped: any
@@ -19,14 +19,14 @@ const MAX_WAITING = 64;
  * How many blocks below the tip are searched at startup for votes by this key. A commit QC omits the slowest third of
  * the validators, but the copy in the next header includes late votes and rarely omits one validator this often.
  */
-const LOOKED_BACK = 16n;
+const LOOKBACK_BLOCKS = 16n;
 /** A reachable signer applies a validator set change within milliseconds. */
 const FOLLOW_TIMEOUT_MS = 1_000;
 /** A node that was restored from a snapshot does not have the earlier validator set changes. */
 const UNFOLLOWED =
   'the signer cannot verify a validator set change and will refuse certificates of the new set. Copy record.voters from its previous home directory next to its record, or resync this node while the signer is connected';
 
-export interface NewsParts {
+export interface SignerUpdatesOptions {
   readonly signer: Peer<SignerProtocol>;
   readonly persistence: Peer<PersistenceProtocol>;
   readonly clock: Clock;
@@ -38,8 +38,8 @@ export interface NewsParts {
  * Keeps the signer informed about the chain. Headers that change the validator set let it verify the certificates of
  * the new set. Commit QCs let it detect that another process is signing with its key.
  */
-export class SignerNews {
-  readonly #parts: NewsParts;
+export class SignerUpdates {
+  readonly #parts: SignerUpdatesOptions;
   /** The end of the queue of validator set changes. Each change is verified against the one before it. */
   #last: Promise<void> = Promise.resolve();
   /** A queued `follow` that has not started yet. It will send every change that exists by then. */
@@ -48,7 +48,7 @@ export class SignerNews {
   #isWitnessing = false;
   #refuses = false;
 
-  constructor(parts: NewsParts) {
+  constructor(parts: SignerUpdatesOptions) {
     this.#parts = parts;
   }
 
@@ -109,7 +109,7 @@ export class SignerNews {
   /** The commit QCs of the blocks before a height, taken from the headers that follow them, in ascending order. */
   async #before(height: bigint): Promise<Uint8Array[]> {
     const { persistence, log } = this.#parts;
-    const first = height > LOOKED_BACK ? height - LOOKED_BACK : 1n;
+    const first = height > LOOKBACK_BLOCKS ? height - LOOKBACK_BLOCKS : 1n;
     const range = { from: first + 1n, count: Number(height - first) };
     try {
       const page = await this.#ask(() => persistence.ask('headers', range));
@@ -172,6 +172,6 @@ export class SignerNews {
   }
 
   #ask<T>(once: () => Promise<T>): Promise<T | null> {
-    return persist(this.#parts.clock, () => this.#parts.isWanted(), once, AWAY);
+    return retryWhileWanted(this.#parts.clock, () => this.#parts.isWanted(), once, UNAVAILABLE_CODES);
   }
 }

@@ -29,6 +29,6 @@ const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   RELAY_ANSWER_INVALID: 502,
 };
 
-export function gatewayStatus(code: string): number {
+export function toGatewayHttpStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
 }

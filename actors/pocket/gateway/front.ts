@@ -1,12 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
-import type { ServerAnswer } from '../../../http/server.ts';
+import type { ServerReply } from '../../../http/server.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { filterRequestHeaders, findRequestProblem } from '../chain/relays/http-policy.ts';
 import { decodeHttpRequest, encodeHttpRequest, type HttpHeader, type HttpRequest } from '../chain/relays/relay.ts';
 import type { Clients } from './core/clients.ts';
-import { GATEWAY_ERRORS, gatewayStatus } from './errors.ts';
+import { GATEWAY_ERRORS, toGatewayHttpStatus } from './errors.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Relayer } from './relayer.ts';
 
@@ -22,7 +22,7 @@ const CODES: Readonly<Record<string, keyof typeof GATEWAY_ERRORS>> = {
 };
 const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
 
-export interface FrontParts {
+export interface RequestHandlerOptions {
   readonly clients: Clients;
   readonly relayer: Relayer;
   readonly metrics: GatewayMetrics;
@@ -31,14 +31,14 @@ export interface FrontParts {
 }
 
 /** Handles client requests. To a client, the gateway looks like the service itself. */
-export class Front {
-  readonly #parts: FrontParts;
+export class RequestHandler {
+  readonly #parts: RequestHandlerOptions;
 
-  constructor(parts: FrontParts) {
+  constructor(parts: RequestHandlerOptions) {
     this.#parts = parts;
   }
 
-  async answer(incoming: IncomingMessage, body: Uint8Array): Promise<ServerAnswer> {
+  async answer(incoming: IncomingMessage, body: Uint8Array): Promise<ServerReply> {
     const { clients, relayer, metrics, clock } = this.#parts;
     if (incoming.url === '/v1/health') return { status: 200, headers: JSON_TYPE, body: Buffer.from('{"live":true}') };
     const [, service, rest] = ROUTE.exec(incoming.url ?? '') ?? [];
@@ -55,10 +55,10 @@ export class Front {
   }
 
   /** The error body suits both plain HTTP and JSON-RPC clients. */
-  refuse(error: unknown): ServerAnswer {
+  refuse(error: unknown): ServerReply {
     const record = toErrorRecord(error);
     const code = CODES[record.code] ?? record.code;
-    const status = gatewayStatus(code);
+    const status = toGatewayHttpStatus(code);
     this.#parts.metrics.requests.inc({ service: '', status: String(status) });
     if (status === 500) this.#parts.log.error({ err: error }, 'request failed with an internal error');
     const known = CODES[record.code] === undefined ? record.message : GATEWAY_ERRORS[CODES[record.code]!];

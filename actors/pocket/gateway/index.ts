@@ -4,12 +4,12 @@ import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
-import { opening } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/opening.ts';
 import type { GatewayStart } from './config.ts';
 import { Clients } from './core/clients.ts';
-import { Front } from './front.ts';
-import { Sender } from './io/sender.ts';
-import { Sessions } from './io/sessions.ts';
+import { RequestHandler } from './front.ts';
+import { BatchSender } from './io/sender.ts';
+import { SessionCache } from './io/sessions.ts';
 import { TargetPolicy } from './io/target-policy.ts';
 import { gatewayMetrics } from './metrics.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
@@ -23,11 +23,11 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
   const keys = await loadKeys(config.keys, gateway.password_file);
   const api = new NodeApi({ url: gateway.node_url, address_file: nodeAddressFile });
   const chain = new ChainView({ api, clock, log });
-  const sessions = new Sessions(api, chain, clock);
+  const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
-  const sender = new Sender(gateway, random, (address, port) => targets.isAllowed(address, port));
+  const sender = new BatchSender(gateway, random, (address, port) => targets.isAllowed(address, port));
   const relayer = new Relayer({ sessions, sender, keys, metrics, clock, random, log, timeout_ms: gateway.timeout_ms });
-  const front = new Front({ clients: new Clients(gateway.applications), relayer, metrics, clock, log });
+  const front = new RequestHandler({ clients: new Clients(gateway.applications), relayer, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
@@ -42,7 +42,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
 }
 
 function start(context: Context<GatewayProtocol, GatewayStart>): Behaviour<GatewayProtocol> {
-  const { ready, stop } = opening(context, context.config.isBesideNode, () => open(context));
+  const { ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return { tell: {}, ask: {}, ready, stop };
 }
 

@@ -7,13 +7,13 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { unitsOf } from '../chain/relays/price.ts';
+import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../chain/relays/relay.ts';
-import { faultOf, kindOf } from './core/calls.ts';
-import { Standing } from './core/standing.ts';
+import { classifyRequest, findResponseFault } from './core/calls.ts';
+import { ServicerBackoff } from './core/standing.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
-import type { Route, Sender } from './io/sender.ts';
-import type { Sessions } from './io/sessions.ts';
+import type { BatchSender, Route } from './io/sender.ts';
+import type { SessionCache } from './io/sessions.ts';
 import type { GatewayMetrics } from './metrics.ts';
 
 /** Attempts per request. Each goes to a servicer with a different owner. */
@@ -24,9 +24,9 @@ const PAUSE_ms = 100;
 /** Warnings about blocked servicer addresses. The metric counts every attempt. */
 const WARNING_RATE = { perSecond: 1 / 60, burst: 5 };
 
-export interface RelayerParts {
-  readonly sessions: Sessions;
-  readonly sender: Sender;
+export interface RelayerOptions {
+  readonly sessions: SessionCache;
+  readonly sender: BatchSender;
   readonly keys: readonly LoadedKey[];
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
@@ -37,20 +37,20 @@ export interface RelayerParts {
 
 /** Relays a request to a servicer, and retries with another one if that fails. */
 export class Relayer {
-  readonly #parts: RelayerParts;
-  readonly #standing = new Standing();
+  readonly #parts: RelayerOptions;
+  readonly #standing = new ServicerBackoff();
   readonly #warnings = new RateLimiter(WARNING_RATE, 1);
 
-  constructor(parts: RelayerParts) {
+  constructor(parts: RelayerOptions) {
     this.#parts = parts;
   }
 
   /** @param application the paying application, 40 hex digits. @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER */
   async relay(application: string, service: string, request: HttpRequest): Promise<HttpResponse> {
     const { clock, sessions, sender, metrics, timeout_ms } = this.#parts;
-    const kind = kindOf(request);
+    const kind = classifyRequest(request);
     const payload = encodeHttpRequest(request);
-    const units = unitsOf(request.body);
+    const units = countComputeUnits(request.body);
     const until_ms = clock.monotonic_ms() + timeout_ms;
     const tried = new Set<string>();
     /** For each servicer that has rejected a session: the height of that session. */
@@ -64,12 +64,13 @@ export class Relayer {
       if (route === undefined) break;
       const name = `${service} ${toHex(route.servicer.address)}`;
       const outcome = await sender.send(route, payload, units);
-      const fault = 'response' in outcome ? faultOf(kind, outcome.response) : outcome.reason;
+      const fault = 'response' in outcome ? findResponseFault(kind, outcome.response) : outcome.reason;
       if ('response' in outcome && fault === null) {
-        this.#standing.served(name);
+        this.#standing.recordSuccess(name);
         // The session was open after all, so the servicers that rejected it are at fault.
         for (const [other, height] of rejections) {
-          if (other !== name && height === session.session_height) this.#standing.failed(other, clock.monotonic_ms());
+          if (other !== name && height === session.session_height)
+            this.#standing.recordFailure(other, clock.monotonic_ms());
         }
         return outcome.response;
       }
@@ -77,12 +78,12 @@ export class Relayer {
       reason = fault ?? reason;
       if (SESSION_CODES.has(reason)) {
         rejections.set(name, session.session_height);
-        sessions.over(application, session, service);
+        sessions.invalidate(application, session, service);
         await pause(PAUSE_ms);
         continue;
       }
       if (reason === 'HTTP_ADDRESS_BLOCKED') this.#warnBlocked(route);
-      this.#standing.failed(name, clock.monotonic_ms());
+      this.#standing.recordFailure(name, clock.monotonic_ms());
       tried.add(toHex(route.servicer.output_addr));
       if ('response' in outcome) fallback = outcome.response;
       if (!kind.isRepeatable && ('response' in outcome || outcome.mayBeDone)) break;

@@ -8,12 +8,12 @@ import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { recordsOf } from '../../../test/support/relay-records.ts';
 import { parseGenesis } from '../chain/state/parse-genesis.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';
-import { startNode, wellPeers } from '../rpc/test-node.ts';
+import { healthyPeers, startNode } from '../rpc/test-node.ts';
 import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../utility/test-support/fixtures.ts';
 import { Claimer } from './claimer.ts';
 import type { Earning } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
-import { Logs } from './logs.ts';
+import { RelayLogStore } from './logs.ts';
 import { minerMetrics } from './metrics.ts';
 
 const BALANCE = 1_000_000n;
@@ -51,7 +51,7 @@ class CountingApi extends NodeApi {
 test('the earnings agree with what the chain paid, and all keys share one request', async (t) => {
   const server = await testServer();
   const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
-  const peers = wellPeers();
+  const peers = healthyPeers();
   peers.utility.submit = async (body) => ({
     results: await ledger.submit(...(body as { transactions: Uint8Array[] }).transactions),
   });
@@ -67,7 +67,7 @@ test('the earnings agree with what the chain paid, and all keys share one reques
   const startMiner = async (name: string, isOlderNode: boolean) => {
     const api = Object.assign(new CountingApi({ url: node.url, address_file: '' }), { isOlderNode });
     apis.push(api);
-    const logs = await Logs.open(join(server.home, name), []);
+    const logs = await RelayLogStore.open(join(server.home, name), []);
     for (const { address } of servicers) {
       logs.append({
         servicer: address,

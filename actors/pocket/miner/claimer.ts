@@ -1,23 +1,23 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
-import { drawnPosition, drawOf, needsProof } from '../chain/relays/claim-draw.ts';
-import { fineOf, sharesOf, unitsValue } from '../chain/relays/payment.ts';
+import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
+import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
 import { type RelayRules, relayRules } from '../chain/relays/relay-rules.ts';
-import { type SessionWindows, sessionWindows, settlementOf } from '../chain/relays/windows.ts';
+import { type SessionWindows, sessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
 import { ClaimTrie } from './io/claim-trie.ts';
-import type { Logs, Work } from './logs.ts';
+import type { PendingClaim, RelayLogStore } from './logs.ts';
 import type { MinerMetrics } from './metrics.ts';
-import type { LogPlace } from './protocol.ts';
+import type { RelayLogId } from './protocol.ts';
 
 export interface ClaimerParts {
   readonly api: ChainApi;
-  readonly logs: Logs;
+  readonly logs: RelayLogStore;
   /** Seeds by address in hex. */
   readonly keys: ReadonlyMap<string, Uint8Array>;
   readonly metrics: MinerMetrics;
@@ -25,7 +25,7 @@ export interface ClaimerParts {
   /** Also claim sessions that are worth no more than the fee. */
   readonly belowFee: boolean;
   /** True while the servicer is still processing relays of a session. */
-  readonly isServing: (place: LogPlace) => Promise<boolean>;
+  readonly isServing: (place: RelayLogId) => Promise<boolean>;
   /** Called when a session is paid or lost. Resolves once that is saved. @param claimed uPOKT */
   readonly settled: (earning: Earning, claimed: bigint) => Promise<void>;
 }
@@ -57,7 +57,7 @@ type Fines = Map<string, bigint>;
 export class Claimer {
   readonly #parts: ClaimerParts;
   /** Submitted transactions that are not yet visible in the state. */
-  readonly #sent = new Map<Work, Sent>();
+  readonly #sent = new Map<PendingClaim, Sent>();
   #rules: RelayRules | undefined;
 
   constructor(parts: ClaimerParts) {
@@ -89,7 +89,7 @@ export class Claimer {
   }
 
   async #advance(
-    work: Work,
+    work: PendingClaim,
     windows: SessionWindows,
     { moment, rules, fines, claim }: { moment: Moment; rules: RelayRules; fines: Fines; claim: OpenClaim | undefined },
   ): Promise<void> {
@@ -98,7 +98,7 @@ export class Claimer {
       if (moment.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
       return;
     }
-    const worth = unitsValue(work.log.units, rules);
+    const worth = priceOfUnits(work.log.units, rules);
     const fee = BigInt(moment.params.get('message_claim_fee') ?? 0);
     if (worth <= fee && !this.#parts.belowFee) {
       return this.#lose(
@@ -116,7 +116,7 @@ export class Claimer {
     const { api } = this.#parts;
     const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
     if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
-    const settleHeight = settlementOf(claimedAt, windows);
+    const settleHeight = settlementHeight(claimedAt, windows);
     // Still open: it was missed because the pages of claims shifted between two requests.
     if (moment.height < settleHeight) return;
     const { servicer, application } = work.earning;
@@ -133,7 +133,7 @@ export class Claimer {
   }
 
   async #claimed(
-    work: Work,
+    work: PendingClaim,
     windows: SessionWindows,
     { claim, moment, rules }: { claim: OpenClaim; moment: Moment; rules: RelayRules },
   ): Promise<void> {
@@ -154,12 +154,12 @@ export class Claimer {
   }
 
   /** Null if the node started from a snapshot after the draw. */
-  async #drawOf(work: Work, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
+  async #drawOf(work: PendingClaim, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
     const hash = await this.#parts.api.blockHash(proofOpen - 1n);
-    return hash && drawOf({ ...work.place, root: await rootOf(work) }, hash);
+    return hash && computeDraw({ ...work.place, root: await rootOf(work) }, hash);
   }
 
-  #claimOf(work: Work, { claimClose }: SessionWindows): Promise<Sent> {
+  #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {
     return this.#transaction(work, 'claim', claimClose, async () => {
       work.isClosed = true;
       await work.log.sync();
@@ -167,7 +167,7 @@ export class Claimer {
     });
   }
 
-  #proofOf(work: Work, { proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
+  #proofOf(work: PendingClaim, { proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
     return this.#transaction(work, 'proof', proofClose, async () => {
       const trie = await ClaimTrie.build(work.log);
       const shown = await trie.show(drawnPosition(draw, trie.units));
@@ -176,7 +176,12 @@ export class Claimer {
     });
   }
 
-  async #transaction(work: Work, kind: Sent['kind'], last: bigint, make: () => Promise<Message>): Promise<Sent> {
+  async #transaction(
+    work: PendingClaim,
+    kind: Sent['kind'],
+    last: bigint,
+    make: () => Promise<Message>,
+  ): Promise<Sent> {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
     const seed = this.#parts.keys.get(work.earning.servicer);
@@ -193,7 +198,7 @@ export class Claimer {
   }
 
   /** Called at every height until the state shows the transaction. */
-  async #send({ kind, bytes }: Sent, work: Work): Promise<void> {
+  async #send({ kind, bytes }: Sent, work: PendingClaim): Promise<void> {
     const refused = await this.#parts.api.submit(bytes);
     if (refused === null) return;
     const { code, message } = refused;
@@ -203,17 +208,17 @@ export class Claimer {
   }
 
   /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
-  async #settle(work: Work, windows: SessionWindows, rules: RelayRules, fines: Fines): Promise<void> {
+  async #settle(work: PendingClaim, windows: SessionWindows, rules: RelayRules, fines: Fines): Promise<void> {
     const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, windows, rules, fines);
     if (returned !== null) return this.#lose(work, returned);
-    const paid = sharesOf(work.claimed).servicer;
+    const paid = splitPayment(work.claimed).servicer;
     await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid) });
     this.#parts.metrics.settled.inc({ state: 'paid' }, Number(paid));
   }
 
   /** Why the chain returned the amount of a claim that was not seen as proved; null if the chain paid it. */
   async #findReturnReason(
-    work: Work,
+    work: PendingClaim,
     windows: SessionWindows,
     rules: RelayRules,
     fines: Fines,
@@ -223,7 +228,7 @@ export class Claimer {
     const height = BigInt(work.earning.settle_height ?? 0);
     const block = `${servicer} ${height}`;
     const fined = fines.get(block) ?? 0n;
-    const fine = fineOf(work.claimed, rules);
+    const fine = missingProofFine(work.claimed, rules);
     const draw = await this.#drawOf(work, windows);
     if (draw !== null && needsProof(work.claimed, draw, rules)) {
       work.earning = { ...work.earning, proof_needed: true };
@@ -246,13 +251,13 @@ export class Claimer {
     return `the chain returned the amount to the application: the stake was below the possible fine of ${fine} uPOKT. Raise the stake`;
   }
 
-  async #lose(work: Work, why: string): Promise<void> {
+  async #lose(work: PendingClaim, why: string): Promise<void> {
     const before = work.earning.reason === '' ? '' : ` (${work.earning.reason})`;
     await this.#end(work, { ...work.earning, state: 'lost', reason: `${why}${before}` });
     this.#parts.metrics.settled.inc({ state: 'lost' }, Number(work.claimed));
   }
 
-  async #end(work: Work, earning: Earning): Promise<void> {
+  async #end(work: PendingClaim, earning: Earning): Promise<void> {
     this.#sent.delete(work);
     work.earning = earning;
     await this.#parts.settled(earning, work.claimed);
@@ -262,7 +267,7 @@ export class Claimer {
   }
 }
 
-async function rootOf(work: Work): Promise<Uint8Array> {
+async function rootOf(work: PendingClaim): Promise<Uint8Array> {
   if (work.root === undefined) {
     const trie = await ClaimTrie.build(work.log);
     work.root = trie.root;

@@ -4,16 +4,16 @@ import { ChainView } from '../../../http/chain-view.ts';
 import { NodeApi } from '../../../http/node-api.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { opening } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/opening.ts';
 import { servicerProtocol } from '../servicer/protocol.ts';
 import { Claimer } from './claimer.ts';
 import type { MinerStart } from './config.ts';
 import { isSettled, withSettled } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
 import { EarningsFile } from './io/earnings-file.ts';
-import { Logs } from './logs.ts';
+import { RelayLogStore } from './logs.ts';
 import { minerMetrics } from './metrics.ts';
-import { type LogPlace, type MinerProtocol, minerProtocol, type ServedRelays } from './protocol.ts';
+import { type MinerProtocol, minerProtocol, type RelayLogId, type ServedRelays } from './protocol.ts';
 
 /** The interval between syncs. A power failure loses at most this much of the logs. */
 const SYNC_ms = 1_000;
@@ -24,7 +24,7 @@ const PARALLEL = 256;
 interface Miner {
   /** @throws RELAY_LOG_FAILED */
   append(relays: ServedRelays): void;
-  units(place: LogPlace): bigint;
+  units(place: RelayLogId): bigint;
   stop(): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   const metrics = minerMetrics(context.metrics);
   const file = new EarningsFile(join(config.logs, 'earnings.json'));
   let earnings = file.read(log);
-  const logs = await Logs.open(config.logs, earnings.sessions);
+  const logs = await RelayLogStore.open(config.logs, earnings.sessions);
   const keys = await loadKeys(config.keys, config.password_file);
   const api = new NodeApi({ url: config.node_url, address_file: config.nodeAddressFile });
   const servicer = context.peer(servicerProtocol);
@@ -109,7 +109,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
 }
 
 function start(context: Context<MinerProtocol, MinerStart>): Behaviour<MinerProtocol> {
-  const { opened, ready, stop } = opening(context, context.config.isBesideNode, () => open(context));
+  const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
     ask: {

@@ -4,11 +4,11 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { type Earning, isSettled } from './core/earnings.ts';
 import { logName, parseLogName } from './core/log-name.ts';
 import { RelayLog } from './io/relay-log.ts';
-import type { LogPlace, ServedRelays } from './protocol.ts';
+import type { RelayLogId, ServedRelays } from './protocol.ts';
 
 /** The relays of one claim, and its progress. */
-export interface Work {
-  readonly place: LogPlace;
+export interface PendingClaim {
+  readonly place: RelayLogId;
   readonly log: RelayLog;
   /** True once the claim is built. Later relays are not part of it. */
   isClosed: boolean;
@@ -22,18 +22,18 @@ export interface Work {
 }
 
 /** The relay logs in one directory. */
-export class Logs {
+export class RelayLogStore {
   readonly #directory: string;
-  readonly #works = new Map<string, Work>();
+  readonly #works = new Map<string, PendingClaim>();
 
   private constructor(directory: string) {
     this.#directory = directory;
   }
 
   /** @param known the saved earnings */
-  static async open(directory: string, known: readonly Earning[]): Promise<Logs> {
+  static async open(directory: string, known: readonly Earning[]): Promise<RelayLogStore> {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const logs = new Logs(directory);
+    const logs = new RelayLogStore(directory);
     for (const name of readdirSync(directory)) {
       const place = parseLogName(name);
       if (place === null) continue;
@@ -53,11 +53,11 @@ export class Logs {
     return logs;
   }
 
-  get works(): Work[] {
+  get works(): PendingClaim[] {
     return [...this.#works.values()];
   }
 
-  units(place: LogPlace): bigint {
+  units(place: RelayLogId): bigint {
     return this.#works.get(logName(place))?.log.units ?? 0n;
   }
 
@@ -83,7 +83,7 @@ export class Logs {
     for (const { log } of this.works) await log.sync();
   }
 
-  async remove({ place, log }: Work): Promise<void> {
+  async remove({ place, log }: PendingClaim): Promise<void> {
     this.#works.delete(logName(place));
     await log.remove();
   }
@@ -98,7 +98,7 @@ function isOf(one: Earning, other: Earning): boolean {
   return names.every((name) => one[name] === other[name]);
 }
 
-function newWork(place: LogPlace, log: RelayLog): Work {
+function newWork(place: RelayLogId, log: RelayLog): PendingClaim {
   const { servicer, application, service, sessionHeight } = place;
   const about = { servicer: toHex(servicer), application: toHex(application), service };
   const earning: Earning = {

@@ -1,7 +1,7 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
 
 /** Identifies a relay log and its claim: one servicer, application, service and session. */
-export interface LogPlace {
+export interface RelayLogId {
   /** Address, 20 bytes. */
   servicer: Uint8Array;
   /** Address, 20 bytes. */
@@ -12,7 +12,7 @@ export interface LogPlace {
 }
 
 /** Served relays, in the form in which they are logged. */
-export interface ServedRelays extends LogPlace {
+export interface ServedRelays extends RelayLogId {
   /** Canonical CountedRelays. */
   records: Uint8Array[];
   /** Sum of their compute units. */
@@ -33,7 +33,7 @@ export const minerProtocol = defineProtocol('miner', {
       [],
     ),
     /** The compute units in the log. */
-    served: question<LogPlace, { units: bigint }>(
+    served: question<RelayLogId, { units: bigint }>(
       'consensus',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight'],

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Genesis } from '../chain/state/genesis.ts';
-import { faultOf } from './core/address.ts';
+import { findAddressProblem } from './core/address.ts';
 
 const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
 
@@ -75,7 +75,7 @@ export interface P2pStart {
 
 function addressFor(use: 'listen' | 'dial'): z.ZodType<string, string> {
   return z.string().superRefine((text, context) => {
-    const fault = faultOf(text, use);
+    const fault = findAddressProblem(text, use);
     if (fault !== undefined) context.addIssue({ code: 'custom', message: `${fault}; ${EXAMPLE}` });
   });
 }

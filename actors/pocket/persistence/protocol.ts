@@ -2,7 +2,7 @@ import { defineProtocol, message, question } from '../../../runtime/protocol.ts'
 import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
-import type { Claim, ClaimPlace } from '../chain/state/claim.ts';
+import type { Claim, ClaimId } from '../chain/state/claim.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 
@@ -68,10 +68,10 @@ export interface RelayRequest {
   /** Per actor type, selects actors that have been paused since this height or earlier. */
   pausedSince: { type: number; height: bigint }[];
   actors: ActorKey[];
-  claims: ClaimPlace[];
+  claims: ClaimId[];
 }
 
-export interface RelayAnswer {
+export interface RelayStateReply {
   /** The requested actors, plus those that finish unstaking, have been paused too long, or have claims due. */
   actors: Actor[];
   /** The number of actors of each type. */
@@ -198,7 +198,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * The relay state at the tip (`at` is null) or a staged block.
      * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
      */
-    relays: question<RelayRequest & { at: Uint8Array | null }, RelayAnswer>(
+    relays: question<RelayRequest & { at: Uint8Array | null }, RelayStateReply>(
       'consensus',
       10_000,
       ['at', 'height', 'pausedSince', 'actors', 'claims'],

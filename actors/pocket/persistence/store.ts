@@ -1,5 +1,5 @@
 import type { Behaviour, Context } from '../../../runtime/actor.ts';
-import { serverOf } from '../../../sql/server.ts';
+import { parseDatabaseUrl } from '../../../sql/server.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';
 import type { ProofLimits } from './core/recent-states.ts';
@@ -46,7 +46,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
   const metrics = persistenceMetrics(context.metrics);
   const connect = (poolSize: number): Database =>
     new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
-  const { ineffective } = serverOf(url);
+  const { ineffective } = parseDatabaseUrl(url);
   if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
   const database = connect(settings.pool_size);
   try {

@@ -85,6 +85,6 @@ const STATUS: Readonly<Record<RpcErrorCode, number>> = {
 };
 
 /** The HTTP status of a code; 500 for an unknown code. */
-export function statusOf(code: string): number {
+export function getHttpStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
 }

@@ -8,7 +8,7 @@ import type { RpcStart } from './config.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
-import { queries } from './io/queries.ts';
+import { createQueries } from './io/queries.ts';
 import { close, listen as serve } from './io/server.ts';
 import { rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
@@ -44,7 +44,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     supervisor: context.peer(mainProtocol),
   };
   const { app, hub } = await createApi(parts);
-  const readValidator = createValidatorReader(clock, queries(database));
+  const readValidator = createValidatorReader(clock, createQueries(database));
   const stopValidatorMetrics = exportValidatorMetrics(clock, metrics, async () => {
     const { address } = (await parts.p2p.ask('peers', {})).self;
     return address === '' ? undefined : readValidator(address);
@@ -55,10 +55,10 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     on: {
       ...listen(consensusProtocol, {
         // Entering a height implies that the previous one is committed.
-        view: ({ height }) => hub.heard(height - 1n),
-        step: (step) => hub.step(step),
+        view: ({ height }) => hub.onCommit(height - 1n),
+        step: (step) => hub.onStep(step),
       }),
-      ...listen(mainProtocol, { actor: (news) => hub.actor(news) }),
+      ...listen(mainProtocol, { actor: (news) => hub.onActor(news) }),
     },
     ready: () => serve(app, parts),
     async stop() {

@@ -9,7 +9,7 @@ import { after, afterEach, before, test } from 'node:test';
 import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
 import type { ActorStatus } from '../../../runtime/child-spec.ts';
-import type { ActorNews } from '../../../runtime/main-protocol.ts';
+import type { ActorEvent } from '../../../runtime/main-protocol.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
 import {
@@ -22,8 +22,8 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { historyAnswer } from './core/node-answers.ts';
-import { call, startNode, type TestNode, wellPeers } from './test-node.ts';
+import { historyResponse } from './core/node-answers.ts';
+import { call, healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
 type Event = any;
@@ -56,7 +56,7 @@ async function commit(change: Parameters<typeof advance>[1] = {}): Promise<bigin
   return tip.height;
 }
 
-async function start(config: Partial<RpcConfig> = {}, peers = wellPeers(), crashes = ''): Promise<TestNode> {
+async function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), crashes = ''): Promise<TestNode> {
   const node = await startNode(peers, config, server.url, crashes);
   running.push(node);
   return node;
@@ -68,7 +68,7 @@ function heard(node: TestNode) {
   return {
     committed: (height: bigint) => consensus!.view!({ height: height + 1n, round: 0, leader: '' }),
     step: (step: number) => consensus!.step!({ height: 9n, round: 0, step, leader: 'ab'.repeat(500) }),
-    actor: (news: ActorNews) => main!.actor!(news),
+    actor: (news: ActorEvent) => main!.actor!(news),
   };
 }
 
@@ -324,7 +324,7 @@ test('an EventSource that is refused for a transient reason reconnects and misse
 
 test('without a database, an EventSource keeps its position and a known tip admits subscribers', async () => {
   const page = 'https://explorer.example';
-  const node = await startNode(wellPeers(), { cors_origins: [page] });
+  const node = await startNode(healthyPeers(), { cors_origins: [page] });
   running.push(node);
   const headers = { accept: 'text/event-stream', 'last-event-id': '7', origin: page };
   const refused = await call(`${node.url}/v1/subscribe`, { headers });
@@ -339,7 +339,7 @@ test('without a database, an EventSource keeps its position and a known tip admi
 });
 
 test('recent figures are recorded while nobody subscribes', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const sampled = new Promise<void>((resolve) => {
     peers.utility.load = async () => {
       setImmediate(resolve);
@@ -350,7 +350,7 @@ test('recent figures are recorded while nobody subscribes', async () => {
   heard(node).committed(tip.height);
   heard(node).committed(await commit());
   await sampled;
-  const [sample] = historyAnswer.parse((await node.get('/v1/node/history')).body).samples;
+  const [sample] = historyResponse.parse((await node.get('/v1/node/history')).body).samples;
   assert.deepEqual([sample?.mempool_transactions, sample?.peers], [3, 1]);
   assert.ok(sample!.block_interval_ms! > 0 && sample!.commit_ms !== null, JSON.stringify(sample));
 });
@@ -387,7 +387,7 @@ test('an operator sees the parts of the node, what they died of, and no secret',
       memory: { heap_bytes: 1, heap_limit_bytes: 1, external_bytes: 1, process_rss_bytes: 1 },
     };
     writeFileSync(join(folder, 'crashes', 'a.json'), JSON.stringify(report));
-    const peers = wellPeers();
+    const peers = healthyPeers();
     peers.main.actors = async () => ({ actors: [status] });
     const node = await start({}, peers, join(folder, 'crashes'));
     const { body, text } = await node.get('/v1/node/actors');

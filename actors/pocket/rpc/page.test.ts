@@ -4,7 +4,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:ht
 import { afterEach, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import type { RpcConfig } from './config.ts';
-import { startNode, type TestNode, wellPeers } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 /** The web page that the build made, as browsers get it. */
 
@@ -14,7 +14,7 @@ afterEach(async () => {
 });
 
 async function start(config: Partial<RpcConfig> = {}): Promise<TestNode> {
-  const node = await startNode(wellPeers(), config);
+  const node = await startNode(healthyPeers(), config);
   running.push(node);
   return node;
 }

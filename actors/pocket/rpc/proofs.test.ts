@@ -18,7 +18,7 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { type Answer, startNode, type TestNode, wellPeers } from './test-node.ts';
+import { type Answer, healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 /** Blocks of the chain; the state of the last three can be proven. */
 const HEIGHT = 7n;
@@ -48,7 +48,7 @@ afterEach(async () => {
 
 /** The HTTP API in front of a real persistence. */
 async function start(prove = persistence.ask.prove, config: Partial<RpcConfig> = {}): Promise<TestNode> {
-  const well = wellPeers();
+  const well = healthyPeers();
   const asked = { ...well.persistence, prove: (body: object) => prove(body as ProofRequest) };
   const peers = { ...well, persistence: asked };
   const node = await startNode(peers, config, server.url);

@@ -14,7 +14,7 @@ import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../persistence/io/server/embedded.ts';
 import type { RpcConfig } from './config.ts';
 import * as answers from './core/answers.ts';
-import { startNode, type TestNode, wellPeers } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 const SILENT = pino({ level: 'silent' });
 const SEED = new Uint8Array(32).fill(7);
@@ -59,7 +59,7 @@ function connect(): postgres.Sql {
 }
 
 async function start(config: Partial<RpcConfig> = {}, database = server.url): Promise<TestNode> {
-  const node = await startNode(wellPeers(), config, database);
+  const node = await startNode(healthyPeers(), config, database);
   running.push(node);
   return node;
 }
@@ -137,7 +137,7 @@ test('a block shows header, certificates and transactions; height 0 is the lates
   const node = await start();
   const { status, body } = await node.post('/v1/query/block', { height: 2 });
   assert.equal(status, 200);
-  answers.blockAnswer.parse(body);
+  answers.blockResponse.parse(body);
   const header = body.block.block_header;
   assert.equal(header.height, 2);
   assert.equal(header.state_hash, '03'.repeat(32));
@@ -202,7 +202,7 @@ test('the transactions of a block come in pages of either order', async () => {
   const node = await start();
   const page = (part: object) => node.post('/v1/query/block_txs', { height: 4, ...part });
   const all = await page({});
-  answers.blockTxsAnswer.parse(all.body);
+  answers.blockTxsResponse.parse(all.body);
   assert.deepEqual([all.body.total_txs, all.body.page, all.body.total_pages], [TXS, 1, 1]);
   const found = (answer: { body: { transactions: { tx: { hash: string } }[] } }) =>
     answer.body.transactions.map((one) => one.tx.hash);
@@ -221,7 +221,7 @@ test('blocks come in pages, each with who decided it', async () => {
   const node = await start();
   const page = async (part: object) => (await node.post('/v1/query/blocks', part)).body;
   const all = await page({});
-  answers.blocksAnswer.parse(all);
+  answers.blocksResponse.parse(all);
   const heights = ({ blocks }: { blocks: { height: number }[] }) => blocks.map(({ height }) => height);
   assert.deepEqual([heights(all), all.total_blocks, all.total_pages], [[5, 4, 3, 2, 1, 0], BLOCKS + 1, 1]);
   const { hash, ...line } = all.blocks[1];
@@ -266,7 +266,7 @@ test('the history of an account: its transactions and balances, the latest first
   for (const who of [{ address: toHex(ALICE) }, { address: toHex(BOB).toUpperCase() }, null]) {
     const route = who === null ? 'txs' : 'account_txs';
     const { body } = await node.post(`/v1/query/${route}`, { ...who, page: 2, per_page: 10 });
-    answers.accountTxsAnswer.parse(body);
+    answers.accountTxsResponse.parse(body);
     assert.deepEqual([found(body), body.total_txs, body.total_pages], [latest.slice(10, 20), BLOCKS * TXS, 4]);
     const fees = new Set(
       body.txs.map((one: { height: number; tx: { txMsg: { fee: { amount: string } } } }) =>
@@ -279,7 +279,7 @@ test('the history of an account: its transactions and balances, the latest first
   assert.deepEqual(nobody.body, { txs: [], total_txs: 0, page: 1, total_pages: 1 });
 
   const { body } = await node.post('/v1/query/balances', { address: toHex(ALICE) });
-  answers.balancesAnswer.parse(body);
+  answers.balancesResponse.parse(body);
   const balances = [
     { height: 3, amount: '5' },
     { height: 0, amount: String(RICH) },
@@ -293,7 +293,7 @@ test('validators are shown as they were at a height, by page', async () => {
   const node = await start();
   const at = async (height: number, rest = {}) => (await node.post('/v1/query/validators', { height, ...rest })).body;
   const early = await at(2, { sort: 'asc' });
-  answers.actorsAnswer('validators').parse(early);
+  answers.actorsResponse('validators').parse(early);
   const shown = ({ validators }: { validators: { address: string; staked_amount: string; paused_height: number }[] }) =>
     validators.map((one) => [one.address, one.staked_amount, one.paused_height]);
   assert.deepEqual(shown(early), [
@@ -306,7 +306,7 @@ test('validators are shown as they were at a height, by page', async () => {
   assert.deepEqual(shown(await at(0)), [[toHex(BOB), String(RICH), -1]], 'who left is gone');
 
   const one = await node.post('/v1/query/validator', { address: toHex(ALICE).toUpperCase(), height: 3 });
-  answers.actorAnswer.parse(one.body);
+  answers.actorResponse.parse(one.body);
   assert.deepEqual(one.body, {
     address: toHex(ALICE),
     actor_type: 'validator',
@@ -327,7 +327,7 @@ test('validators are shown as they were at a height, by page', async () => {
 test('a transaction is found by its hash, in any case of letters, with its result and its fee', async () => {
   const node = await start();
   const { body } = await node.post('/v1/query/tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
-  answers.txAnswer.parse(body);
+  answers.txResponse.parse(body);
   assert.deepEqual([body.height, body.index, body.result_code, body.error], [4, 3, 41, 'insufficient amount']);
   assert.deepEqual(body.tx.txMsg.fee, { amount: '20000', denom: 'upokt' });
   assert.equal(body.tx.txMsg.message.amount, String(RICH + 3n));
@@ -352,7 +352,7 @@ test('balances are exact integers, at any height', async () => {
 test('supply and parameters', async () => {
   const node = await start();
   const now = await node.post('/v1/query/supply', {});
-  answers.supplyAnswer.parse(now.body);
+  answers.supplyResponse.parse(now.body);
   assert.deepEqual(
     now.body.pools.map((pool: { name: string; amount: string }) => [pool.name, pool.amount]),
     [
@@ -370,7 +370,7 @@ test('supply and parameters', async () => {
 test('hashes of a range of heights, for load drivers', async () => {
   const node = await start();
   const { body } = await node.get('/v1/query/tx_hashes?from=0&to=100');
-  answers.hashesAnswer.parse(body);
+  answers.hashesResponse.parse(body);
   assert.deepEqual(
     body.map((one: { height: number; hashes: string[] }) => [one.height, one.hashes]),
     hashes.map((list, height) => [height, list]),
@@ -380,24 +380,24 @@ test('hashes of a range of heights, for load drivers', async () => {
 });
 
 test('the mempool is shown decoded, by page', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const one = transfer(9, 1);
   peers.utility.pending = async () => ({ transactions: [{ hash: toHex(one.hash), bytes: one.bytes }], total: 41 });
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const { body } = await node.post('/v1/query/unconfirmed_txs', { page: 2, per_page: 40 });
-  answers.unconfirmedTxsAnswer.parse(body);
+  answers.unconfirmedTxsResponse.parse(body);
   assert.deepEqual([body.total_txs, body.page, body.total_pages], [41, 2, 2]);
   assert.equal(body.transactions[0].hash, toHex(one.hash));
   assert.equal(body.transactions[0].txMsg.fee.amount, '20000');
 });
 
 test('health is ready while all parts answer and nothing is being fetched', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const ready = await node.get('/v1/health/ready');
-  answers.healthAnswer.parse(ready.body);
+  answers.healthResponse.parse(ready.body);
   assert.deepEqual(
     [ready.status, ready.body],
     [
@@ -418,13 +418,13 @@ test('health is ready while all parts answer and nothing is being fetched', asyn
 });
 
 test('a node without telemetry is degraded, and serves', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const resting = { name: 'telemetry', phase: 'resting', reason: 'PORT_BUSY', restarts: 10 };
   peers.main.status = async () => ({ actors: [resting] });
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const { status, body } = await node.get('/v1/health/ready');
-  answers.healthAnswer.parse(body);
+  answers.healthResponse.parse(body);
   const expected = [200, true, true, ['telemetry: RESTING PORT_BUSY']];
   assert.deepEqual([status, body.ready, body.degraded, body.reasons], expected);
 });

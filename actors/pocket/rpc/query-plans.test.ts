@@ -7,7 +7,7 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, send, testKey } from '../utility/test-support/fixtures.ts';
-import { startNode, type TestNode, wellPeers } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];
 /** The schema version of the last release without these indexes. */
@@ -54,7 +54,7 @@ before(async () => {
     analyze`);
   releasedClaims = await claimsDigest();
   for (const step of MIGRATIONS.slice(RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
-  node = await startNode(wellPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
+  node = await startNode(healthyPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
 });
 after(async () => {
   await node.behaviour.stop();

@@ -8,7 +8,7 @@ import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../utility/test-support/fixtures.ts';
 import { claimOf, serve } from '../utility/test-support/relays.ts';
 import * as answers from './core/answers.ts';
-import { startNode, type TestNode, wellPeers } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 const STAKE = 15_000_000_000n;
 const [validator, app, servicer, other] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
@@ -33,10 +33,10 @@ before(async () => {
   server = await testServer();
   ledger = await RealLedger.start(server.url, { schema: 'potoroo', genesis: GENESIS });
   const { session, prove } = ledger.persistence.ask;
-  const asked = { ...wellPeers().persistence, session, prove } as unknown as ReturnType<
-    typeof wellPeers
+  const asked = { ...healthyPeers().persistence, session, prove } as unknown as ReturnType<
+    typeof healthyPeers
   >['persistence'];
-  node = await startNode({ ...wellPeers(), persistence: asked }, {}, server.url);
+  node = await startNode({ ...healthyPeers(), persistence: asked }, {}, server.url);
 });
 after(async () => {
   await node.behaviour.stop();
@@ -48,7 +48,7 @@ test('sessions, claims and actors are answered, the first two with proofs', asyn
   const ask = (chain: string, session_height?: number) =>
     node.post('/v1/client/get_session', { app_address: app.hex, chain, session_height });
   const first = (await ask('0001')).body;
-  answers.sessionAnswer.parse(first);
+  answers.sessionResponse.parse(first);
   assert.deepEqual([first.session_height, first.session_number, first.servicers.length], [0, 0, 1]);
   assert.deepEqual(first.application.gateways, []);
   for (const [chain, height, code] of [
@@ -74,7 +74,7 @@ test('sessions, claims and actors are answered, the first two with proofs', asyn
   await ledger.advance([signTransaction(unsigned, seated.seed).bytes]);
 
   const claims = (await node.post('/v1/query/claims', { servicer: seated.hex })).body;
-  answers.claimsAnswer.parse(claims);
+  answers.claimsResponse.parse(claims);
   assert.deepEqual([claims.total_claims, claims.claims[0].amount, claims.claims[0].proved], [1, String(7 * 42), false]);
   assert.equal((await node.post('/v1/query/claims', { application: servicer.hex })).body.total_claims, 0);
   assert.deepEqual((await node.post('/v1/query/supported_chains', {})).body, { supported_chains: ['0001'] });
@@ -82,7 +82,7 @@ test('sessions, claims and actors are answered, the first two with proofs', asyn
   assert.deepEqual(param, { parameter_name: 'blocks_per_session', parameter_value: '4', height: 0 });
   assert.equal((await node.post('/v1/query/param', { param_name: 'no_such' })).body.code, 'PARAM_NOT_FOUND');
   const apps = (await node.post('/v1/query/apps', {})).body;
-  answers.actorsAnswer('apps').parse(apps);
+  answers.actorsResponse('apps').parse(apps);
   assert.deepEqual([apps.total_apps, apps.apps[0].staked_amount], [1, String(STAKE - 7n * 42n)]);
 
   const asked = { servicer: seated.hex, application: app.hex, service: '0001', session_height: 0 };

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
-import { call, GENESIS, type Peers, startNode, type TestNode, wellPeers } from './test-node.ts';
+import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './test-node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const BATCH = '/v1/client/broadcast_txs_sync';
@@ -26,7 +26,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function start(peers: Peers = wellPeers(), config: Partial<RpcConfig> = {}): Promise<TestNode> {
+async function start(peers: Peers = healthyPeers(), config: Partial<RpcConfig> = {}): Promise<TestNode> {
   const node = await startNode(peers, config);
   running.push(node);
   return node;
@@ -150,13 +150,13 @@ test('bytes that are no HTTP are answered by hand', async () => {
 });
 
 test('a request that trickles in is cut off', async () => {
-  const node = await start(wellPeers(), { request_timeout_ms: 300, headers_timeout_ms: 200 });
+  const node = await start(healthyPeers(), { request_timeout_ms: 300, headers_timeout_ms: 200 });
   const answer = await raw(node.url, 'POST / HTTP/1.1\r\nhost: x\r\n');
   assert.match(answer, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
 });
 
 test('transactions reach the mempool in order and the results come back', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const seen: string[] = [];
   peers.utility.submit = async (body) => {
     const { transactions } = body as { transactions: Uint8Array[] };
@@ -188,7 +188,7 @@ test('a large batch passes', async () => {
 });
 
 test('the death of another actor is a 503 that says when to come back', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const node = await start(peers);
   peers.utility.submit = async () => {
     throw new CodedError('ACTOR_RESTARTED', 'utility is restarting');
@@ -205,7 +205,7 @@ test('the death of another actor is a 503 that says when to come back', async ()
 });
 
 test('what another part has no room or no database for is a 503, not a defect', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const node = await start(peers);
   for (const [theirs, ours] of [
     ['INTAKE_FULL', 'BACKPRESSURE'],
@@ -224,7 +224,7 @@ test('what another part has no room or no database for is a 503, not a defect', 
 });
 
 test('consensus that waits for its signer is a 503 that says so, and so does health', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const reason = 'Consensus waits for its signer: SIGNER_UNREACHABLE: away';
   peers.consensus.state = async () => {
     throw new CodedError('CONSENSUS_STARTING', reason);
@@ -238,7 +238,7 @@ test('consensus that waits for its signer is a 503 that says so, and so does hea
 });
 
 test('a defect is a 500 without its details', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   peers.utility.submit = async () => {
     throw new TypeError('secret detail');
   };
@@ -253,7 +253,7 @@ test('a defect is a 500 without its details', async () => {
 });
 
 test('more submissions than allowed are refused at once', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const submits = holdSubmits(peers);
   const node = await start(peers, { max_concurrent_submits: 2 });
   const first = [1, 2].map(() => node.post(SINGLE, { raw_hex_bytes: 'ab' }));
@@ -265,7 +265,7 @@ test('more submissions than allowed are refused at once', async () => {
 });
 
 test('the limit of requests holds, and aborted requests give their place back', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   let release = () => {};
   const controller = new AbortController();
   const inWork = new Promise<void>((reached) => {
@@ -287,7 +287,7 @@ test('the limit of requests holds, and aborted requests give their place back', 
 });
 
 test('bodies beyond the memory limit are refused before they are read', async () => {
-  const peers = wellPeers();
+  const peers = healthyPeers();
   const submits = holdSubmits(peers);
   const node = await start(peers, { max_buffered_bytes: 50_000 });
   const first = node.post(BATCH, { raw_hex_bytes: ['ab'.repeat(20_000)] });
@@ -347,9 +347,9 @@ test('a web page may ask only if its origin is configured', async () => {
   const allowed = async (node: TestNode, origin: string) =>
     (await call(`${node.url}/v1/version`, { headers: { origin } })).headers.get('access-control-allow-origin');
   assert.equal(await allowed(await start(), page), null);
-  const node = await start(wellPeers(), { cors_origins: [page] });
+  const node = await start(healthyPeers(), { cors_origins: [page] });
   assert.deepEqual([await allowed(node, page), await allowed(node, other)], [page, null]);
-  assert.equal(await allowed(await start(wellPeers(), { cors_origins: ['*'] }), other), '*');
+  assert.equal(await allowed(await start(healthyPeers(), { cors_origins: ['*'] }), other), '*');
   // What a browser asks before it posts JSON.
   const headers = {
     origin: page,
@@ -385,13 +385,13 @@ test('a busy port names the port and the configuration key', async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const { port } = other.address() as { port: number };
-  await assert.rejects(start(wellPeers(), { port }), (error: CodedError) => {
+  await assert.rejects(start(healthyPeers(), { port }), (error: CodedError) => {
     assert.equal(error.code, 'PORT_BUSY');
     assert.match(error.message, new RegExp(`127\\.0\\.0\\.1:${port}.*rpc\\.port`));
     return true;
   });
   await new Promise((resolve) => other.close(resolve));
-  await assert.rejects(start(wellPeers(), { host: '192.0.2.1' }), (error: CodedError) => {
+  await assert.rejects(start(healthyPeers(), { host: '192.0.2.1' }), (error: CodedError) => {
     assert.equal(error.code, 'HOST_UNKNOWN');
     assert.match(error.message, /change rpc\.host$/);
     return true;
@@ -400,11 +400,11 @@ test('a busy port names the port and the configuration key', async () => {
 
 test('the address is published, and a next life takes the same port', async () => {
   const address_file = join(folder, 'rpc.url');
-  const first = await startNode(wellPeers(), { address_file });
+  const first = await startNode(healthyPeers(), { address_file });
   const { url } = first;
   assert.equal(readFileSync(address_file, 'utf8'), `${url}\n`);
   await first.behaviour.stop();
-  const second = await start(wellPeers(), { address_file });
+  const second = await start(healthyPeers(), { address_file });
   assert.equal(second.url, url);
 });
 
@@ -414,7 +414,7 @@ test('a published port that somebody else took is replaced by a free one', async
   const taken = `http://127.0.0.1:${(other.address() as { port: number }).port}`;
   const address_file = join(folder, 'rpc.url');
   writeFileSync(address_file, `${taken}\n`);
-  const node = await start(wellPeers(), { address_file });
+  const node = await start(healthyPeers(), { address_file });
   assert.notEqual(node.url, taken);
   assert.equal((await node.get('/v1/version')).status, 200);
   assert.equal(readFileSync(address_file, 'utf8'), `${node.url}\n`);
@@ -422,7 +422,7 @@ test('a published port that somebody else took is replaced by a free one', async
 });
 
 test('connections beyond the limit are closed, counted, and the others go on', async () => {
-  const node = await start(wellPeers(), { max_connections: 2 });
+  const node = await start(healthyPeers(), { max_connections: 2 });
   const { hostname, port } = new URL(node.url);
   const held = [1, 2].map(() => connect(Number(port), hostname).on('error', () => {}));
   await Promise.all(held.map((socket) => once(socket, 'connect')));
@@ -435,7 +435,7 @@ test('connections beyond the limit are closed, counted, and the others go on', a
 test('stop waits for requests in work, but not for ever', async () => {
   // A stop that went by the default would cut this request.
   const work_ms = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
-  const peers = wellPeers();
+  const peers = healthyPeers();
   let reached = (): void => {};
   const inWork = () => new Promise<void>((resolve) => (reached = resolve));
   peers.consensus.state = () => {
@@ -466,7 +466,7 @@ test('stop waits for requests in work, but not for ever', async () => {
 });
 
 test('hundreds of clients at once are all answered', async () => {
-  const node = await start(wellPeers(), { max_concurrent_requests: 50 });
+  const node = await start(healthyPeers(), { max_concurrent_requests: 50 });
   const answers = await Promise.all(Array.from({ length: 400 }, () => node.post(BATCH, { raw_hex_bytes: ['ab'] })));
   for (const answer of answers) assert.ok(answer.status === 200 || answer.body.code === 'RPC_BUSY');
 });

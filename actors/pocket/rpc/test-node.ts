@@ -51,7 +51,7 @@ export interface Answer {
 }
 
 /** A well node of which nothing was asked yet. */
-export function wellPeers(): Peers {
+export function healthyPeers(): Peers {
   const self = {
     peerId: 'me',
     address: '',

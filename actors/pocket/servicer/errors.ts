@@ -37,6 +37,6 @@ const STATUS: { readonly [code in ServicerErrorCode]?: number } = {
 };
 
 /** The HTTP status for an error code; 500 for an internal error. */
-export function refusalStatus(code: string): number {
+export function toServicerHttpStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
 }

@@ -8,7 +8,7 @@ interface Waiting {
 }
 
 /** Verifies all signatures that arrive in one event-loop turn as a batch, which at least halves the cost of each. */
-export class GatheredSignatures {
+export class SignatureBatcher {
   #waiting: Waiting[] = [];
 
   isValid(signed: SignedMessage): Promise<boolean> {

@@ -4,19 +4,19 @@ import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
-import { opening } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/opening.ts';
 import { minerProtocol } from '../miner/protocol.ts';
 import type { ServicerStart } from './config.ts';
-import { Intake } from './intake.ts';
+import { BatchHandler } from './intake.ts';
 import { Backend } from './io/backend.ts';
-import { Sessions } from './io/sessions.ts';
+import { SessionCache } from './io/sessions.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
   context: Context<ServicerProtocol, ServicerStart>,
-): Promise<{ sessions: Sessions; stop(): Promise<void> }> {
+): Promise<{ sessions: SessionCache; stop(): Promise<void> }> {
   const { clock, log, config } = context;
   const { servicer, keys: directory, nodeAddressFile, addressFile } = config;
   const metrics = servicerMetrics(context.metrics);
@@ -26,8 +26,8 @@ async function open(
   const miner = context.peer(minerProtocol);
   const backends = new Map(Object.entries(servicer.services).map(([id, one]) => [id, new Backend(one)]));
   metrics.watch(backends);
-  const sessions = new Sessions({ api, chain, miner, clock, maxAge_ms: servicer.max_chain_age_ms });
-  const intake = new Intake({
+  const sessions = new SessionCache({ api, chain, miner, clock, maxAge_ms: servicer.max_chain_age_ms });
+  const intake = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     ...{ sessions, backends, miner, metrics, log },
   });
@@ -49,7 +49,7 @@ async function open(
 }
 
 function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<ServicerProtocol> {
-  const { opened, ready, stop } = opening(context, context.config.isBesideNode, () => open(context));
+  const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
     ask: { underWay: async (place) => ({ batches: (await opened()).sessions.underWay(place) }) },

@@ -1,13 +1,13 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
-import type { ServerAnswer } from '../../../http/server.ts';
+import type { ServerReply } from '../../../http/server.ts';
 import type { Peer } from '../../../runtime/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { hashMany } from '../../../wasm/hash-many.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { leafSignature, type SignedBatch, signBatch, unverifiedBatch } from '../chain/relays/batch-signature.ts';
 import { encodeCountedRelay } from '../chain/relays/counted-relay.ts';
-import { unitsOf } from '../chain/relays/price.ts';
+import { countComputeUnits } from '../chain/relays/price.ts';
 import {
   ANSWER,
   decodeHttpRequest,
@@ -20,11 +20,11 @@ import {
 } from '../chain/relays/relay.ts';
 import type { MinerProtocol } from '../miner/protocol.ts';
 import { RecentRequests } from './core/recent-requests.ts';
-import { refusal, type ServedSession } from './core/served-session.ts';
-import { refusalStatus, SERVICER_ERRORS } from './errors.ts';
-import { GatheredSignatures } from './gathered-signatures.ts';
-import type { Backend, Outcome } from './io/backend.ts';
-import type { Sessions } from './io/sessions.ts';
+import { createServicerError, type ServedSession } from './core/served-session.ts';
+import { SERVICER_ERRORS, toServicerHttpStatus } from './errors.ts';
+import { SignatureBatcher } from './gathered-signatures.ts';
+import type { Backend, BackendOutcome } from './io/backend.ts';
+import type { SessionCache } from './io/sessions.ts';
 import type { ServicerMetrics } from './metrics.ts';
 
 const HASH_BYTES = 32;
@@ -38,36 +38,36 @@ const CODES: Readonly<Record<string, keyof typeof SERVICER_ERRORS>> = {
   SERVER_FULL: 'RELAY_SERVER_FULL',
 };
 
-export interface IntakeParts {
+export interface BatchHandlerOptions {
   /** Key seeds, by hex address. */
   readonly keys: ReadonlyMap<string, Uint8Array>;
   /** By service ID. */
   readonly backends: ReadonlyMap<string, Backend>;
-  readonly sessions: Sessions;
+  readonly sessions: SessionCache;
   readonly miner: Peer<MinerProtocol>;
   readonly metrics: ServicerMetrics;
   readonly log: Logger;
 }
 
 /** Processes a batch of relays: checks it (cheapest checks first), calls the backend, signs, records and responds. */
-export class Intake {
-  readonly #parts: IntakeParts;
+export class BatchHandler {
+  readonly #parts: BatchHandlerOptions;
   readonly #recent = new RecentRequests();
-  readonly #signatures = new GatheredSignatures();
+  readonly #signatures = new SignatureBatcher();
 
-  constructor(parts: IntakeParts) {
+  constructor(parts: BatchHandlerOptions) {
     this.#parts = parts;
   }
 
-  async answer({ method, url }: IncomingMessage, body: Uint8Array): Promise<ServerAnswer> {
+  async answer({ method, url }: IncomingMessage, body: Uint8Array): Promise<ServerReply> {
     if (method === 'GET' && url === '/v1/health') return this.#health();
-    if (method !== 'POST' || url !== '/v1/relays') throw refusal('RELAY_ROUTE_UNKNOWN');
+    if (method !== 'POST' || url !== '/v1/relays') throw createServicerError('RELAY_ROUTE_UNKNOWN');
     const batch = decodeRelayBatch(body);
     const seed = this.#parts.keys.get(toHex(batch.servicer));
-    if (seed === undefined) throw refusal('RELAY_WRONG_SERVICER');
+    if (seed === undefined) throw createServicerError('RELAY_WRONG_SERVICER');
     const backend = this.#parts.backends.get(batch.service);
-    if (backend === undefined) throw refusal('RELAY_SERVICE_UNKNOWN');
-    const session = await this.#parts.sessions.served(batch);
+    if (backend === undefined) throw createServicerError('RELAY_SERVICE_UNKNOWN');
+    const session = await this.#parts.sessions.getServedSession(batch);
     session.requireSigner(batch.signer);
     session.underWay++;
     try {
@@ -78,10 +78,10 @@ export class Intake {
   }
 
   /** Rejects the whole batch. The error text starts with the code, which gateways parse. */
-  refuse(error: unknown): ServerAnswer {
+  refuse(error: unknown): ServerReply {
     const record = toErrorRecord(error);
     const code = CODES[record.code] ?? record.code;
-    const status = refusalStatus(code);
+    const status = toServicerHttpStatus(code);
     this.#parts.metrics.refused.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
     if (status === 500) this.#parts.log.error({ err: error }, 'relay batch failed with an internal error');
     const text =
@@ -98,7 +98,7 @@ export class Intake {
     const begun_ms = performance.now();
     const metas = metasOf(batch, session.id);
     const { batch: request, signed } = unverifiedBatch('request', batch.signer, metas, batch.signature);
-    if (!(await this.#signatures.isValid(signed))) throw refusal('RELAY_SIGNATURE_INVALID');
+    if (!(await this.#signatures.isValid(signed))) throw createServicerError('RELAY_SIGNATURE_INVALID');
     // Decode all requests before serving any: one malformed request rejects the batch.
     const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const hashes = hashMany('sha256', metas);
@@ -129,13 +129,13 @@ export class Intake {
   async #relay(
     request: HttpRequest,
     { units, hash, backend, session }: { units: bigint; hash: Uint8Array; backend: Backend; session: ServedSession },
-  ): Promise<Outcome> {
-    const refused = (code: number): Outcome => ({ code, payload: NOTHING });
+  ): Promise<BackendOutcome> {
+    const refused = (code: number): BackendOutcome => ({ code, payload: NOTHING });
     if (!this.#recent.add(hash)) return refused(ANSWER.REPEATED);
-    if (units < unitsOf(request.body)) return refused(ANSWER.UNITS_TOO_LOW);
+    if (units < countComputeUnits(request.body)) return refused(ANSWER.UNITS_TOO_LOW);
     if (!session.spend(units)) return refused(ANSWER.ALLOWANCE_SPENT);
     const outcome = await backend.call(request);
-    if (outcome.code !== ANSWER.SERVED) session.giveBack(units);
+    if (outcome.code !== ANSWER.SERVED) session.refund(units);
     return outcome;
   }
 
@@ -147,7 +147,7 @@ export class Intake {
       request: SignedBatch;
       results: Uint8Array[];
       response: SignedBatch;
-      outcomes: Outcome[];
+      outcomes: BackendOutcome[];
     },
   ): Promise<void> {
     const { metas, request, results, response, outcomes } = signed;
@@ -170,7 +170,7 @@ export class Intake {
     }
   }
 
-  #health(): ServerAnswer {
+  #health(): ServerReply {
     const services = Object.fromEntries([...this.#parts.backends].map(([id, { calls }]) => [id, { calls }]));
     const body = JSON.stringify({ live: true, servicers: [...this.#parts.keys.keys()], services });
     return { status: 200, headers: ['content-type', 'application/json; charset=utf-8'], body: Buffer.from(body) };
@@ -178,7 +178,7 @@ export class Intake {
 }
 
 /** Counts the outcomes by code. */
-function countsOf(outcomes: readonly Outcome[]): Map<number, number> {
+function countsOf(outcomes: readonly BackendOutcome[]): Map<number, number> {
   const counts = new Map<number, number>();
   for (const { code } of outcomes) counts.set(code, (counts.get(code) ?? 0) + 1);
   return counts;

@@ -1,5 +1,5 @@
 import { defineProtocol, question } from '../../../runtime/protocol.ts';
-import type { LogPlace } from '../miner/protocol.ts';
+import type { RelayLogId } from '../miner/protocol.ts';
 
 /** The codes with which a servicer rejects a whole batch. Gateways need them too. */
 export { SERVICER_ERRORS } from './errors.ts';
@@ -8,7 +8,7 @@ export { SERVICER_ERRORS } from './errors.ts';
 export const servicerProtocol = defineProtocol('servicer', {
   ask: {
     /** Counts a session's batches in progress. The miner delays its claim until they finish. */
-    underWay: question<LogPlace, { batches: number }>(
+    underWay: question<RelayLogId, { batches: number }>(
       'consensus',
       1_000,
       ['servicer', 'application', 'service', 'sessionHeight'],

@@ -5,10 +5,10 @@ import { transactionHash } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { admit, checkDuplicate, checkPolicy, type TipView } from './core/admission.ts';
-import { RESULT_DUPLICATE, RESULT_OK, resultOf } from './core/codes.ts';
-import { checkTerms, evidenceIn, type Prepared, prepare } from './core/prepared.ts';
+import { RESULT_DUPLICATE, RESULT_OK, toResult } from './core/codes.ts';
+import { checkStatelessRules, getEvidence, type PreparedTransaction, prepareTransaction } from './core/prepared.ts';
 import type { LedgerRules } from './core/rules.ts';
-import type { MempoolKeeper, UtilityContext } from './keeper.ts';
+import type { MempoolSync, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
 import { readTip } from './read-tip.ts';
@@ -20,14 +20,14 @@ type Source = 'submit' | 'gossip' | 'journal';
 export class BatchAdmitter {
   readonly #context: UtilityContext;
   readonly #rules: LedgerRules;
-  readonly #keeper: MempoolKeeper;
+  readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
 
   constructor(
     context: UtilityContext,
     rules: LedgerRules,
-    keeper: MempoolKeeper,
+    keeper: MempoolSync,
     verifier: Verifier,
     metrics: UtilityMetrics,
   ) {
@@ -54,12 +54,12 @@ export class BatchAdmitter {
     const { nextHeight } = this.#keeper;
     const wellFormed = prepared.filter((one) => one !== null);
     const tip = await readTip(this.#context.peer(persistenceProtocol), wellFormed, this.#rules, nextHeight);
-    await this.#verifier.prove(prepared, tip.validators, (error, i) => {
+    await this.#verifier.verifyEvidence(prepared, tip.validators, (error, i) => {
       prepared[i] = null;
-      Object.assign(results[i]!, resultOf(error));
+      Object.assign(results[i]!, toResult(error));
     });
-    if (tip.relays !== null) await this.#verifier.records(prepared, tip.relays);
-    const accepted: Prepared[] = [];
+    if (tip.relays !== null) await this.#verifier.verifyRecords(prepared, tip.relays);
+    const accepted: PreparedTransaction[] = [];
     for (const [i, one] of prepared.entries()) {
       if (one !== null && this.#admit(one, tip, results[i]!, source)) accepted.push(this.#warnIfEvidence(one));
     }
@@ -97,29 +97,29 @@ export class BatchAdmitter {
     transactions: readonly Uint8Array[],
     results: SubmitResult[],
     source: Source,
-  ): Promise<(Prepared | null)[]> {
-    const prepared: (Prepared | null)[] = transactions.map(() => null);
-    await this.#verifier.each(transactions, (bytes, i) => {
+  ): Promise<(PreparedTransaction | null)[]> {
+    const prepared: (PreparedTransaction | null)[] = transactions.map(() => null);
+    await this.#verifier.forEachSliced(transactions, (bytes, i) => {
       prepared[i] = this.#prepare(bytes, results[i]!, source);
     });
-    await this.#verifier.ahead(prepared.filter((one) => one !== null));
-    await this.#verifier.each(prepared, (one, i) => {
+    await this.#verifier.verifyBatch(prepared.filter((one) => one !== null));
+    await this.#verifier.forEachSliced(prepared, (one, i) => {
       if (one === null || this.#verifier.isValid(one)) return;
       const message = 'The signature does not match the transaction and its public key.';
       prepared[i] = null;
-      Object.assign(results[i]!, resultOf(new CodedError('TX_SIGNATURE_INVALID', message)));
+      Object.assign(results[i]!, toResult(new CodedError('TX_SIGNATURE_INVALID', message)));
     });
     return prepared;
   }
 
   /** Decodes a transaction and runs the stateless checks. Returns null if it is rejected, and sets the result. */
-  #prepare(bytes: Uint8Array, result: SubmitResult, source: Source): Prepared | null {
+  #prepare(bytes: Uint8Array, result: SubmitResult, source: Source): PreparedTransaction | null {
     const { mempool, nextHeight } = this.#keeper;
     try {
       const hash = transactionHash(bytes);
       result.hash = toHex(hash);
       const one = mempool.get(result.hash) ?? this.#decode(bytes, hash);
-      checkTerms(one, this.#rules, nextHeight);
+      checkStatelessRules(one, this.#rules, nextHeight);
       checkPolicy(one);
       checkDuplicate(mempool, one);
       if (source !== 'journal') mempool.checkRoom(one);
@@ -131,7 +131,7 @@ export class BatchAdmitter {
   }
 
   /** Returns false if it is rejected, and sets the result. */
-  #admit(one: Prepared, tip: TipView, result: SubmitResult, source: Source): boolean {
+  #admit(one: PreparedTransaction, tip: TipView, result: SubmitResult, source: Source): boolean {
     try {
       admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#rules, source === 'journal');
       return true;
@@ -142,14 +142,14 @@ export class BatchAdmitter {
   }
 
   /** Copies the bytes, because a view would keep the whole received message in memory. */
-  #decode(bytes: Uint8Array, hash: Uint8Array): Prepared {
+  #decode(bytes: Uint8Array, hash: Uint8Array): PreparedTransaction {
     this.#verifier.decoding();
-    return prepare(Uint8Array.from(bytes), hash);
+    return prepareTransaction(Uint8Array.from(bytes), hash);
   }
 
   /** Warns operators about double signing, which a copied key or a lost signer record can cause. */
-  #warnIfEvidence(one: Prepared): Prepared {
-    const evidence = evidenceIn(one);
+  #warnIfEvidence(one: PreparedTransaction): PreparedTransaction {
+    const evidence = getEvidence(one);
     if (evidence !== null) {
       const about = { validator: toHex(evidence.address), height: evidence.first.height, hash: one.hashHex };
       this.#context.log.warn(about, 'double-sign evidence admitted to the mempool');
@@ -178,6 +178,6 @@ export class BatchAdmitter {
 
 /** The result for a rejection. For a duplicate, it has the hash of the version that is kept. */
 function refusalOf(error: unknown): Partial<SubmitResult> {
-  const result = resultOf(error);
+  const result = toResult(error);
   return result.code === RESULT_DUPLICATE ? { ...result, hash: String((error as CodedError).data.hash) } : result;
 }

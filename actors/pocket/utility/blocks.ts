@@ -13,7 +13,7 @@ import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
-import { BlockRoom } from './core/block-room.ts';
+import { AdaptiveBlockSize } from './core/block-room.ts';
 import { type BlockLimits, scaleLimits } from './core/block-space.ts';
 import {
   checkBlock,
@@ -28,13 +28,13 @@ import {
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
 import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } from './core/ledger.ts';
-import { type Prepared, prepare } from './core/prepared.ts';
-import { RelayBook } from './core/relays/relay-book.ts';
+import { type PreparedTransaction, prepareTransaction } from './core/prepared.ts';
+import { RelayOverlay } from './core/relays/relay-book.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
 import { dueActors } from './core/staking.ts';
 import { type StateView, stateView, touchedKeys } from './core/view.ts';
-import type { MempoolKeeper, UtilityContext } from './keeper.ts';
+import type { MempoolSync, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
 
@@ -42,20 +42,20 @@ import type { Verifier } from './verifier.ts';
 const MAX_LOOKAHEAD_BLOCKS = 65_536;
 
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result durably. */
-export class Blocks {
+export class BlockExecutor {
   readonly #context: UtilityContext;
   readonly #rules: LedgerRules;
-  readonly #keeper: MempoolKeeper;
+  readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
-  readonly #room = new BlockRoom();
+  readonly #room = new AdaptiveBlockSize();
   /** Resolves when the latest block in progress is done. */
   #inHand: Promise<void> | null = null;
 
   constructor(
     context: UtilityContext,
     rules: LedgerRules,
-    keeper: MempoolKeeper,
+    keeper: MempoolSync,
     verifier: Verifier,
     metrics: UtilityMetrics,
   ) {
@@ -120,11 +120,11 @@ export class Blocks {
     const { parentHash, proposerAddress: proposer, height } = block.header;
     const { parent, view } = await this.#read(parentHash, prepared, { proposer, height }, trace);
     checkSuccession(block.header, parent, this.#rules);
-    await this.#verifier.prove(prepared, view.validators, (error) => {
+    await this.#verifier.verifyEvidence(prepared, view.validators, (error) => {
       throw blockInvalid(error);
     });
     if (view.relays !== null && prepared.some(({ claim }) => claim !== null)) {
-      await this.#verifier.records(prepared, new RelayBook(view.relays, this.#rules.relays!, height));
+      await this.#verifier.verifyRecords(prepared, new RelayOverlay(view.relays, this.#rules.relays!, height));
     }
     const parentSigners = judged(() => signersOf(block.header.quorumCertificate));
     const ledgerBlock = { height, proposer, parentSigners, transactions: prepared };
@@ -143,7 +143,7 @@ export class Blocks {
   /** Records a span for each transaction if tracing is enabled. */
   #note(
     name: string,
-    transactions: readonly Prepared[],
+    transactions: readonly PreparedTransaction[],
     { since_ns, height, trace }: { since_ns: bigint; height: bigint; trace: string },
   ): void {
     const about = { height: Number(height), in: trace };
@@ -159,10 +159,10 @@ export class Blocks {
   async #select(
     terms: ProposalTerms & BlockTerms,
     trace: string,
-  ): Promise<{ chosen: Prepared[]; parent: Parent; view: StateView }> {
+  ): Promise<{ chosen: PreparedTransaction[]; parent: Parent; view: StateView }> {
     const { mempool } = this.#keeper;
     const limits = this.#limits(terms);
-    const excluded = new Set<Prepared>();
+    const excluded = new Set<PreparedTransaction>();
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
       const { parent, view } = await this.#read(terms.parent, candidates, terms, trace);
@@ -191,28 +191,28 @@ export class Blocks {
   }
 
   /** Decodes and verifies what this node has not seen yet. @throws CodedError BLOCK_INVALID */
-  async #examine(block: Block): Promise<Prepared[]> {
-    const prepared: Prepared[] = [];
-    await this.#verifier.each(block.transactions, (bytes) => {
+  async #examine(block: Block): Promise<PreparedTransaction[]> {
+    const prepared: PreparedTransaction[] = [];
+    await this.#verifier.forEachSliced(block.transactions, (bytes) => {
       const hash = transactionHash(bytes);
       prepared.push(this.#keeper.mempool.get(toHex(hash)) ?? this.#decode(bytes, hash));
     });
-    await this.#verifier.ahead(prepared);
-    await this.#verifier.each(prepared, (one) => {
+    await this.#verifier.verifyBatch(prepared);
+    await this.#verifier.forEachSliced(prepared, (one) => {
       if (this.#verifier.isValid(one)) return;
       throw blockInvalid(new CodedError('TX_SIGNATURE_INVALID', `transaction ${one.hashHex} has an invalid signature`));
     });
     return prepared;
   }
 
-  #decode(bytes: Uint8Array, hash: Uint8Array): Prepared {
+  #decode(bytes: Uint8Array, hash: Uint8Array): PreparedTransaction {
     this.#verifier.decoding();
-    return judged(() => prepare(bytes, hash));
+    return judged(() => prepareTransaction(bytes, hash));
   }
 
   async #read(
     at: Uint8Array,
-    transactions: readonly Prepared[],
+    transactions: readonly PreparedTransaction[],
     { proposer, height }: { proposer: Uint8Array; height: bigint },
     trace: string,
   ): Promise<{ parent: Parent; view: StateView }> {
@@ -237,7 +237,7 @@ export class Blocks {
   }
 
   /** @returns the view, and the actors that may be paid: those that finish unstaking, and servicers with due claims */
-  async #readRelays(at: Uint8Array, transactions: readonly Prepared[], height: bigint, trace: string) {
+  async #readRelays(at: Uint8Array, transactions: readonly PreparedTransaction[], height: bigint, trace: string) {
     const request = relayRequest(transactions, this.#rules, height);
     const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
     const earning = new Set(

@@ -4,8 +4,8 @@ import { MAX_TRANSACTION_BYTES, transactionHash } from '../chain/transactions/tr
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
-import { isForGood, isWorthless, RESULT_DUPLICATE, RESULT_OK } from './core/codes.ts';
-import type { MempoolKeeper, UtilityContext } from './keeper.ts';
+import { isAlwaysInvalid, isPermanentFailure, RESULT_DUPLICATE, RESULT_OK } from './core/codes.ts';
+import type { MempoolSync, UtilityContext } from './keeper.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
 
@@ -38,7 +38,7 @@ interface Submission {
  */
 export class Intake {
   readonly #context: UtilityContext;
-  readonly #keeper: MempoolKeeper;
+  readonly #keeper: MempoolSync;
   readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   readonly #blocks: { idle(): Promise<void> };
@@ -53,7 +53,7 @@ export class Intake {
 
   constructor(
     context: UtilityContext,
-    keeper: MempoolKeeper,
+    keeper: MempoolSync,
     admitter: BatchAdmitter,
     metrics: UtilityMetrics,
     /** Blocks have priority. */
@@ -161,7 +161,7 @@ export class Intake {
     this.#admitter.gossip(
       outcomes.filter(({ peerId, code }) => peerId !== null && code === RESULT_OK).map(({ bytes }) => bytes),
     );
-    const worthless = outcomes.filter(({ peerId, code }) => peerId !== null && isWorthless(code));
+    const worthless = outcomes.filter(({ peerId, code }) => peerId !== null && isAlwaysInvalid(code));
     for (const peerId of new Set(worthless.map((one) => one.peerId!)))
       this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
@@ -194,7 +194,7 @@ export class Intake {
     const hopeless = transactions.filter((bytes, i) => {
       const { code, hash } = results[i]!;
       // Signed twice: the mempool keeps one of them.
-      return isForGood(code) || (code === RESULT_DUPLICATE && hash !== toHex(transactionHash(bytes)));
+      return isPermanentFailure(code) || (code === RESULT_DUPLICATE && hash !== toHex(transactionHash(bytes)));
     });
     this.#keeper.forget(hopeless.map((bytes) => transactionHash(bytes)));
     this.#journalAt = last;

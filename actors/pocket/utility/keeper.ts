@@ -9,7 +9,7 @@ import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import type { BlockLimits } from './core/block-space.ts';
 import { type Dropped, Mempool } from './core/mempool.ts';
-import { type Prepared, payersOf } from './core/prepared.ts';
+import { type PreparedTransaction, payersOf } from './core/prepared.ts';
 import { RecentBlocks } from './core/recent.ts';
 import { feeOf, type LedgerRules } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
@@ -34,7 +34,7 @@ const ONE_URGENT: BlockLimits = {
 };
 
 /** Keeps the mempool in step with the chain. */
-export class MempoolKeeper {
+export class MempoolSync {
   readonly mempool: Mempool;
   readonly recent = new RecentBlocks();
   readonly #context: UtilityContext;
@@ -58,7 +58,7 @@ export class MempoolKeeper {
   }
 
   /** Records the slots that a block will fill if it is committed. */
-  staged(blockHash: Uint8Array, transactions: readonly Prepared[]): void {
+  staged(blockHash: Uint8Array, transactions: readonly PreparedTransaction[]): void {
     this.#stagedSlots.set(toHex(blockHash), slotsFilledBy(transactions));
   }
 
@@ -92,7 +92,7 @@ export class MempoolKeeper {
   }
 
   /** Drops, in the background, the claims, proofs and evidence among these that the tip has superseded. */
-  recheck(transactions: readonly Prepared[]): void {
+  recheck(transactions: readonly PreparedTransaction[]): void {
     const suspects = transactions.filter(hasSlot);
     if (suspects.length === 0) return;
     this.#check(suspects).catch((error: unknown) => {
@@ -100,7 +100,7 @@ export class MempoolKeeper {
     });
   }
 
-  async #check(transactions: readonly Prepared[]): Promise<void> {
+  async #check(transactions: readonly PreparedTransaction[]): Promise<void> {
     for (let at = 0; at < transactions.length; at += RECONCILE_PAGE) {
       const page = transactions.slice(at, at + RECONCILE_PAGE);
       const tip = await readTip(this.#context.peer(persistenceProtocol), page, this.#rules, this.nextHeight);

@@ -7,7 +7,7 @@ import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { doubleSign, orderOf, stakeOf } from './test-support/chain.ts';
+import { actorMessageOf, doubleSign, stakeOf } from './test-support/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from './test-support/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
@@ -61,7 +61,7 @@ describe('validators on the real database', () => {
     };
     await restart();
 
-    blocks.push(await ledger.advance([signed(orderOf('Unstake', dave, owner), owner)]));
+    blocks.push(await ledger.advance([signed(actorMessageOf('Unstake', dave, owner), owner)]));
     assert.deepEqual(await ledger.voters(), hex([alice, bob, carol]));
     await restart();
     blocks.push(await ledger.advance([doubleSign(bob, 2n, MAX_AGE)], [carol]));

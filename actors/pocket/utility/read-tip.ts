@@ -3,8 +3,8 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TipView } from './core/admission.ts';
-import { evidenceIn, type Prepared, payersOf, replayKeysOf } from './core/prepared.ts';
-import { RelayBook } from './core/relays/relay-book.ts';
+import { getEvidence, type PreparedTransaction, payersOf, replayKeysOf } from './core/prepared.ts';
+import { RelayOverlay } from './core/relays/relay-book.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
 import { validatorsByAddress } from './core/view.ts';
@@ -15,14 +15,14 @@ import { validatorsByAddress } from './core/view.ts';
  */
 export async function readTip(
   persistence: Peer<PersistenceProtocol>,
-  prepared: readonly Prepared[],
+  prepared: readonly PreparedTransaction[],
   rules: LedgerRules,
   nextHeight: bigint,
 ): Promise<TipView> {
   if (prepared.length === 0) {
     return { height: 0n, accounts: new Map(), replayed: new Set(), validators: new Map(), relays: null };
   }
-  const needsValidators = prepared.some((one) => evidenceIn(one) !== null);
+  const needsValidators = prepared.some((one) => getEvidence(one) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
   const [read, { actors }, relays] = await Promise.all([
     persistence.ask('read', {
@@ -45,11 +45,11 @@ export async function readTip(
 
 async function readRelays(
   persistence: Peer<PersistenceProtocol>,
-  claims: readonly Prepared[],
+  claims: readonly PreparedTransaction[],
   rules: LedgerRules,
   nextHeight: bigint,
-): Promise<RelayBook> {
+): Promise<RelayOverlay> {
   const request = relayRequest(claims, rules, nextHeight);
   const answer = await persistence.ask('relays', { at: null, ...request });
-  return new RelayBook(relayView(request, answer), rules.relays!, nextHeight);
+  return new RelayOverlay(relayView(request, answer), rules.relays!, nextHeight);
 }

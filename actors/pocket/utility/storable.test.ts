@@ -10,9 +10,9 @@ import { parseGenesis } from '../chain/state/parse-genesis.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { startNode, wellPeers } from '../rpc/test-node.ts';
+import { healthyPeers, startNode } from '../rpc/test-node.ts';
 import { applyBlock } from './core/ledger.ts';
-import { prepare } from './core/prepared.ts';
+import { prepareTransaction } from './core/prepared.ts';
 import { ledgerRules } from './core/rules.ts';
 import { doubleSign } from './test-support/chain.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './test-support/fixtures.ts';
@@ -121,7 +121,7 @@ function genesisOf({
 async function commitEveryMessage(odd: OddValues): Promise<void> {
   const node = await LedgerNode.start(server, 'potoroo', genesisOf(odd));
   const sql = connect(server.url);
-  const api = await startNode(wellPeers(), {}, server.url);
+  const api = await startNode(healthyPeers(), {}, server.url);
   const sent: Uint8Array[] = [];
   let height = 0n;
   const sign = (message: Message, { seed }: TestKey, isBound = odd.isBound): Uint8Array => {
@@ -296,7 +296,9 @@ test('a block is invalid only if it would store a NUL character', () => {
   });
   const codesOf = (...messages: Message[]): number[] => {
     const transactions = messages.map((message) =>
-      prepare(signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, app.seed).bytes),
+      prepareTransaction(
+        signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, app.seed).bytes,
+      ),
     );
     const block = { height: 1n, proposer: founder.address, parentSigners: null, transactions };
     return applyBlock(view, block, rules).receipts.map(({ code }) => code);

@@ -8,9 +8,9 @@ import { toHex } from '../chain/encoding/hex.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { type Evidence, verifyEvidence } from '../chain/transactions/evidence.ts';
 import { signedPart } from '../chain/transactions/transaction.ts';
-import { evidenceIn, type Prepared } from './core/prepared.ts';
-import { lookAtRecord } from './core/relays/claims.ts';
-import type { RelayBook } from './core/relays/relay-book.ts';
+import { getEvidence, type PreparedTransaction } from './core/prepared.ts';
+import { preverifyRecord } from './core/relays/claims.ts';
+import type { RelayOverlay } from './core/relays/relay-book.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
 /**
@@ -58,7 +58,7 @@ export class Verifier {
    * Batch-verifies the signatures that are not cached, which is four times as fast as one by one. `isValid` then returns
    * the results.
    */
-  async ahead(prepared: readonly Prepared[]): Promise<void> {
+  async verifyBatch(prepared: readonly PreparedTransaction[]): Promise<void> {
     const signed = prepared.filter(({ payer }) => payer !== null);
     const unknown = signed.filter((one) => this.#known(one) === null);
     if (unknown.length < signed.length)
@@ -73,7 +73,7 @@ export class Verifier {
   }
 
   /** Verifies as many as the pool accepts. @returns the rest, or all if there is no pool */
-  async #inPool(unknown: readonly Prepared[]): Promise<readonly Prepared[]> {
+  async #inPool(unknown: readonly PreparedTransaction[]): Promise<readonly PreparedTransaction[]> {
     let from = 0;
     for (; from < unknown.length && this.#pool?.ready; from += AHEAD) {
       const batch = unknown.slice(from, from + AHEAD);
@@ -88,7 +88,7 @@ export class Verifier {
   }
 
   /** Processes the items in order, and yields between slices. */
-  async each<T>(items: readonly T[], work: (item: T, index: number) => void): Promise<void> {
+  async forEachSliced<T>(items: readonly T[], work: (item: T, index: number) => void): Promise<void> {
     let spent = 0;
     for (const [index, item] of items.entries()) {
       if (spent >= SLICE) {
@@ -109,7 +109,7 @@ export class Verifier {
   /**
    * True if the signature is valid, and for evidence, which is verified separately. Adds its cost to the current slice.
    */
-  isValid(prepared: Prepared): boolean {
+  isValid(prepared: PreparedTransaction): boolean {
     if (prepared.payer === null) return true;
     return this.#verdict(prepared, 1, () => {
       const { publicKey, message, signature } = signedMessage(prepared);
@@ -121,13 +121,13 @@ export class Verifier {
    * Verifies evidence against the keys in the state. Unknown offenders are left for the ledger to reject.
    * @param refused called for each invalid piece, with its index
    */
-  prove(
-    prepared: readonly (Prepared | null)[],
+  verifyEvidence(
+    prepared: readonly (PreparedTransaction | null)[],
     validators: ReadonlyMap<string, Actor>,
     refused: (error: CodedError, index: number) => void,
   ): Promise<void> {
-    return this.each(prepared, (one, index) => {
-      const evidence = one === null ? null : evidenceIn(one);
+    return this.forEachSliced(prepared, (one, index) => {
+      const evidence = one === null ? null : getEvidence(one);
       const offender = evidence === null ? undefined : validators.get(toHex(evidence.address));
       if (offender === undefined || this.#isProven(one!, evidence!, offender.publicKey)) return;
       const message = `A signature in evidence ${one!.hashHex} was not made by the accused validator.`;
@@ -136,18 +136,18 @@ export class Verifier {
   }
 
   /** Verifies the relay records in proofs, and caches the results for the ledger. */
-  records(prepared: readonly (Prepared | null)[], book: RelayBook): Promise<void> {
-    return this.each(prepared, (one) => {
-      if (one !== null && lookAtRecord(book, one)) this.#cost += 2;
+  verifyRecords(prepared: readonly (PreparedTransaction | null)[], book: RelayOverlay): Promise<void> {
+    return this.forEachSliced(prepared, (one) => {
+      if (one !== null && preverifyRecord(book, one)) this.#cost += 2;
     });
   }
 
   /** An address has only one key, so the result can be cached. */
-  #isProven(prepared: Prepared, evidence: Evidence, publicKey: Uint8Array): boolean {
+  #isProven(prepared: PreparedTransaction, evidence: Evidence, publicKey: Uint8Array): boolean {
     return this.#verdict(prepared, 2, () => verifyEvidence(evidence, publicKey, prepared.transaction.networkId));
   }
 
-  #verdict(prepared: Prepared, cost: number, judge: () => boolean): boolean {
+  #verdict(prepared: PreparedTransaction, cost: number, judge: () => boolean): boolean {
     const known = this.#known(prepared);
     if (known !== null) return known;
     const valid = this.#timed(judge);
@@ -157,12 +157,12 @@ export class Verifier {
   }
 
   /** Null if this transaction has not been verified yet. */
-  #known(prepared: Prepared): boolean | null {
+  #known(prepared: PreparedTransaction): boolean | null {
     prepared.isValid ??= this.#verdicts.get(prepared.hashHex) ?? null;
     return prepared.isValid;
   }
 
-  #learn(prepared: readonly Prepared[], verdicts: readonly boolean[]): void {
+  #learn(prepared: readonly PreparedTransaction[], verdicts: readonly boolean[]): void {
     for (const [i, one] of prepared.entries()) {
       one.isValid = verdicts[i]!;
       this.#verdicts.set(one.hashHex, one.isValid);
@@ -187,7 +187,7 @@ export class Verifier {
   }
 }
 
-function signedMessage({ transaction, bytes }: Prepared): SignedMessage {
+function signedMessage({ transaction, bytes }: PreparedTransaction): SignedMessage {
   const { publicKey, signature } = transaction;
   return { publicKey, message: signedPart(bytes), signature };
 }

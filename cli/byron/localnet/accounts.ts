@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { join as joined } from '../../../actors/byron/chain/writer.ts';
-import { writeWhole } from '../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../runtime/whole-file.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { publicKeyOf } from '../../../wasm/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
@@ -33,7 +33,7 @@ export function readAccounts(layout: LocalnetLayout): Account[] {
 
 export function writeAccounts(layout: LocalnetLayout, accounts: readonly Account[]): void {
   const list = accounts.map(({ seed, chainCode }) => ({ seed: toHex(seed), chainCode: toHex(chainCode) }));
-  writeWhole(fileOf(layout), `${JSON.stringify(list, null, 2)}\n`, 0o600);
+  writeFileAtomically(fileOf(layout), `${JSON.stringify(list, null, 2)}\n`, 0o600);
 }
 
 function fileOf({ directory }: LocalnetLayout): string {

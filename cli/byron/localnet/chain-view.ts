@@ -1,7 +1,7 @@
 import { decodeBlock } from '../../../actors/byron/chain/block.ts';
 import { checkBlocks } from '../../../actors/byron/chain/checked-block.ts';
 import type { Genesis } from '../../../actors/byron/chain/genesis.ts';
-import { keyName } from '../../../actors/byron/chain/hashes.ts';
+import { hashKey } from '../../../actors/byron/chain/hashes.ts';
 import { leaderAt } from '../../../actors/byron/ledger/core/delegation.ts';
 import { Ledger, type LedgerState, type Undo } from '../../../actors/byron/ledger/core/ledger.ts';
 import type { ChainEvent } from '../../../actors/byron/network/client.ts';
@@ -48,7 +48,7 @@ export class ChainView {
     if (checked === undefined) return [];
     if (block.kind === 'main') {
       const { delegation } = this.#ledger.draft(event.point.slot);
-      if (leaderAt(delegation, event.point.slot).delegate !== keyName(block.delegate))
+      if (leaderAt(delegation, event.point.slot).delegate !== hashKey(block.delegate))
         this.usurped.push(event.point.slot);
     }
     this.#undos.push(this.#ledger.apply(checked));

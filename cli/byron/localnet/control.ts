@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
-import { giveOrderTo, type OrderServer, serveOrders } from '../../order-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../order-socket.ts';
 import { readStatus } from './files.ts';
 import type { ByronLocalnet } from './network.ts';
 
@@ -19,21 +19,21 @@ const orderSchema = z.discriminatedUnion('action', [
     lovelace: z.string().regex(/^\d{1,17}$/),
   }),
 ]);
-export type ByronOrder = z.infer<typeof orderSchema>;
+export type ByronControlCommand = z.infer<typeof orderSchema>;
 
 /** Serves the control socket, through which other commands manage the network. */
-export function serveControl({ directory }: LocalnetLayout, network: ByronLocalnet): Promise<OrderServer> {
-  const obey = async (order: ByronOrder): Promise<unknown> => {
+export function serveControl({ directory }: LocalnetLayout, network: ByronLocalnet): Promise<ControlServer> {
+  const obey = async (order: ByronControlCommand): Promise<unknown> => {
     const member = network.member(order.node);
     if (order.action !== 'pay') return member.node[order.action]();
     const { from, to, lovelace } = order;
     return network.payInTurn({ from, to, lovelace: BigInt(lovelace) }, member);
   };
-  return serveOrders({ wanted: join(directory, 'control.sock'), schema: orderSchema, obey });
+  return serveControlSocket({ wanted: join(directory, 'control.sock'), schema: orderSchema, obey });
 }
 
 /** Sends one command to the running network and resolves with its response. @throws LOCALNET_…, or the network's own error */
-export function giveOrder(layout: LocalnetLayout, order: ByronOrder): Promise<unknown> {
+export function sendCommand(layout: LocalnetLayout, order: ByronControlCommand): Promise<unknown> {
   const { directory } = layout;
   const absent = (): CodedError =>
     new CodedError(
@@ -43,5 +43,5 @@ export function giveOrder(layout: LocalnetLayout, order: ByronOrder): Promise<un
     );
   const { control } = readStatus(layout);
   if (control === null) throw absent();
-  return giveOrderTo(control, order, { timeout_ms: ORDER_TIMEOUT_ms, absent });
+  return sendControlRequest(control, order, { timeout_ms: ORDER_TIMEOUT_ms, absent });
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { writeWhole } from '../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../runtime/whole-file.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 
 const port = z.int().min(1).max(65_535);
@@ -50,5 +50,5 @@ export function readStatus({ directory, status: file }: LocalnetLayout): ByronLo
 }
 
 export function writeStatus({ status: file }: LocalnetLayout, status: ByronLocalnetStatus): void {
-  writeWhole(file, `${JSON.stringify(status, null, 2)}\n`);
+  writeFileAtomically(file, `${JSON.stringify(status, null, 2)}\n`);
 }

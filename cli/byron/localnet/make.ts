@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { keyName } from '../../../actors/byron/chain/hashes.ts';
-import { type Maker, makeGenesis } from '../../../actors/byron/chain/make-genesis.ts';
+import { hashKey } from '../../../actors/byron/chain/hashes.ts';
+import { type GenesisDelegation, makeGenesis } from '../../../actors/byron/chain/make-genesis.ts';
 import { addressOfKey } from '../../../actors/byron/chain/make-transaction.ts';
-import { keyFile } from '../../../actors/byron/forge/io/keys.ts';
+import { formatKeyFile } from '../../../actors/byron/forge/io/keys.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { writeWhole } from '../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../runtime/whole-file.ts';
 import { sign } from '../../../wasm/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
-import { choosePortsBeside, portAgain } from '../../localnet/ports.ts';
+import { chooseAdditionalPorts, reusePort } from '../../localnet/ports.ts';
 import { type Account, accountOf, writeAccounts } from './accounts.ts';
 import { type ByronLocalnetStatus, type ByronNodeStatus, readStatus, writeStatus } from './files.ts';
 
@@ -41,8 +41,8 @@ export interface NetworkPlan {
 export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan): Promise<ByronLocalnetStatus> {
   const made = existsSync(layout.status) ? existing(layout, plan) : create(layout, plan);
   const former = made.nodes.flatMap(({ port, metrics_port }) => [port, metrics_port]);
-  const again = await Promise.all(former.map((port) => portAgain(port, [])));
-  const ports = isDeepStrictEqual(again, former) ? former : await choosePortsBeside([], former.length);
+  const again = await Promise.all(former.map((port) => reusePort(port, [])));
+  const ports = isDeepStrictEqual(again, former) ? former : await chooseAdditionalPorts([], former.length);
   const nodes = made.nodes.map((node, i) => ({
     ...node,
     ...{ home: layout.home(node.number), port: ports[2 * i] as number, metrics_port: ports[2 * i + 1] as number },
@@ -53,14 +53,14 @@ export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan):
     const before = JSON.parse(readFileSync(config, 'utf8'));
     const network = { ...before.network, port: node.port, ...(plan.isLine && { peer_sharing: false }) };
     const hasPrometheus = ['127.0.0.1', node.metrics_port];
-    writeWhole(config, `${JSON.stringify({ ...before, hasPrometheus, network }, null, 2)}\n`);
+    writeFileAtomically(config, `${JSON.stringify({ ...before, hasPrometheus, network }, null, 2)}\n`);
     const next = [...nodes.slice(node.number), ...nodes.slice(0, node.number - 1)];
     // Both sides dial, so a restarted node reconnects immediately.
     const isBeside = ({ number }: ByronNodeStatus): boolean => Math.abs(number - node.number) === 1;
     const near = plan.isLine ? nodes.filter(isBeside) : next.slice(0, NEIGHBOURS);
     const accessPoints = near.map(({ port }) => ({ address: '127.0.0.1', port }));
     const topology = { localRoots: [{ accessPoints, valency: near.length, advertise: true }], publicRoots: [] };
-    writeWhole(join(home, 'topology.json'), `${JSON.stringify(topology, null, 2)}\n`);
+    writeFileAtomically(join(home, 'topology.json'), `${JSON.stringify(topology, null, 2)}\n`);
   }
   const status = { ...made, nodes };
   writeStatus(layout, status);
@@ -86,7 +86,7 @@ function create(
   { nodes: count = DEFAULT_NODES, k = 10, slot_ms = 1_000 }: NetworkPlan,
 ): ByronLocalnetStatus {
   const delegates = Array.from({ length: count }, newAccount);
-  const makers = delegates.map((delegate): Maker => {
+  const makers = delegates.map((delegate): GenesisDelegation => {
     const issuer = newAccount();
     return { genesisKey: issuer.key, delegate: delegate.key, sign: (message) => sign(issuer.seed, message) };
   });
@@ -105,8 +105,8 @@ function create(
     // Left over from an interrupted start.
     rmSync(home.home, { recursive: true, force: true });
     mkdirSync(home.keys, { recursive: true, mode: 0o700 });
-    writeFileSync(join(home.keys, 'delegate.json'), keyFile(seed, chainCode), { mode: 0o600 });
-    const certificate = heavyDelegation[keyName((makers[i] as Maker).genesisKey)];
+    writeFileSync(join(home.keys, 'delegate.json'), formatKeyFile(seed, chainCode), { mode: 0o600 });
+    const certificate = heavyDelegation[hashKey((makers[i] as GenesisDelegation).genesisKey)];
     writeFileSync(join(home.keys, 'certificate.json'), `${JSON.stringify(certificate, null, 2)}\n`);
     writeFileSync(home.genesis, genesis);
     writeFileSync(home.config, JSON.stringify({ PBftSignatureThreshold, forge: {} }));

@@ -12,13 +12,13 @@ import { submitTransaction } from '../submit.ts';
 import { readAccounts } from './accounts.ts';
 import { ChainView } from './chain-view.ts';
 import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './files.ts';
-import { idOf, type Payment, Payments, type Wish } from './payments.ts';
+import { idOf, type Transfer, type TransferRequest, Transfers } from './payments.ts';
 
 /** Slots to wait for the previous transfer to be included. */
 const PATIENCE_slots = 10;
 const ORIGIN = { slot: 0n, hash: new Uint8Array() };
 
-export interface Member {
+export interface LocalnetNode {
   readonly node: LocalNode<ByronNodeStatus>;
   readonly view: ChainView;
 }
@@ -26,8 +26,8 @@ export interface Member {
 /** Runs a directory's nodes as processes and tracks each one's chain. localnet.json reflects every change. */
 export class ByronLocalnet {
   readonly genesis: Genesis;
-  readonly members: readonly Member[];
-  readonly payments: Payments;
+  readonly members: readonly LocalnetNode[];
+  readonly payments: Transfers;
   readonly #layout: LocalnetLayout;
   readonly #note: (text: string) => void;
   #status: ByronLocalnetStatus;
@@ -40,7 +40,7 @@ export class ByronLocalnet {
     this.#status = status;
     this.#note = note;
     this.genesis = readGenesisFile(genesis_file).genesis;
-    this.payments = new Payments(readAccounts(layout), this.genesis);
+    this.payments = new Transfers(readAccounts(layout), this.genesis);
     const options = { script, command: ['byron'], note, changed: () => this.#write() };
     this.members = status.nodes.map((one) => ({
       node: new LocalNode({ ...options, status: one }),
@@ -54,12 +54,12 @@ export class ByronLocalnet {
   }
 
   /** The running nodes. */
-  get running(): readonly Member[] {
+  get running(): readonly LocalnetNode[] {
     return this.members.filter(({ node }) => node.status.state === 'running');
   }
 
   /** The running nodes with the longest chain. The others are still syncing. */
-  get current(): readonly Member[] {
+  get current(): readonly LocalnetNode[] {
     const numbers = this.running.map(({ view }) => view.state.tip?.number ?? -1n);
     const best = numbers.reduce((a, b) => (a > b ? a : b), 0n);
     return this.running.filter((_, i) => numbers[i] === best);
@@ -94,14 +94,14 @@ export class ByronLocalnet {
   }
 
   /** @throws NODE_NUMBER */
-  member(number: number): Member {
+  member(number: number): LocalnetNode {
     const member = this.members[number - 1];
     if (member !== undefined) return member;
     throw new CodedError('NODE_NUMBER', `there is no node ${number}: use a number from 1 to ${this.members.length}`);
   }
 
   /** Builds a transaction, submits it to a node and returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
-  async pay(wish: Wish, { node, view }: Member): Promise<string> {
+  async pay(wish: TransferRequest, { node, view }: LocalnetNode): Promise<string> {
     const payment = this.payments.make(wish, view.state, this.slot);
     try {
       await this.#submit(payment, node);
@@ -113,7 +113,7 @@ export class ByronLocalnet {
   }
 
   /** Like `pay`, but waits while the account has another transfer pending. */
-  async payInTurn(wish: Wish, member: Member): Promise<string> {
+  async payInTurn(wish: TransferRequest, member: LocalnetNode): Promise<string> {
     for (let slots = 1; ; slots++) {
       try {
         return await this.pay(wish, member);
@@ -125,18 +125,18 @@ export class ByronLocalnet {
   }
 
   /** Resubmits overdue transfers. A node ignores those that it already has. */
-  async repeat({ node }: Member): Promise<void> {
+  async repeat({ node }: LocalnetNode): Promise<void> {
     // A rejected transfer is either in a block that has not been seen here yet, or will be resubmitted.
     for (const payment of this.payments.overdue(this.slot)) await this.#submit(payment, node).catch(() => undefined);
   }
 
-  async #submit(payment: Payment, { status }: LocalNode<ByronNodeStatus>): Promise<void> {
+  async #submit(payment: Transfer, { status }: LocalNode<ByronNodeStatus>): Promise<void> {
     await submitTransaction(status.socket, this.genesis.magic, payment.bytes);
     this.payments.submitted(payment, this.slot);
   }
 
   /** Runs until this process exits. */
-  async #follow({ node, view }: Member): Promise<void> {
+  async #follow({ node, view }: LocalnetNode): Promise<void> {
     const { magic, k } = this.genesis;
     try {
       for await (const event of followChain({ socket: node.status.socket, magic, k, from: ORIGIN }))

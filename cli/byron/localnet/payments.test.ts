@@ -4,12 +4,12 @@ import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
 import { genesisText, RICH } from '../../../actors/byron/chain/testing.ts';
 import { Ledger } from '../../../actors/byron/ledger/core/ledger.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import { Payments } from './payments.ts';
+import { Transfers } from './payments.ts';
 
 const genesis = readGenesis(genesisText());
 const { state } = new Ledger(genesis);
 const wish = { from: 1, to: 1, lovelace: 1_000_000n };
-const paymentsOfOne = () => new Payments([{ ...RICH, chainCode: RICH.key.subarray(32) }], genesis);
+const paymentsOfOne = () => new Transfers([{ ...RICH, chainCode: RICH.key.subarray(32) }], genesis);
 
 test('two payments at once are not made of the same money', () => {
   const payments = paymentsOfOne();

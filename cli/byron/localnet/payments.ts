@@ -3,7 +3,7 @@ import { latin1 } from '../../../actors/byron/chain/hashes.ts';
 import { addressOfKey, makeTransaction } from '../../../actors/byron/chain/make-transaction.ts';
 import { record } from '../../../actors/byron/chain/writer.ts';
 import type { LedgerState } from '../../../actors/byron/ledger/core/ledger.ts';
-import { outputOf } from '../../../actors/byron/ledger/core/outputs.ts';
+import { parseUtxoKey } from '../../../actors/byron/ledger/core/outputs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { sign } from '../../../wasm/ed25519.ts';
@@ -15,26 +15,26 @@ const FEE = 200_000n;
 const PATIENCE_slots = 8n;
 
 /** A transfer between two accounts, numbered from 1. */
-export interface Wish {
+export interface TransferRequest {
   readonly from: number;
   readonly to: number;
   readonly lovelace: bigint;
 }
 
 /** A transaction with its witnesses. */
-export interface Payment {
+export interface Transfer {
   readonly id: Uint8Array;
   readonly bytes: Uint8Array;
   /** The output that it spends. */
   readonly spent: string;
 }
 
-interface Pending extends Payment {
+interface Pending extends Transfer {
   submitted: bigint;
 }
 
 /** Builds transfers and tracks them until they are in a block. */
-export class Payments {
+export class Transfers {
   readonly #accounts: readonly Account[];
   readonly #genesis: Genesis;
   readonly #pending = new Map<string, Pending>();
@@ -63,7 +63,7 @@ export class Payments {
   }
 
   /** Builds a transfer and reserves its input until it is dropped. @throws CodedError USAGE, BYRON_NO_MONEY */
-  make({ from, to, lovelace }: Wish, { outputs }: LedgerState, slot: bigint): Payment {
+  make({ from, to, lovelace }: TransferRequest, { outputs }: LedgerState, slot: bigint): Transfer {
     const { magic, addressMagic } = this.#genesis;
     const payer = this.#account(from);
     const [own, other] = [payer, this.#account(to)].map(({ key }) => addressOfKey(key, addressMagic)) as [
@@ -82,7 +82,7 @@ export class Payments {
     const change = purse[1].lovelace - lovelace - FEE;
     const spender = { key: payer.key, sign: (message: Uint8Array) => sign(payer.seed, message) };
     const parts = {
-      inputs: [outputOf(purse[0])],
+      inputs: [parseUtxoKey(purse[0])],
       outputs: [{ address: other, lovelace }, ...(change > 0n ? [{ address: own, lovelace: change }] : [])],
       spenders: [spender],
     };
@@ -93,13 +93,13 @@ export class Payments {
   }
 
   /** A node accepted the transfer, and may have included it in a block before responding. */
-  submitted({ id }: Payment, slot: bigint): void {
+  submitted({ id }: Transfer, slot: bigint): void {
     const pending = this.#pending.get(latin1(id));
     if (pending !== undefined) pending.submitted = slot;
   }
 
   /** No node accepted the transfer. */
-  dropped({ id }: Payment): void {
+  dropped({ id }: Transfer): void {
     this.#pending.delete(latin1(id));
   }
 
@@ -116,7 +116,7 @@ export class Payments {
   }
 
   /** Transfers to resubmit. */
-  overdue(slot: bigint): Payment[] {
+  overdue(slot: bigint): Transfer[] {
     return [...this.#pending.values()].filter(({ submitted }) => submitted + PATIENCE_slots < slot);
   }
 
@@ -127,6 +127,6 @@ export class Payments {
   }
 }
 
-export function idOf({ id }: Payment): string {
+export function idOf({ id }: Transfer): string {
   return toHex(id);
 }

@@ -4,9 +4,9 @@ import { slotStart_ms } from '../../../actors/byron/chain/slots.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { localnetLayout } from '../../localnet/files.ts';
 import { LiveTable } from '../../localnet/table.ts';
-import { takeLock } from '../../lock.ts';
-import { interruptWish, type Wish } from '../../signals.ts';
-import { EXIT_FAILED, EXIT_OK, fromHere, printJson, thisProgram } from '../../terminal.ts';
+import { acquireLock } from '../../lock.ts';
+import { type InterruptSignal, watchInterrupt } from '../../signals.ts';
+import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName } from '../../terminal.ts';
 import { serveControl } from './control.ts';
 import { type NetworkPlan, prepareNetwork } from './make.ts';
 import { ByronLocalnet } from './network.ts';
@@ -34,8 +34,8 @@ export interface ByronLocalnetOptions extends NetworkPlan {
 export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<number> {
   const layout = localnetLayout(options.directory);
   mkdirSync(layout.directory, { recursive: true });
-  const release = takeLock(layout.lock, `the local network in ${layout.directory}`);
-  const wish = interruptWish();
+  const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
+  const wish = watchInterrupt();
   const table = new LiveTable(options.json ? process.stderr : process.stdout);
   try {
     const status = await prepareNetwork(layout, options);
@@ -62,13 +62,13 @@ async function run(
   options: ByronLocalnetOptions,
   network: ByronLocalnet,
   table: LiveTable,
-  wish: Wish,
+  wish: InterruptSignal,
 ): Promise<number> {
   const { directory, slots, payments, json } = options;
   table.print(`potoroo: starting ${network.members.length} nodes in ${directory}`);
   if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
-  const program = `${thisProgram()} byron localnet`;
-  const there = fromHere(directory) === 'byron-localnet' ? '' : ` --dir ${fromHere(directory)}`;
+  const program = `${programName()} byron localnet`;
+  const there = displayPath(directory) === 'byron-localnet' ? '' : ` --dir ${displayPath(directory)}`;
   table.print(
     `The network is running. Press Ctrl-C to stop it. In another terminal, try: ${program} pay 1 2 5000000${there}`,
   );

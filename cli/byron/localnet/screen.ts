@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keyName } from '../../../actors/byron/chain/hashes.ts';
+import { hashKey } from '../../../actors/byron/chain/hashes.ts';
 import { leaderAt } from '../../../actors/byron/ledger/core/delegation.ts';
 import { homeLayout } from '../../../config/home.ts';
-import { columnLines } from '../../columns.ts';
-import { sumOf } from '../../localnet/observe.ts';
+import { formatColumns } from '../../columns.ts';
+import { sumMetric } from '../../localnet/observe.ts';
 import type { LiveTable } from '../../localnet/table.ts';
 import { NodeClient } from '../../node-client.ts';
-import type { ByronLocalnet, Member } from './network.ts';
+import type { ByronLocalnet, LocalnetNode } from './network.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
 const WORDS = [1, 4];
@@ -43,7 +43,7 @@ export class ByronScreen {
       const rows = await Promise.all(
         this.#network.members.map((member, i) => this.#row(member, this.#clients[i] as NodeClient)),
       );
-      this.#table.draw([place, ...columnLines([COLUMNS, ...rows], WORDS), paid]);
+      this.#table.draw([place, ...formatColumns([COLUMNS, ...rows], WORDS), paid]);
     } else if (slot % LINE_slots === 0n) {
       const tips = this.#network.members.map(({ node, view }) =>
         node.status.state === 'running' ? view.tip : node.status.state,
@@ -56,12 +56,12 @@ export class ByronScreen {
     for (const client of this.#clients) client.close();
   }
 
-  async #row({ node, view }: Member, client: NodeClient): Promise<string[]> {
+  async #row({ node, view }: LocalnetNode, client: NodeClient): Promise<string[]> {
     const { number, restarts, status } = node;
     const { tip } = view.state;
     const metrics = status.state === 'running' ? await client.get('/metrics').catch(() => '') : '';
-    const count = (name: string): string => (metrics === '' ? '-' : String(sumOf(metrics, name)));
-    const memory = metrics && `${Math.round(sumOf(metrics, 'process_resident_memory_bytes') / 1e6)} MB`;
+    const count = (name: string): string => (metrics === '' ? '-' : String(sumMetric(metrics, name)));
+    const memory = metrics && `${Math.round(sumMetric(metrics, 'process_resident_memory_bytes') / 1e6)} MB`;
     return [
       ...[String(number), status.state, String(tip?.slot ?? '-'), String(tip?.number ?? '-'), view.tip || '-'],
       count('cardano_node_metrics_Forge_forged_int'),
@@ -74,5 +74,5 @@ export class ByronScreen {
 
 function delegateOf(home: string): string {
   const { delegatePk } = JSON.parse(readFileSync(join(homeLayout(home).keys, 'certificate.json'), 'utf8'));
-  return keyName(new Uint8Array(Buffer.from(delegatePk, 'base64')));
+  return hashKey(new Uint8Array(Buffer.from(delegatePk, 'base64')));
 }

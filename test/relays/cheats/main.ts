@@ -19,8 +19,8 @@ import { publicKeyOf } from '../../../wasm/ed25519.ts';
 import { order, potoroo } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
 import { LocalNetwork } from '../../support/local-network.ts';
-import { moneyFaults, readMoney, stateFaults } from './money.ts';
-import { RIVALS, Rivals } from './rivals.ts';
+import { findBalanceFaults, findStateFaults, readBalances } from './money.ts';
+import { CHEATERS, Cheaters } from './rivals.ts';
 
 /** Blocks of a session. */
 const SESSION = 10;
@@ -74,7 +74,7 @@ function beside<T>(work: Promise<T>): Promise<T> {
   return work;
 }
 
-async function play(rivals: Rivals): Promise<{ first: number; earned: bigint }> {
+async function play(rivals: Cheaters): Promise<{ first: number; earned: bigint }> {
   await rivals.stake();
   await network.until('the first relay', async () => (await network.relay()) === 200);
   // The stakes are in blocks by then, and count from the next session on.
@@ -100,12 +100,15 @@ async function play(rivals: Rivals): Promise<{ first: number; earned: bigint }> 
 }
 
 /** What the databases of all nodes say of it. */
-async function audit({ outputs, fines }: Rivals, { first, earned }: { first: number; earned: bigint }): Promise<void> {
+async function audit(
+  { outputs, fines }: Cheaters,
+  { first, earned }: { first: number; earned: bigint },
+): Promise<void> {
   await network.reaches(await network.height(1));
-  const books = await Promise.all(network.nodes.map(({ psql_url }) => readMoney(psql_url!, first)));
+  const books = await Promise.all(network.nodes.map(({ psql_url }) => readBalances(psql_url!, first)));
   const [{ heights }] = books as [(typeof books)[number]];
   for (const [index, money] of books.entries()) {
-    const wrong = [...moneyFaults(money), ...stateFaults(money, heights)];
+    const wrong = [...findBalanceFaults(money), ...findStateFaults(money, heights)];
     const [honest] = outputs.keys();
     for (const [key, output] of outputs) {
       const got = money.accounts.get(toHex(output)) ?? 0n;
@@ -122,9 +125,9 @@ async function audit({ outputs, fines }: Rivals, { first, earned }: { first: num
 try {
   await network.reaches(1);
   const genesis = parseGenesis(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
-  const accounts = loadAccounts(fromHex(readFileSync(layout.loadSeed, 'utf8').trim())).slice(0, RIVALS);
+  const accounts = loadAccounts(fromHex(readFileSync(layout.loadSeed, 'utf8').trim())).slice(0, CHEATERS);
   const keys = accounts.map((one) => ({ ...one, publicKey: publicKeyOf(one.seed), hex: toHex(one.address) }));
-  const rivals = new Rivals(network, relayRulesOf(genesis, null)!, keys);
+  const rivals = new Cheaters(network, relayRulesOf(genesis, null)!, keys);
   await audit(rivals, await play(rivals).finally(() => rivals.close()));
   faults.push(...rivals.faults);
   for (const [what, times] of rivals.refusals) say(`${times} times refused: ${what}`);

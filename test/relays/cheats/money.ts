@@ -13,14 +13,14 @@ interface Height {
   readonly servicer_excess: string;
 }
 
-export interface Money {
+export interface Balances {
   readonly heights: readonly Height[];
   /** uPOKT by address, for all accounts. */
   readonly accounts: ReadonlyMap<string, bigint>;
 }
 
 /** What a node says of the money at each height that it has from `first` on, by the functions that everybody may ask. */
-export async function readMoney(databaseUrl: string, first: number): Promise<Money> {
+export async function readBalances(databaseUrl: string, first: number): Promise<Balances> {
   const sql = openSql(databaseUrl);
   try {
     const heights = await sql<Height[]>`
@@ -42,7 +42,7 @@ export async function readMoney(databaseUrl: string, first: number): Promise<Mon
 }
 
 /** Heights at which money was made, or lost otherwise than from the stakes of servicers. */
-export function moneyFaults({ heights }: Money): string[] {
+export function findBalanceFaults({ heights }: Balances): string[] {
   return heights.flatMap((one, index) => {
     const before = heights[index - 1];
     const faults: string[] = [];
@@ -56,7 +56,7 @@ export function moneyFaults({ heights }: Money): string[] {
 }
 
 /** Heights at which this node has another block or another state than these. */
-export function stateFaults({ heights }: Money, others: readonly Height[]): string[] {
+export function findStateFaults({ heights }: Balances, others: readonly Height[]): string[] {
   const known = new Map(others.map((one) => [one.height, one]));
   const isOther = ({ height, hash, state_hash }: Height): boolean => {
     const other = known.get(height);

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { fineOf, sharesOf, unitsValue } from '../../../actors/pocket/chain/relays/payment.ts';
+import { missingProofFine, priceOfUnits, splitPayment } from '../../../actors/pocket/chain/relays/payment.ts';
 import type { RelayRules } from '../../../actors/pocket/chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../../actors/pocket/chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../../actors/pocket/chain/state/actor.ts';
@@ -22,10 +22,10 @@ const SERVICER_STAKE_uPOKT = 1_000_000_000_000n;
 const STAKING_BLOCKS = 20n;
 
 /** How many keys they need. */
-export const RIVALS = 3 + Object.keys(CHEATS).length;
+export const CHEATERS = 3 + Object.keys(CHEATS).length;
 
 /** One application, a servicer that has served it, and all that only say so. Each claims and proves by itself, as nodes do. */
-export class Rivals {
+export class Cheaters {
   /** What nodes should not have done. */
   readonly faults: string[] = [];
   /** How often nodes refused what they must, by what it was and the code. */
@@ -62,7 +62,7 @@ export class Rivals {
 
   /** uPOKT that all who cheat lose in one session. */
   get fines(): bigint {
-    return BigInt(this.#cheats.length) * fineOf(unitsValue(FALSE_UNITS, this.#rules), this.#rules);
+    return BigInt(this.#cheats.length) * missingProofFine(priceOfUnits(FALSE_UNITS, this.#rules), this.#rules);
   }
 
   async stake(): Promise<void> {
@@ -110,7 +110,7 @@ export class Rivals {
     }
     await this.#mustFail('a late claim', claimOf(truth, honest), honest, windows.proofClose);
     await this.#reaches(windows.lastSettlement);
-    return sharesOf(unitsValue(units + 1n, this.#rules)).servicer;
+    return splitPayment(priceOfUnits(units + 1n, this.#rules)).servicer;
   }
 
   #reaches(height: bigint): Promise<void> {

@@ -8,7 +8,7 @@ import {
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { isQuorumOf, type ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Certified, Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import type { Rules, VerifiedQc } from '../../../actors/pocket/consensus/core/rules.ts';
 import type { SimulatedNode } from '../node.ts';
 
 /** What one faulty validator knows all of them know: votes, certificates, and the use of all their keys. */
@@ -17,7 +17,7 @@ export class Coalition {
   /** A member makes up certificates. */
   forges = false;
   /** PrepareQCs of the present height, by the block and the round. */
-  readonly #hoard = new Map<string, Certified>();
+  readonly #hoard = new Map<string, VerifiedQc>();
   readonly #votes = new Map<string, PartialSignature[]>();
   #height = 0n;
 
@@ -36,7 +36,7 @@ export class Coalition {
     }
   }
 
-  #keep(one: Certified) {
+  #keep(one: VerifiedQc) {
     if (one.qc.height < this.#height) return;
     if (one.qc.height > this.#height) {
       this.#height = one.qc.height;
@@ -47,9 +47,9 @@ export class Coalition {
   }
 
   /** The prepareQC of the earliest round of a height: the worst to go on with. */
-  stalest(height: bigint): Certified | null {
+  stalest(height: bigint): VerifiedQc | null {
     if (height !== this.#height) return null;
-    return [...this.#hoard.values()].reduce<Certified | null>(
+    return [...this.#hoard.values()].reduce<VerifiedQc | null>(
       (worst, one) => (worst && worst.qc.round <= one.qc.round ? worst : one),
       null,
     );
@@ -62,7 +62,7 @@ export class Coalition {
   }
 
   /** Counts a vote, and those of all members for the same; the certificate once they are enough. */
-  collect(vote: ConsensusMessage, validators: ValidatorSet): Certified | null {
+  collect(vote: ConsensusMessage, validators: ValidatorSet): VerifiedQc | null {
     const { height, round, step, blockHash } = vote;
     if (vote.type !== MESSAGE_VOTE || !blockHash) return null;
     const place = `${height}/${round}/${step} ${toHex(blockHash)}`;

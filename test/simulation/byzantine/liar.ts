@@ -2,15 +2,15 @@ import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { Chance } from '../chance.ts';
-import type { BlockRange, Letter, Mask, SimulatedNode } from '../node.ts';
+import type { RandomSource } from '../chance.ts';
+import type { BlockRange, Mask, SimulatedMessage, SimulatedNode } from '../node.ts';
 import type { World } from '../world.ts';
 import type { Coalition } from './coalition.ts';
 
 /** One way of being faulty. What it leaves out is done as the core wants it. */
 export interface Behaviour {
   /** What is sent instead of a letter of the core, or of a behaviour before this one. */
-  says?(letter: Letter): readonly Letter[];
+  says?(letter: SimulatedMessage): readonly SimulatedMessage[];
   hears?(message: ConsensusMessage): void;
   /** What it passes on instead of the words of another one; null: nothing. */
   passes?(message: ConsensusMessage): ConsensusMessage | null;
@@ -30,13 +30,19 @@ const ACTS_EVERY_MS = 150;
 export class Liar implements Mask {
   readonly node: SimulatedNode;
   readonly world: World;
-  readonly chance: Chance;
+  readonly chance: RandomSource;
   readonly coalition: Coalition;
   /** What its behaviours did, for the report. */
   deeds = 0;
   readonly #behaviours: Behaviour[];
 
-  constructor(node: SimulatedNode, world: World, chance: Chance, coalition: Coalition, behaviours: BehaviourOf[]) {
+  constructor(
+    node: SimulatedNode,
+    world: World,
+    chance: RandomSource,
+    coalition: Coalition,
+    behaviours: BehaviourOf[],
+  ) {
     this.node = node;
     this.world = world;
     this.chance = chance;
@@ -55,7 +61,7 @@ export class Liar implements Mask {
       .filter((address) => !equalBytes(address, this.node.options.address));
   }
 
-  says(letters: readonly Letter[]): readonly Letter[] {
+  says(letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     let said = letters;
     for (const { message } of letters.slice(0, 1)) this.coalition.learn(this.rules, message);
     for (const { says } of this.#behaviours) if (says) said = said.flatMap((letter) => says(letter));

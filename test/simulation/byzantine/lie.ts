@@ -1,7 +1,7 @@
 import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { plantedBlocks } from '../../../actors/pocket/consensus/testing/planted.ts';
+import { forgeBlocks } from '../../../actors/pocket/consensus/testing/planted.ts';
 import type { BlockRange } from '../node.ts';
 import type { Coalition } from './coalition.ts';
 import type { Behaviour, Liar } from './liar.ts';
@@ -55,7 +55,7 @@ function planted({ node }: Liar, { height, count }: BlockRange): SyncedBlock[] {
   const { committed } = node.disk;
   const last = committed.at(-1);
   if (!last || height <= committed.length + 1) return [];
-  return plantedBlocks({ block: last.bytes, commitQc: last.commitQc }, height, count);
+  return forgeBlocks({ block: last.bytes, commitQc: last.commitQc }, height, count);
 }
 
 /**

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ByronLocalnet } from '../../../cli/byron/localnet/network.ts';
 import { seededRandom } from '../../../runtime/random.ts';
-import { filesByKind, tear } from './files.ts';
-import { runNetwork, type Say } from './network.ts';
-import type { Chance } from './sync.ts';
+import { filesByKind, truncateFile } from './files.ts';
+import { type Reporter, runNetwork } from './network.ts';
+import type { RandomSource } from './sync.ts';
 
 const NODES = 5;
 const SLOT_ms = 500;
@@ -17,7 +17,11 @@ const DATA = ['db', 'forge'];
  * One node after the other of a network is killed with SIGKILL and started again, and each time another kind of its files has lost its last ten
  * bytes. The others must go on, and in the end all have the same chain with every payment.
  */
-export async function blows(folder: string, { blows: count, seed }: Chance, say: Say): Promise<string[]> {
+export async function runCrashTest(
+  folder: string,
+  { blows: count, seed }: RandomSource,
+  say: Reporter,
+): Promise<string[]> {
   const random = seededRandom(BigInt(seed));
   let blow = 0;
   const strike = async (network: ByronLocalnet): Promise<void> => {
@@ -29,7 +33,7 @@ export async function blows(folder: string, { blows: count, seed }: Chance, say:
       filesByKind(join(home, name)).map((file) => join(name, file)),
     );
     const torn = files[blow % files.length];
-    if (torn !== undefined) tear(join(home, torn));
+    if (torn !== undefined) truncateFile(join(home, torn));
     say(`blow ${blow}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
     await node.start();
   };

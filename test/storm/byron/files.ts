@@ -14,6 +14,6 @@ export function filesByKind(folder: string): string[] {
 }
 
 /** Cuts off the end of a file, as a disk does that lost a write. */
-export function tear(path: string): void {
+export function truncateFile(path: string): void {
   truncateSync(path, Math.max(0, statSync(path).size - TORN_BYTES));
 }

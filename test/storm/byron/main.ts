@@ -10,10 +10,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { blows } from './blows.ts';
-import type { Say } from './network.ts';
-import { sync } from './sync.ts';
-import { turns } from './turns.ts';
+import { runCrashTest } from './blows.ts';
+import type { Reporter } from './network.ts';
+import { runSyncTest } from './sync.ts';
+import { runLeaderScheduleTest } from './turns.ts';
 
 /** Short enough to be typed again. */
 const SEEDS = 1_000_000;
@@ -28,15 +28,15 @@ const { values: flags, positionals } = parseArgs({
     line: { type: 'boolean', default: false },
   },
 });
-const say: Say = (text) => void process.stderr.write(`${text}\n`);
+const say: Reporter = (text) => void process.stderr.write(`${text}\n`);
 const [nodes, slots] = [Number(flags.nodes), Number(flags.slots)];
 const chance = { blows: Number(flags.blows), seed: Number(flags.seed) };
 
 /** Each returns what did not hold. */
 const TRIALS: Readonly<Record<string, (folder: string) => Promise<string[]>>> = {
-  turns: (folder) => turns(folder, { nodes, slots, isLine: flags.line }, say),
-  blows: (folder) => blows(folder, chance, say),
-  sync: (folder) => sync(folder, chance, say),
+  turns: (folder) => runLeaderScheduleTest(folder, { nodes, slots, isLine: flags.line }, say),
+  blows: (folder) => runCrashTest(folder, chance, say),
+  sync: (folder) => runSyncTest(folder, chance, say),
 };
 
 const [name = ''] = positionals;

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { keyName } from '../../../actors/byron/chain/hashes.ts';
+import { hashKey } from '../../../actors/byron/chain/hashes.ts';
 import { slotStart_ms } from '../../../actors/byron/chain/slots.ts';
-import { readMakerKeys } from '../../../actors/byron/forge/io/keys.ts';
+import { readLeaderCredentials } from '../../../actors/byron/forge/io/keys.ts';
 import { type NetworkPlan, prepareNetwork } from '../../../cli/byron/localnet/make.ts';
-import { ByronLocalnet, type Member } from '../../../cli/byron/localnet/network.ts';
+import { ByronLocalnet, type LocalnetNode } from '../../../cli/byron/localnet/network.ts';
 import { localnetLayout } from '../../../cli/localnet/files.ts';
 import { loadByronConfig } from '../../../config/byron.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { BIN, until } from '../../support/command.ts';
-import { type MadeBlock, storedChain } from './stored-chain.ts';
+import { type BlockSummary, readStoredChain } from './stored-chain.ts';
 
 /** Time for the last payments to be in blocks on all nodes, one of which may still wait to be dialled again. */
 const SETTLE_ms = 240_000;
@@ -17,12 +17,12 @@ const SETTLE_ms = 240_000;
 const MIDDLE = 0.5;
 const AMOUNT = 1_000_000n;
 
-export type Say = (text: string) => void;
+export type Reporter = (text: string) => void;
 
 /** What is left of a network that has stopped. */
-export interface Remains {
+export interface StoppedNetwork {
   /** That all nodes have, up to the slot in which it was seen that they agree. */
-  readonly chain: readonly MadeBlock[];
+  readonly chain: readonly BlockSummary[];
   /** What did not hold. */
   readonly broken: string[];
   /** By the names of the genesis keys: the numbers of the nodes. */
@@ -36,9 +36,9 @@ export interface Remains {
 export async function runNetwork(
   folder: string,
   plan: NetworkPlan & { readonly slots: number },
-  say: Say,
+  say: Reporter,
   act: (network: ByronLocalnet, slot: number) => Promise<void> | undefined,
-): Promise<Remains> {
+): Promise<StoppedNetwork> {
   const layout = localnetLayout(folder);
   const network = new ByronLocalnet(layout, await prepareNetwork(layout, plan), BIN, say);
   const lastResort = (): void => network.killNow();
@@ -69,7 +69,7 @@ async function untilMiddle({ genesis }: ByronLocalnet, slot: number): Promise<vo
   await sleep(Math.max(0, middle_ms - Date.now()));
 }
 
-async function pay(network: ByronLocalnet, slot: number, say: Say): Promise<void> {
+async function pay(network: ByronLocalnet, slot: number, say: Reporter): Promise<void> {
   const { payments, current } = network;
   const [member] = current;
   if (member === undefined) return;
@@ -80,14 +80,14 @@ async function pay(network: ByronLocalnet, slot: number, say: Say): Promise<void
 }
 
 /** Reads what the nodes have on their disks. */
-async function examine({ members, genesis }: ByronLocalnet): Promise<Remains> {
+async function examine({ members, genesis }: ByronLocalnet): Promise<StoppedNetwork> {
   const makers = new Map(members.map((member) => [genesisKeyOf(member, genesis.magic), member.node.number]));
-  const chains: MadeBlock[][] = [];
-  for (const { node } of members) chains.push(await storedChain(node.status.home, genesis));
+  const chains: BlockSummary[][] = [];
+  for (const { node } of members) chains.push(await readStoredChain(node.status.home, genesis));
   // They do not stop in the same moment.
   const end = Math.min(...chains.map((chain) => chain.at(-1)?.slot ?? 0));
   const [chain = [], ...others] = chains.map((one) => one.filter(({ slot }) => slot <= end));
-  const hashes = (one: readonly MadeBlock[]): string => one.map(({ hash }) => hash).join();
+  const hashes = (one: readonly BlockSummary[]): string => one.map(({ hash }) => hash).join();
   const different = others.findIndex((one) => hashes(one) !== hashes(chain));
   const turns = [...makers.keys()].sort();
   const usurped = chain.filter(({ slot, genesisKey }) => genesisKey !== turns[slot % turns.length]);
@@ -102,9 +102,9 @@ async function examine({ members, genesis }: ByronLocalnet): Promise<Remains> {
   };
 }
 
-function genesisKeyOf({ node }: Member, magic: number): string {
+function genesisKeyOf({ node }: LocalnetNode, magic: number): string {
   const { forge } = loadByronConfig(homeLayout(node.status.home));
-  return keyName(readMakerKeys(forge!.key_file, forge!.certificate_file, magic).genesisKey);
+  return hashKey(readLeaderCredentials(forge!.key_file, forge!.certificate_file, magic).genesisKey);
 }
 
 /** By the log of a node, the slots for which it made more than one block. */

@@ -2,15 +2,15 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import { decodeBlock } from '../../../actors/byron/chain/block.ts';
 import type { Genesis } from '../../../actors/byron/chain/genesis.ts';
-import { digest, keyName } from '../../../actors/byron/chain/hashes.ts';
-import { Chain } from '../../../actors/byron/storage/chain.ts';
+import { digest, hashKey } from '../../../actors/byron/chain/hashes.ts';
+import { ChainDb } from '../../../actors/byron/storage/chain.ts';
 import type { Point } from '../../../actors/byron/storage/protocol.ts';
 import { ChainReader } from '../../../actors/byron/storage/reader.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
 /** A main block, as far as it is asked who made it. */
-export interface MadeBlock {
+export interface BlockSummary {
   readonly slot: number;
   readonly hash: string;
   /** Name of the genesis key that it was made for. */
@@ -20,19 +20,19 @@ export interface MadeBlock {
 }
 
 /** The chain in the home of a node that does not run. @throws what is wrong with its database */
-export async function storedChain(home: string, genesis: Genesis): Promise<MadeBlock[]> {
+export async function readStoredChain(home: string, genesis: Genesis): Promise<BlockSummary[]> {
   const log = pino({ level: 'silent' });
   const folder = join(home, 'db');
-  const chain = await Chain.open({ folder, genesis, signatureShare: 1, clock: systemClock, log });
+  const chain = await ChainDb.open({ folder, genesis, signatureShare: 1, clock: systemClock, log });
   const reader = new ChainReader(chain.blocks);
-  const made: MadeBlock[] = [];
+  const made: BlockSummary[] = [];
   for (let after: Point | undefined = { slot: 0n, hash: new Uint8Array() }; after !== undefined; ) {
     const { blocks } = reader.blocksAfter(after, Number.POSITIVE_INFINITY);
     for (const { point, bytes } of blocks) {
       const block = decodeBlock(bytes);
       if (block.kind === 'boundary') continue;
       const transactions = block.transactions.map((one) => toHex(digest(one.bytes)));
-      const genesisKey = keyName(block.genesisKey);
+      const genesisKey = hashKey(block.genesisKey);
       made.push({ slot: Number(point.slot), hash: toHex(point.hash), genesisKey, transactions });
     }
     after = blocks.at(-1)?.point;

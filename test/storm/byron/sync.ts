@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { genesisText } from '../../../actors/byron/chain/testing.ts';
 import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../../actors/byron/testing.ts';
-import { type KeptNode, LocalNode } from '../../../cli/localnet/local-node.ts';
-import { sumOf } from '../../../cli/localnet/observe.ts';
+import { LocalNode, type ManagedNode } from '../../../cli/localnet/local-node.ts';
+import { sumMetric } from '../../../cli/localnet/observe.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { BIN, until } from '../../support/command.ts';
-import { filesByKind, tear } from './files.ts';
-import type { Say } from './network.ts';
+import { filesByKind, truncateFile } from './files.ts';
+import type { Reporter } from './network.ts';
 
 /** Takes some seconds to fetch, and has states of the ledger beside the blocks. */
 const CHAIN_blocks = 60_000;
@@ -18,7 +18,7 @@ const CHAIN_blocks = 60_000;
 const LONGEST_LIFE_ms = 1_000;
 
 /** What falls when: the same seed gives the same. */
-export interface Chance {
+export interface RandomSource {
   readonly blows: number;
   readonly seed: number;
 }
@@ -27,7 +27,7 @@ export interface Chance {
  * A node fetches a long chain and is killed with SIGKILL again and again. Then each kind of file in its database loses its last ten bytes.
  * It must start each time with all that it had, say what it repaired, and fetch nothing again but what was torn.
  */
-export async function sync(folder: string, { blows, seed }: Chance, say: Say): Promise<string[]> {
+export async function runSyncTest(folder: string, { blows, seed }: RandomSource, say: Reporter): Promise<string[]> {
   const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_blocks)]) });
   const follower = new Follower(join(folder, 'node'), server.port, say);
   const random = seededRandom(BigInt(seed));
@@ -54,7 +54,7 @@ export async function sync(folder: string, { blows, seed }: Chance, say: Say): P
   had = CHAIN_blocks;
   for (const name of filesByKind(follower.database)) {
     await follower.kill();
-    tear(join(follower.database, name));
+    truncateFile(join(follower.database, name));
     const { repaired } = await begin(`torn ${name}`);
     const fetched = await until('the whole chain', complete);
     if (fetched > 1) broken.push(`${name} was torn, and ${fetched} blocks were fetched`);
@@ -80,7 +80,7 @@ class Follower {
   readonly #log: string;
   readonly #node: LocalNode;
 
-  constructor(home: string, port: number, say: Say) {
+  constructor(home: string, port: number, say: Reporter) {
     this.#home = home;
     this.database = join(home, 'db');
     this.#log = join(home, 'node.log');
@@ -92,7 +92,7 @@ class Follower {
       'genesis.json': genesisText(),
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);
-    const status: KeptNode = { number: 1, home, log: this.#log, state: 'stopped', pid: null };
+    const status: ManagedNode = { number: 1, home, log: this.#log, state: 'stopped', pid: null };
     this.#node = new LocalNode({ script: BIN, command: ['byron'], status, changed: () => undefined, note: say });
   }
 
@@ -117,8 +117,8 @@ class Follower {
     const url = readFileSync(homeLayout(this.#home).metricsAddress, 'utf8').trim();
     const text = await (await fetch(`${url}/metrics`)).text();
     return {
-      blocks: sumOf(text, 'cardano_node_ChainDB_metrics_blockNum_int'),
-      fetched: sumOf(text, 'potoroo_byron_network_blocks_total'),
+      blocks: sumMetric(text, 'cardano_node_ChainDB_metrics_blockNum_int'),
+      fetched: sumMetric(text, 'potoroo_byron_network_blocks_total'),
     };
   }
 }

@@ -1,4 +1,4 @@
-import { runNetwork, type Say } from './network.ts';
+import { type Reporter, runNetwork } from './network.ts';
 
 /** Of k = 10. */
 const EPOCH_slots = 100;
@@ -9,7 +9,7 @@ const MISSED_SHARE = 0.02;
 /** Of the node that was killed, until it has caught up. */
 const MISSED_BACK = 5;
 
-export interface TurnsOptions {
+export interface LeaderScheduleOptions {
   readonly nodes: number;
   readonly slots: number;
   readonly isLine: boolean;
@@ -19,7 +19,11 @@ export interface TurnsOptions {
  * Nodes take turns in slots of one second. The last one is killed for an epoch: its slots must stay empty, and nobody else's. All payments go
  * to the first node, and must come to the blocks of all others, too: on a line they have gone through all between.
  */
-export async function turns(folder: string, { nodes, slots, isLine }: TurnsOptions, say: Say): Promise<string[]> {
+export async function runLeaderScheduleTest(
+  folder: string,
+  { nodes, slots, isLine }: LeaderScheduleOptions,
+  say: Reporter,
+): Promise<string[]> {
   const down: number[] = [];
   const plan = { nodes, k: EPOCH_slots / 10, slot_ms: 1_000, slots, isLine };
   const { chain, broken, makers } = await runNetwork(folder, plan, say, (network, slot) => {

@@ -24,7 +24,7 @@ const CERTIFICATE = z.object({
 });
 
 /** The credentials for forging. */
-export interface MakerKeys {
+export interface LeaderCredentials {
   readonly seed: Uint8Array;
   /** The public key, with its chain code. */
   readonly delegate: Uint8Array;
@@ -34,12 +34,12 @@ export interface MakerKeys {
 }
 
 /** The text of a key file. */
-export function keyFile(seed: Uint8Array, chainCode: Uint8Array): string {
+export function formatKeyFile(seed: Uint8Array, chainCode: Uint8Array): string {
   return `${JSON.stringify({ seed: toHex(seed), chainCode: toHex(chainCode) })}\n`;
 }
 
 /** @throws CodedError FORGE_KEY */
-export function readMakerKeys(keyFile: string, certificateFile: string, magic: number): MakerKeys {
+export function readLeaderCredentials(keyFile: string, certificateFile: string, magic: number): LeaderCredentials {
   const { seed, chainCode } = parse(keyFile, KEY);
   const delegate = join(publicKeyOf(seed), chainCode);
   const { omega, issuerPk, delegatePk, cert } = parse(certificateFile, CERTIFICATE);

@@ -5,13 +5,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { temporaryFolder } from '../../storage/testing/chains.ts';
+import { temporaryDirectory } from '../../storage/testing/chains.ts';
 import { SlotRecord } from './slot-record.ts';
 
 const SIGNER = fileURLToPath(new URL('../testing/advancing-process.js', import.meta.url));
 
 test('a process that is killed has recorded every slot that it went on from', async (t) => {
-  const path = join(temporaryFolder(t), 'forge/record');
+  const path = join(temporaryDirectory(t), 'forge/record');
   let last = 0n;
   for (let life = 0; life < 3; life++) {
     const child = fork(SIGNER, [path, last.toString()]);
@@ -35,7 +35,7 @@ test('a process that is killed has recorded every slot that it went on from', as
 });
 
 test('a torn write leaves the slot before it', (t) => {
-  const path = join(temporaryFolder(t), 'record');
+  const path = join(temporaryDirectory(t), 'record');
   const record = SlotRecord.open(path);
   assert.equal(record.last, undefined);
   for (const slot of [4n, 9n]) record.advance(slot);

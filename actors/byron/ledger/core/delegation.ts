@@ -1,6 +1,6 @@
 import type { Certificate } from '../../chain/governance.ts';
-import { keyName } from '../../chain/hashes.ts';
-import { refusal } from './refusal.ts';
+import { hashKey } from '../../chain/hashes.ts';
+import { ledgerError } from './refusal.ts';
 
 /** The delegation state, by key hash. Immutable: a block produces a new one. */
 export interface Delegation {
@@ -21,15 +21,15 @@ interface Mandate {
 export type DelegationRule = 'issuer' | 'epoch' | 'once_an_epoch' | 'once_a_slot' | 'signature';
 
 /** Each genesis key starts as its own delegate. The genesis certificates then activate immediately. */
-export function firstDelegation(certificates: ReadonlyMap<string, Certificate>): Delegation {
+export function initialDelegation(certificates: ReadonlyMap<string, Certificate>): Delegation {
   const issuers = [...certificates.keys()];
   const scheduled = [...certificates].map(([issuer, { delegate }]) => ({
     issuer,
-    delegate: keyName(delegate),
+    delegate: hashKey(delegate),
     since: 0n,
   }));
   const active = issuers.map((issuer) => ({ issuer, delegate: issuer, since: 0n }));
-  return activate({ active, scheduled, issued: [] }, 0n, 0n);
+  return activateDelegations({ active, scheduled, issued: [] }, 0n, 0n);
 }
 
 /** The genesis key that a delegate signs for. */
@@ -44,7 +44,7 @@ export function leaderAt({ active }: Delegation, slot: bigint): Mandate {
 }
 
 /** Activates the delegations that are due at a slot and prunes obsolete entries. */
-export function activate(delegation: Delegation, slot: bigint, epoch: bigint): Delegation {
+export function activateDelegations(delegation: Delegation, slot: bigint, epoch: bigint): Delegation {
   if (delegation.scheduled.length === 0 && delegation.issued.length === 0) return delegation;
   const due = delegation.scheduled.some(({ since }) => since <= slot);
   const past = delegation.issued.some((one) => one.epoch < epoch);
@@ -65,16 +65,16 @@ export function activate(delegation: Delegation, slot: bigint, epoch: bigint): D
 }
 
 /** @param since the slot in which this block's certificates become active */
-export function schedule(
+export function scheduleDelegation(
   delegation: Delegation,
   certificate: Certificate,
   epoch: bigint,
   since: bigint,
   isSigned: boolean,
 ): Delegation {
-  const issuer = keyName(certificate.issuer);
+  const issuer = hashKey(certificate.issuer);
   const refuse = (rule: DelegationRule, reason: string) =>
-    refusal('BYRON_DELEGATION', `The delegation certificate of ${issuer} ${reason}.`, {
+    ledgerError('BYRON_DELEGATION', `The delegation certificate of ${issuer} ${reason}.`, {
       rule,
       issuer,
       epoch: certificate.epoch,
@@ -90,7 +90,7 @@ export function schedule(
   if (!isSigned) throw refuse('signature', 'has an invalid signature');
   return {
     ...delegation,
-    scheduled: [...delegation.scheduled, { issuer, delegate: keyName(certificate.delegate), since }],
+    scheduled: [...delegation.scheduled, { issuer, delegate: hashKey(certificate.delegate), since }],
     issued: [...delegation.issued, { epoch: certificate.epoch, issuer }],
   };
 }

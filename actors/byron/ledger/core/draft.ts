@@ -1,12 +1,12 @@
 import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
-import { keyName } from '../../chain/hashes.ts';
+import { hashKey } from '../../chain/hashes.ts';
 import type { Parameters } from '../../chain/parameters.ts';
 import type { Transaction } from '../../chain/transaction.ts';
-import { type Delegation, issuerOf, schedule } from './delegation.ts';
-import type { OutputChanges } from './outputs.ts';
-import { refusal } from './refusal.ts';
-import { applyAgain, applyTransaction } from './transactions.ts';
-import { endorse, type ProposalRule, propose, type Updates, vote } from './updates.ts';
+import { type Delegation, issuerOf, scheduleDelegation } from './delegation.ts';
+import type { UtxoDiff } from './outputs.ts';
+import { ledgerError } from './refusal.ts';
+import { applyTransaction, reapplyTransaction } from './transactions.ts';
+import { type ProposalRule, registerEndorsement, registerProposal, registerVote, type UpdateState } from './updates.ts';
 
 /** The ledger state ticked to a slot. */
 interface Beginning {
@@ -16,17 +16,17 @@ interface Beginning {
   readonly magic: number;
   readonly addressMagic: number | undefined;
   readonly delegation: Delegation;
-  readonly updates: Updates;
-  readonly outputs: OutputChanges;
+  readonly updates: UpdateState;
+  readonly outputs: UtxoDiff;
 }
 
 /** The changes of a block that is being applied or assembled. The ledger itself is not modified. Each addition is atomic. */
-export class Draft {
+export class PendingState {
   readonly slot: bigint;
-  readonly outputs: OutputChanges;
+  readonly outputs: UtxoDiff;
   readonly #start: Beginning;
   #delegation: Delegation;
-  #updates: Updates;
+  #updates: UpdateState;
 
   constructor(start: Beginning) {
     this.slot = start.slot;
@@ -40,7 +40,7 @@ export class Draft {
     return this.#delegation;
   }
 
-  get updates(): Updates {
+  get updates(): UpdateState {
     return this.#updates;
   }
 
@@ -52,7 +52,7 @@ export class Draft {
   /** @throws CodedError BYRON_DELEGATION */
   addCertificate(certificate: Certificate, isSigned: boolean): void {
     const { epoch, slot, k } = this.#start;
-    this.#delegation = schedule(this.#delegation, certificate, epoch, slot + 2n * k, isSigned);
+    this.#delegation = scheduleDelegation(this.#delegation, certificate, epoch, slot + 2n * k, isSigned);
   }
 
   /** @param unsigned the witnesses with invalid signatures @throws CodedError BYRON_TX_…, BYRON_SIZE */
@@ -63,27 +63,29 @@ export class Draft {
 
   /** Reapplies a transaction that was valid under the same parameters. Returns false if an input is spent. */
   addAgain(transaction: Transaction, id: Uint8Array): boolean {
-    return applyAgain(this.outputs, transaction, id);
+    return reapplyTransaction(this.outputs, transaction, id);
   }
 
   /** @throws CodedError BYRON_PROPOSAL */
   addProposal(proposal: Proposal, id: Uint8Array, isSigned: boolean): void {
-    if (issuerOf(this.#delegation, keyName(proposal.proposer)) === undefined) {
+    if (issuerOf(this.#delegation, hashKey(proposal.proposer)) === undefined) {
       const rule: ProposalRule = 'proposer';
-      throw refusal('BYRON_PROPOSAL', 'The update proposal was not issued by the delegate of a genesis key.', { rule });
+      throw ledgerError('BYRON_PROPOSAL', 'The update proposal was not issued by the delegate of a genesis key.', {
+        rule,
+      });
     }
-    this.#updates = propose(this.#updates, proposal, id, this.#start, isSigned);
+    this.#updates = registerProposal(this.#updates, proposal, id, this.#start, isSigned);
   }
 
   /** @throws CodedError BYRON_VOTE */
   addVote(one: Vote, isSigned: boolean): void {
-    const voter = issuerOf(this.#delegation, keyName(one.voter));
-    this.#updates = vote(this.#updates, one, voter, isSigned, this.slot, this.#delegation.active.length);
+    const voter = issuerOf(this.#delegation, hashKey(one.voter));
+    this.#updates = registerVote(this.#updates, one, voter, isSigned, this.slot, this.#delegation.active.length);
   }
 
   /** Records the issuer's endorsement of the block's protocol version. */
   endorse(version: Version, maker: string): void {
     const keys = this.#delegation.active.length;
-    this.#updates = endorse(this.#updates, version, maker, this.slot, this.#start.k, keys);
+    this.#updates = registerEndorsement(this.#updates, version, maker, this.slot, this.#start.k, keys);
   }
 }

@@ -11,10 +11,10 @@ import {
   certificate,
   type Draft,
   delegateOf,
+  type ForgedBlock,
   genesisText,
   K,
   MAGIC,
-  type Made,
   mainBlock,
   type Payment,
   pay,
@@ -40,11 +40,11 @@ class Chain {
     this.add(boundaryBlock(genesis.hash, 0n, 0n));
   }
 
-  add({ bytes }: Made): void {
+  add({ bytes }: ForgedBlock): void {
     replay(this.ledger, [bytes]);
   }
 
-  next(draft: Partial<Draft> = {}): Made {
+  next(draft: Partial<Draft> = {}): ForgedBlock {
     const { hash, slot, number, isBoundary } = this.ledger.state.tip!;
     return mainBlock({ previous: hash, slot: isBoundary ? slot : slot + 1n, number: number + 1n, ...draft });
   }
@@ -62,7 +62,7 @@ class Chain {
   }
 
   /** The block is refused with this code, and nothing changed. */
-  refuses(code: string, made: Made | Uint8Array): void {
+  refuses(code: string, made: ForgedBlock | Uint8Array): void {
     const before = saveState(this.ledger);
     const bytes = made instanceof Uint8Array ? made : made.bytes;
     assert.throws(() => replay(this.ledger, [bytes]), { code });

@@ -1,14 +1,14 @@
 import type { MainBlock } from '../../chain/block.ts';
 import type { CheckedBlock } from '../../chain/checked-block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
-import { keyName } from '../../chain/hashes.ts';
-import { activate, type Delegation, firstDelegation, issuerOf } from './delegation.ts';
-import { Draft } from './draft.ts';
-import { type Entry, type FormerOutputs, genesisOutputs, OutputChanges, restore } from './outputs.ts';
-import { refusal } from './refusal.ts';
-import { SIGNATURE_SHARE, Signers } from './signers.ts';
-import { succeed, type Tip } from './succession.ts';
-import { adopt, firstUpdates, type Updates } from './updates.ts';
+import { hashKey } from '../../chain/hashes.ts';
+import { activateDelegations, type Delegation, initialDelegation, issuerOf } from './delegation.ts';
+import { PendingState } from './draft.ts';
+import { genesisUtxo, restoreUtxo, UtxoDiff, type UtxoEntry, type UtxoUndo } from './outputs.ts';
+import { ledgerError } from './refusal.ts';
+import { SIGNATURE_THRESHOLD, SignatureWindow } from './signers.ts';
+import { type Tip, validateEnvelope } from './succession.ts';
+import { adoptUpdate, initialUpdateState, type UpdateState } from './updates.ts';
 
 const BOUNDARY_SIZE_MAX = 2_000_000n;
 
@@ -16,17 +16,17 @@ const BOUNDARY_SIZE_MAX = 2_000_000n;
 export interface LedgerState {
   /** `undefined` before the first block. */
   readonly tip: Tip | undefined;
-  readonly outputs: Map<string, Entry>;
+  readonly outputs: Map<string, UtxoEntry>;
   readonly delegation: Delegation;
-  readonly updates: Updates;
-  readonly signers: Signers;
+  readonly updates: UpdateState;
+  readonly signers: SignatureWindow;
 }
 
 /** The data needed to roll back one block. */
 export interface Undo {
   /** Its UTxO set and signature window are mutated in place, so they are those of the current state. */
   readonly before: LedgerState;
-  readonly outputs: FormerOutputs;
+  readonly outputs: UtxoUndo;
   /** The genesis key that the block was issued for. A boundary block has none. */
   readonly signer: string | undefined;
   /** The signer that this block pushed out of the window of the last k blocks. */
@@ -41,7 +41,7 @@ export class Ledger {
   #state: LedgerState;
 
   /** @param share the fraction of the last k blocks that one genesis key may sign */
-  constructor(genesis: Genesis, state: LedgerState = firstState(genesis), share = SIGNATURE_SHARE) {
+  constructor(genesis: Genesis, state: LedgerState = firstState(genesis), share = SIGNATURE_THRESHOLD) {
     this.genesis = genesis;
     this.#k = BigInt(genesis.k);
     this.#share = share;
@@ -63,9 +63,9 @@ export class Ledger {
   apply(checked: CheckedBlock): Undo {
     const { block, hash } = checked;
     const isBoundary = block.kind === 'boundary';
-    const slot = succeed(block, isBoundary, this.#state.tip, this.genesis);
+    const slot = validateEnvelope(block, isBoundary, this.#state.tip, this.genesis);
     if (isBoundary) checkSize('boundary block', block.size, BOUNDARY_SIZE_MAX);
-    checkAlone(checked);
+    checkBlockIntegrity(checked);
     const before = this.#state;
     const draft = this.#draft(block.epoch, slot);
     const signer = isBoundary ? undefined : this.#applyMain(block, checked, draft);
@@ -78,13 +78,13 @@ export class Ledger {
 
   /** Rolls back the last block, given the result of its `apply`. */
   undo({ before, outputs, signer, left }: Undo): void {
-    restore(before.outputs, outputs);
+    restoreUtxo(before.outputs, outputs);
     if (signer !== undefined) before.signers.remove(left);
     this.#state = before;
   }
 
   /** The state that a block in a later slot would start from. */
-  draft(slot: bigint): Draft {
+  draft(slot: bigint): PendingState {
     return this.#draft(slot / (10n * this.#k), slot);
   }
 
@@ -94,24 +94,24 @@ export class Ledger {
   }
 
   /** Ticks the ledger: adopts the updates and activates the delegations that are due. */
-  #draft(epoch: bigint, slot: bigint): Draft {
+  #draft(epoch: bigint, slot: bigint): PendingState {
     const slots = 10n * this.#k;
     const state = this.#state;
     const isNew = state.tip !== undefined && epoch > state.tip.slot / slots;
-    return new Draft({
+    return new PendingState({
       slot,
       epoch,
       k: this.#k,
       magic: this.genesis.magic,
       addressMagic: this.genesis.addressMagic,
-      delegation: activate(state.delegation, slot, epoch),
-      updates: isNew ? adopt(state.updates, epoch * slots, this.#k) : state.updates,
-      outputs: new OutputChanges(state.outputs),
+      delegation: activateDelegations(state.delegation, slot, epoch),
+      updates: isNew ? adoptUpdate(state.updates, epoch * slots, this.#k) : state.updates,
+      outputs: new UtxoDiff(state.outputs),
     });
   }
 
   /** Returns the genesis key that the block was issued for. */
-  #applyMain(block: MainBlock, { ids, proposalId, unsigned }: CheckedBlock, draft: Draft): string {
+  #applyMain(block: MainBlock, { ids, proposalId, unsigned }: CheckedBlock, draft: PendingState): string {
     const signer = this.#signerOf(block, draft);
     checkSize('header', block.header.length, draft.parameters.maxHeaderSize);
     checkSize('block', block.size, draft.parameters.maxBlockSize);
@@ -125,11 +125,11 @@ export class Ledger {
   }
 
   /** The genesis key whose delegate signed the block. */
-  #signerOf(block: MainBlock, { delegation }: Draft): string {
-    const delegate = keyName(block.delegate);
+  #signerOf(block: MainBlock, { delegation }: PendingState): string {
+    const delegate = hashKey(block.delegate);
     const signer = issuerOf(delegation, delegate);
     if (signer === undefined)
-      throw refusal(
+      throw ledgerError(
         'BYRON_DELEGATE',
         `The block was signed by ${delegate}, which is not the delegate of a genesis key.`,
         {
@@ -140,30 +140,30 @@ export class Ledger {
     const { k } = this.genesis;
     const count = this.#state.signers.countWith(signer);
     const message = `${signer} signed ${count} of the last ${k} blocks; the limit is ${Math.floor(k * this.#share)}.`;
-    throw refusal('BYRON_WINDOW', message, { signer, count });
+    throw ledgerError('BYRON_WINDOW', message, { signer, count });
   }
 }
 
 /** The checks that need no ledger state. @throws CodedError BYRON_PROOF, BYRON_SIGNATURE */
-export function checkAlone({ block, unproven, unsigned }: CheckedBlock): void {
+export function checkBlockIntegrity({ block, unproven, unsigned }: CheckedBlock): void {
   if (unproven !== undefined) {
     const message = `The proof in the header does not match the ${unproven} in the body.`;
-    throw refusal('BYRON_PROOF', message, { part: unproven });
+    throw ledgerError('BYRON_PROOF', message, { part: unproven });
   }
-  if (unsigned.has(block)) throw refusal('BYRON_SIGNATURE', 'The block signature is invalid.');
+  if (unsigned.has(block)) throw ledgerError('BYRON_SIGNATURE', 'The block signature is invalid.');
 }
 
 function firstState(genesis: Genesis): LedgerState {
   return {
     tip: undefined,
-    outputs: genesisOutputs(genesis),
-    delegation: firstDelegation(genesis.certificates),
-    updates: firstUpdates(genesis.parameters),
-    signers: new Signers(genesis.k),
+    outputs: genesisUtxo(genesis),
+    delegation: initialDelegation(genesis.certificates),
+    updates: initialUpdateState(genesis.parameters),
+    signers: new SignatureWindow(genesis.k),
   };
 }
 
 function checkSize(what: string, size: number, most: bigint): void {
   if (BigInt(size) <= most) return;
-  throw refusal('BYRON_SIZE', `The ${what} has ${size} bytes; the limit is ${most}.`, { size });
+  throw ledgerError('BYRON_SIZE', `The ${what} has ${size} bytes; the limit is ${most}.`, { size });
 }

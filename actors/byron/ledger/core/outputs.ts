@@ -2,41 +2,39 @@ import type { Genesis } from '../../chain/genesis.ts';
 import { latin1 } from '../../chain/hashes.ts';
 
 /** An unspent output. */
-export interface Entry {
+export interface UtxoEntry {
   readonly address: Uint8Array;
   readonly lovelace: bigint;
 }
 
 /** Encodes a transaction id and an output index as a map key. */
-export function outputKey(transaction: Uint8Array, index: number): string {
+export function utxoKey(transaction: Uint8Array, index: number): string {
   return latin1(transaction) + String.fromCharCode(index);
 }
 
 /** Decodes such a key. */
-export function outputOf(key: string): { transaction: Uint8Array; index: number } {
+export function parseUtxoKey(key: string): { transaction: Uint8Array; index: number } {
   return {
     transaction: new Uint8Array(Buffer.from(key.slice(0, -1), 'latin1')),
     index: key.charCodeAt(key.length - 1),
   };
 }
 
-export function genesisOutputs({ entries }: Genesis): Map<string, Entry> {
-  return new Map(
-    entries.map(({ transaction, address, lovelace }) => [outputKey(transaction, 0), { address, lovelace }]),
-  );
+export function genesisUtxo({ entries }: Genesis): Map<string, UtxoEntry> {
+  return new Map(entries.map(({ transaction, address, lovelace }) => [utxoKey(transaction, 0), { address, lovelace }]));
 }
 
 /** One block's changes to the UTxO set. They are committed only if the whole block is valid. */
-export class OutputChanges {
-  readonly #before: Map<string, Entry>;
+export class UtxoDiff {
+  readonly #before: Map<string, UtxoEntry>;
   /** `undefined` marks a spent output. */
-  readonly #changes = new Map<string, Entry | undefined>();
+  readonly #changes = new Map<string, UtxoEntry | undefined>();
 
-  constructor(before: Map<string, Entry>) {
+  constructor(before: Map<string, UtxoEntry>) {
     this.#before = before;
   }
 
-  get(key: string): Entry | undefined {
+  get(key: string): UtxoEntry | undefined {
     return this.#changes.has(key) ? this.#changes.get(key) : this.#before.get(key);
   }
 
@@ -44,25 +42,25 @@ export class OutputChanges {
     this.#changes.set(key, undefined);
   }
 
-  add(key: string, entry: Entry): void {
+  add(key: string, entry: UtxoEntry): void {
     this.#changes.set(key, entry);
   }
 
   /** Applies the changes and returns their undo data. */
-  commit(): FormerOutputs {
+  commit(): UtxoUndo {
     if (this.#changes.size === 0) return NOTHING;
     const former = new Map([...this.#changes.keys()].map((key) => [key, this.#before.get(key)]));
-    restore(this.#before, this.#changes);
+    restoreUtxo(this.#before, this.#changes);
     return former;
   }
 }
 
 /** The previous values of the outputs that a block changed. `undefined` marks one that did not exist. */
-export type FormerOutputs = ReadonlyMap<string, Entry | undefined>;
+export type UtxoUndo = ReadonlyMap<string, UtxoEntry | undefined>;
 
-const NOTHING: FormerOutputs = new Map();
+const NOTHING: UtxoUndo = new Map();
 
-export function restore(outputs: Map<string, Entry>, former: FormerOutputs): void {
+export function restoreUtxo(outputs: Map<string, UtxoEntry>, former: UtxoUndo): void {
   for (const [key, entry] of former) {
     if (entry === undefined) outputs.delete(key);
     else outputs.set(key, entry);

@@ -2,6 +2,6 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { ByronErrorCode } from '../../chain/errors.ts';
 
 /** Creates the error for an invalid block. */
-export function refusal(code: ByronErrorCode, message: string, data: Record<string, unknown> = {}): CodedError {
+export function ledgerError(code: ByronErrorCode, message: string, data: Record<string, unknown> = {}): CodedError {
   return new CodedError(code, message, data);
 }

@@ -3,9 +3,9 @@ import { toHex } from '../../../../wasm/bytes.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
 import type { Ledger, LedgerState } from './ledger.ts';
-import { outputKey, outputOf } from './outputs.ts';
-import { refusal } from './refusal.ts';
-import { Signers } from './signers.ts';
+import { parseUtxoKey, utxoKey } from './outputs.ts';
+import { ledgerError } from './refusal.ts';
+import { SignatureWindow } from './signers.ts';
 
 const FORMAT = 'potoroo-byron-ledger-1';
 
@@ -55,7 +55,7 @@ const FILE = z.object({
 /** Encodes a state as JSON, with bytes in hex and amounts as strings. */
 export function saveState({ genesis, state }: Pick<Ledger, 'genesis' | 'state'>): string {
   const outputs = [...state.outputs].map(([key, { address, lovelace }]) => {
-    const { transaction, index } = outputOf(key);
+    const { transaction, index } = parseUtxoKey(key);
     return [transaction, index, address, lovelace];
   });
   const file = { format: FORMAT, genesis: genesis.hash, ...state, signers: state.signers.list(), outputs };
@@ -70,11 +70,14 @@ export function loadState(text: string, genesis: Genesis): LedgerState {
   const result = FILE.safeParse(parse(text));
   if (!result.success) {
     const issue = result.error.issues[0];
-    throw refusal('BYRON_STATE', `Invalid or unsupported ledger state: ${issue?.path.join('.')}: ${issue?.message}.`);
+    throw ledgerError(
+      'BYRON_STATE',
+      `Invalid or unsupported ledger state: ${issue?.path.join('.')}: ${issue?.message}.`,
+    );
   }
   const { tip, delegation, updates, signers, outputs, genesis: of } = result.data;
   if (toHex(of) !== toHex(genesis.hash))
-    throw refusal('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
+    throw ledgerError('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
   return {
     tip,
     delegation,
@@ -87,9 +90,9 @@ export function loadState(text: string, genesis: Genesis): LedgerState {
         confirmed,
       })),
     },
-    signers: new Signers(genesis.k, signers),
+    signers: new SignatureWindow(genesis.k, signers),
     outputs: new Map(
-      outputs.map(([transaction, index, address, lovelace]) => [outputKey(transaction, index), { address, lovelace }]),
+      outputs.map(([transaction, index, address, lovelace]) => [utxoKey(transaction, index), { address, lovelace }]),
     ),
   };
 }
@@ -98,6 +101,6 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw refusal('BYRON_STATE', 'The ledger state file is not valid JSON. It may be truncated.');
+    throw ledgerError('BYRON_STATE', 'The ledger state file is not valid JSON. It may be truncated.');
   }
 }

@@ -2,10 +2,10 @@
  * The PBFT signature threshold: the fraction of the last k blocks that one genesis key may sign. Networks with few keys need
  * more.
  */
-export const SIGNATURE_SHARE = 0.22;
+export const SIGNATURE_THRESHOLD = 0.22;
 
 /** A ring buffer of the signers of the last k blocks. The threshold is always a fraction of k, even on a shorter chain. */
-export class Signers {
+export class SignatureWindow {
   readonly #k: number;
   readonly #last: string[];
   /** Index of the oldest entry once the ring is full. */

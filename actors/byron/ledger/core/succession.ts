@@ -1,6 +1,6 @@
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import type { Genesis } from '../../chain/genesis.ts';
-import { refusal } from './refusal.ts';
+import { ledgerError } from './refusal.ts';
 
 /** The last block of a chain. */
 export interface Tip {
@@ -25,35 +25,37 @@ interface Claim {
  * @param tip `undefined` before the first block
  * @throws CodedError BYRON_MAGIC, BYRON_PREVIOUS, BYRON_BOUNDARY, BYRON_SLOT, BYRON_BLOCK_NUMBER
  */
-export function succeed(claim: Claim, isBoundary: boolean, tip: Tip | undefined, genesis: Genesis): bigint {
+export function validateEnvelope(claim: Claim, isBoundary: boolean, tip: Tip | undefined, genesis: Genesis): bigint {
   const { magic, previous, number } = claim;
   if (magic !== genesis.magic)
-    throw refusal('BYRON_MAGIC', `The block has protocol magic ${magic}; expected ${genesis.magic}.`);
+    throw ledgerError('BYRON_MAGIC', `The block has protocol magic ${magic}; expected ${genesis.magic}.`);
   const expected = tip?.hash ?? genesis.hash;
   if (!equalBytes(previous, expected)) {
     const message = `The block follows ${toHex(previous)}, but the tip is ${toHex(expected)}.`;
-    throw refusal('BYRON_PREVIOUS', message, { previous: toHex(previous) });
+    throw ledgerError('BYRON_PREVIOUS', message, { previous: toHex(previous) });
   }
   const slots = 10n * BigInt(genesis.k);
   const slot = isBoundary ? boundarySlot(claim, tip, slots) : mainSlot(claim, tip, slots);
   const next = (tip?.number ?? 0n) + (isBoundary ? 0n : 1n);
   if (number !== next)
-    throw refusal('BYRON_BLOCK_NUMBER', `The block number is ${number}; expected ${next}.`, { number });
+    throw ledgerError('BYRON_BLOCK_NUMBER', `The block number is ${number}; expected ${next}.`, { number });
   return slot;
 }
 
 function boundarySlot({ epoch }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   const slot = epoch * slots;
   if (tip === undefined ? epoch === 0n : slot > tip.slot) return slot;
-  throw refusal('BYRON_BOUNDARY', `The boundary block of epoch ${epoch} is not at the start of that epoch.`, { epoch });
+  throw ledgerError('BYRON_BOUNDARY', `The boundary block of epoch ${epoch} is not at the start of that epoch.`, {
+    epoch,
+  });
 }
 
 function mainSlot({ epoch, slotInEpoch = 0 }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   if (tip === undefined)
-    throw refusal('BYRON_BOUNDARY', 'The chain begins with a main block; expected the boundary block of epoch 0.');
+    throw ledgerError('BYRON_BOUNDARY', 'The chain begins with a main block; expected the boundary block of epoch 0.');
   const slot = epoch * slots + BigInt(slotInEpoch);
   const isLater = slot > tip.slot || (tip.isBoundary && slot === tip.slot);
   if (slotInEpoch < slots && isLater) return slot;
   const message = `Slot ${slotInEpoch} of epoch ${epoch} is not after slot ${tip.slot}, or is outside the epoch's ${slots} slots.`;
-  throw refusal('BYRON_SLOT', message, { epoch, slotInEpoch });
+  throw ledgerError('BYRON_SLOT', message, { epoch, slotInEpoch });
 }

@@ -1,11 +1,11 @@
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { type Address, REDEEM_KEY, readAddress } from '../../chain/address.ts';
-import { rootMessage, roots } from '../../chain/hashes.ts';
+import { addressHashes, addressRootInput } from '../../chain/hashes.ts';
 import type { Parameters } from '../../chain/parameters.ts';
-import { Reader } from '../../chain/reader.ts';
+import { CborReader } from '../../chain/reader.ts';
 import { LOVELACE_MAX, type Transaction } from '../../chain/transaction.ts';
-import { type Entry, type OutputChanges, outputKey } from './outputs.ts';
-import { refusal } from './refusal.ts';
+import { type UtxoDiff, type UtxoEntry, utxoKey } from './outputs.ts';
+import { ledgerError } from './refusal.ts';
 
 /** Fee parameters are scaled by this factor. */
 const FEE_PARTS = 1_000_000_000n;
@@ -22,23 +22,23 @@ interface Rules {
  * Spends a transaction's inputs and adds its outputs. The order of the checks determines the reported error, and matches
  * Byron-era nodes.
  */
-export function applyTransaction(outputs: OutputChanges, transaction: Transaction, id: Uint8Array, rules: Rules): void {
+export function applyTransaction(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, rules: Rules): void {
   const name = toHex(id);
-  const keys = transaction.inputs.map(({ transaction: from, index }) => outputKey(from, index));
+  const keys = transaction.inputs.map(({ transaction: from, index }) => utxoKey(from, index));
   const spent = keys.map((key, i) => {
     const entry = outputs.get(key);
     if (entry !== undefined) return entry;
     const { transaction: from, index } = transaction.inputs[i] as Transaction['inputs'][number];
     const message = `Transaction ${name} spends output ${index} of ${toHex(from)}, which does not exist or is spent.`;
-    throw refusal('BYRON_TX_INPUT', message, { transaction: name, input: toHex(from), index });
+    throw ledgerError('BYRON_TX_INPUT', message, { transaction: name, input: toHex(from), index });
   });
-  const addresses = spent.map(({ address }) => readAddress(new Reader(address)));
+  const addresses = spent.map(({ address }) => readAddress(new CborReader(address)));
   checkWitnesses(transaction, addresses, name, rules.unsigned);
-  checkFee(transaction, new Map(keys.map((key, i) => [key, spent[i] as Entry])), addresses, name, rules.parameters);
+  checkFee(transaction, new Map(keys.map((key, i) => [key, spent[i] as UtxoEntry])), addresses, name, rules.parameters);
   checkAttributes(transaction, name, rules.addressMagic);
   for (const index of transaction.outputs.keys())
-    if (outputs.get(outputKey(id, index)) !== undefined)
-      throw refusal('BYRON_TX_OUTPUT', `Output ${index} of ${name} already exists.`, { transaction: name, index });
+    if (outputs.get(utxoKey(id, index)) !== undefined)
+      throw ledgerError('BYRON_TX_OUTPUT', `Output ${index} of ${name} already exists.`, { transaction: name, index });
   move(outputs, transaction, id, keys);
 }
 
@@ -46,18 +46,18 @@ export function applyTransaction(outputs: OutputChanges, transaction: Transactio
  * Reapplies a transaction that was valid under the same parameters, so only its inputs need checking. Returns false, and
  * changes nothing, if one is spent.
  */
-export function applyAgain(outputs: OutputChanges, transaction: Transaction, id: Uint8Array): boolean {
-  const keys = transaction.inputs.map(({ transaction: from, index }) => outputKey(from, index));
+export function reapplyTransaction(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array): boolean {
+  const keys = transaction.inputs.map(({ transaction: from, index }) => utxoKey(from, index));
   if (keys.some((key) => outputs.get(key) === undefined)) return false;
   move(outputs, transaction, id, keys);
   return true;
 }
 
-function move(outputs: OutputChanges, transaction: Transaction, id: Uint8Array, spent: readonly string[]): void {
+function move(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, spent: readonly string[]): void {
   for (const key of spent) outputs.spend(key);
   // A copy: a view would keep the whole block in memory.
   for (const [index, { addressBytes, lovelace }] of transaction.outputs.entries())
-    outputs.add(outputKey(id, index), { address: addressBytes.slice(), lovelace });
+    outputs.add(utxoKey(id, index), { address: addressBytes.slice(), lovelace });
 }
 
 function checkWitnesses(
@@ -68,18 +68,18 @@ function checkWitnesses(
 ): void {
   if (witnesses.length !== addresses.length) {
     const message = `Transaction ${transaction} has ${witnesses.length} witnesses for ${addresses.length} inputs.`;
-    throw refusal('BYRON_TX_WITNESS', message, { transaction });
+    throw ledgerError('BYRON_TX_WITNESS', message, { transaction });
   }
-  const names = roots(
-    witnesses.map(({ type, key }, i) => rootMessage(type, key, (addresses[i] as Address).attributes)),
+  const names = addressHashes(
+    witnesses.map(({ type, key }, i) => addressRootInput(type, key, (addresses[i] as Address).attributes)),
   );
   for (const [i, witness] of witnesses.entries()) {
     const data = { transaction, witness: i };
     if (unsigned.has(witness))
-      throw refusal('BYRON_TX_SIGNATURE', `Witness ${i} of ${transaction} has an invalid signature.`, data);
+      throw ledgerError('BYRON_TX_SIGNATURE', `Witness ${i} of ${transaction} has an invalid signature.`, data);
     const { root, type } = addresses[i] as Address;
     if (witness.type !== type || !equalBytes(names[i] as Uint8Array, root))
-      throw refusal(
+      throw ledgerError(
         'BYRON_TX_KEY',
         `The key of witness ${i} of ${transaction} does not match the address it spends from.`,
         data,
@@ -90,13 +90,13 @@ function checkWitnesses(
 /** @param spent a duplicated input counts once */
 function checkFee(
   { size, outputs }: Transaction,
-  spent: ReadonlyMap<string, Entry>,
+  spent: ReadonlyMap<string, UtxoEntry>,
   addresses: readonly Address[],
   transaction: string,
   { maxTxSize, summand, multiplier }: Parameters,
 ): void {
   if (BigInt(size) > maxTxSize)
-    throw refusal('BYRON_SIZE', `Transaction ${transaction} has ${size} bytes; the limit is ${maxTxSize}.`, {
+    throw ledgerError('BYRON_SIZE', `Transaction ${transaction} has ${size} bytes; the limit is ${maxTxSize}.`, {
       transaction,
       size,
     });
@@ -107,13 +107,13 @@ function checkFee(
   const data = { transaction, inputs: into, outputs: out };
   if (out > into || into > LOVELACE_MAX) {
     const message = `Transaction ${transaction} has inputs of ${into} lovelace and outputs of ${out}.`;
-    throw refusal('BYRON_TX_BALANCE', message, data);
+    throw ledgerError('BYRON_TX_BALANCE', message, data);
   }
   const isFree = addresses.every(({ type }) => type === REDEEM_KEY);
   const least = isFree ? 0n : roundUp(summand) + roundUp(multiplier * BigInt(size));
   if (into - out < least) {
     const message = `Transaction ${transaction} pays a fee of ${into - out} lovelace; the minimum is ${least}.`;
-    throw refusal('BYRON_TX_FEE', message, { ...data, least });
+    throw ledgerError('BYRON_TX_FEE', message, { ...data, least });
   }
 }
 
@@ -127,7 +127,7 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
     checkUnknown(address.unknownBytes, { transaction, index });
     if (address.magic === magic) continue;
     const message = `Output ${index} of ${transaction} pays to network ${address.magic ?? 'main'}; expected ${magic ?? 'main'}.`;
-    throw refusal('BYRON_TX_MAGIC', message, { transaction, index });
+    throw ledgerError('BYRON_TX_MAGIC', message, { transaction, index });
   }
 }
 
@@ -135,5 +135,5 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
 function checkUnknown(bytes: number, place: { transaction: string; index?: number }): void {
   if (bytes < UNKNOWN_BYTES_MAX) return;
   const message = `Transaction ${place.transaction} has an attribute map with ${bytes} bytes of unknown attributes.`;
-  throw refusal('BYRON_TX_ATTRIBUTES', message, place);
+  throw ledgerError('BYRON_TX_ATTRIBUTES', message, place);
 }

@@ -2,16 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readGenesis } from '../../chain/genesis.ts';
 import { readProposal } from '../../chain/governance.ts';
-import { Reader } from '../../chain/reader.ts';
+import { CborReader } from '../../chain/reader.ts';
 import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing.ts';
-import { firstUpdates, propose } from './updates.ts';
+import { initialUpdateState, registerProposal } from './updates.ts';
 
 test('a proposal that changes nothing is refused, but for two that a test network has', () => {
   const { parameters } = readGenesis(genesisText());
-  const updates = { ...firstUpdates(parameters), applications: { test: 1 } };
+  const updates = { ...initialUpdateState(parameters), applications: { test: 1 } };
   const { bytes, hash } = proposal(delegateOf(0), [0, 0, 0], parameters.maxTxSize);
-  const nothing = readProposal(new Reader(bytes));
-  const offer = (magic: number, slot: bigint) => propose(updates, nothing, hash, { magic, slot }, true).proposals;
+  const nothing = readProposal(new CborReader(bytes));
+  const offer = (magic: number, slot: bigint) =>
+    registerProposal(updates, nothing, hash, { magic, slot }, true).proposals;
   const staging = 633_343_913;
   for (const slot of [969_188n, 1_915_231n]) {
     assert.equal(offer(staging, slot).length, 1);

@@ -1,7 +1,7 @@
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Proposal, Version, Vote } from '../../chain/governance.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
-import { refusal } from './refusal.ts';
+import { ledgerError } from './refusal.ts';
 
 /** Thresholds are scaled by this factor. */
 const WHOLE = 1_000_000_000_000_000n;
@@ -12,7 +12,7 @@ const SYSTEM = /^[ -~]{0,10}$/;
 const EMPTY_PROPOSALS: Readonly<Record<number, readonly bigint[]>> = { 633343913: [969_188n, 1_915_231n] };
 
 /** The update state: protocol version, parameters and pending proposals. Immutable: a block produces a new one. */
-export interface Updates {
+export interface UpdateState {
   readonly version: Version;
   readonly parameters: Parameters;
   readonly applications: Readonly<Record<string, number>>;
@@ -59,12 +59,12 @@ export type ProposalRule =
 /** The `rule` field of a vote error. */
 export type VoteRule = 'proposal' | 'voter' | 'once' | 'signature';
 
-export function firstUpdates(parameters: Parameters): Updates {
+export function initialUpdateState(parameters: Parameters): UpdateState {
   return { version: [0, 0, 0], parameters, applications: {}, proposals: [], candidates: [] };
 }
 
 /** At an epoch boundary, adopts the newest stable candidate and discards all other proposals. */
-export function adopt(updates: Updates, firstSlot: bigint, k: bigint): Updates {
+export function adoptUpdate(updates: UpdateState, firstSlot: bigint, k: bigint): UpdateState {
   const due = updates.candidates.find(({ slot }) => slot + 4n * k <= firstSlot);
   if (due === undefined) return updates;
   const { version, parameters } = due;
@@ -72,13 +72,13 @@ export function adopt(updates: Updates, firstSlot: bigint, k: bigint): Updates {
 }
 
 /** @param magic the protocol magic @throws CodedError BYRON_PROPOSAL */
-export function propose(
-  updates: Updates,
+export function registerProposal(
+  updates: UpdateState,
   proposal: Proposal,
   id: Uint8Array,
   { slot, magic }: { readonly slot: bigint; readonly magic: number },
   isSigned: boolean,
-): Updates {
+): UpdateState {
   if (!isSigned) throw refuse('signature', 'its signature is invalid');
   const protocol = protocolChange(updates, proposal);
   const application = applicationChange(updates, proposal);
@@ -88,7 +88,7 @@ export function propose(
   return { ...updates, proposals: [...updates.proposals, added] };
 }
 
-function protocolChange(updates: Updates, { version, changes, bytes }: Proposal): Pending['protocol'] {
+function protocolChange(updates: UpdateState, { version, changes, bytes }: Proposal): Pending['protocol'] {
   const old = updates.parameters;
   const isSame = PARAMETERS.every((name) => changes[name] === undefined || changes[name] === old[name]);
   if (isSame && compareVersions(version, updates.version) === 0) return undefined;
@@ -109,7 +109,7 @@ function protocolChange(updates: Updates, { version, changes, bytes }: Proposal)
   return { version, parameters };
 }
 
-function applicationChange(updates: Updates, proposal: Proposal): Pending['application'] {
+function applicationChange(updates: UpdateState, proposal: Proposal): Pending['application'] {
   const { application: name, applicationVersion: version, systems } = proposal;
   const old = Object.hasOwn(updates.applications, name) ? updates.applications[name] : undefined;
   if (version === old) return undefined;
@@ -124,17 +124,17 @@ function applicationChange(updates: Updates, proposal: Proposal): Pending['appli
 }
 
 /** @param voter the genesis key that the vote counts for, if any @throws CodedError BYRON_VOTE */
-export function vote(
-  updates: Updates,
+export function registerVote(
+  updates: UpdateState,
   { proposal }: Vote,
   voter: string | undefined,
   isSigned: boolean,
   slot: bigint,
   keys: number,
-): Updates {
+): UpdateState {
   const id = toHex(proposal);
   const pending = updates.proposals.find((one) => one.id === id);
-  const refuse = (rule: VoteRule, message: string) => refusal('BYRON_VOTE', message, { rule, voter, proposal: id });
+  const refuse = (rule: VoteRule, message: string) => ledgerError('BYRON_VOTE', message, { rule, voter, proposal: id });
   if (pending === undefined) throw refuse('proposal', `There is no proposal ${id} to vote on.`);
   if (voter === undefined) throw refuse('voter', 'The vote was not cast by the delegate of a genesis key.');
   if (pending.voters.includes(voter)) throw refuse('once', `${voter} already voted on ${id}.`);
@@ -151,14 +151,14 @@ export function vote(
 }
 
 /** Records a block's endorsement of its protocol version, and drops expired proposals. */
-export function endorse(
-  updates: Updates,
+export function registerEndorsement(
+  updates: UpdateState,
   version: Version,
   maker: string,
   slot: bigint,
   k: bigint,
   keys: number,
-): Updates {
+): UpdateState {
   if (updates.proposals.length === 0) return updates;
   const { updateImplicit } = updates.parameters;
   const isKept = (one: Pending): boolean => one.confirmed !== undefined || one.slot + updateImplicit >= slot;
@@ -174,11 +174,11 @@ export function endorse(
   return { ...endorsed, candidates: [{ slot, ...pending.protocol }, ...kept.candidates] };
 }
 
-function threshold({ parameters }: Updates, keys: number): number {
+function threshold({ parameters }: UpdateState, keys: number): number {
   return Number((parameters.minThd * BigInt(keys)) / WHOLE);
 }
 
-function replace(updates: Updates, pending: Pending): Updates {
+function replace(updates: UpdateState, pending: Pending): UpdateState {
   return { ...updates, proposals: updates.proposals.map((one) => (one.id === pending.id ? pending : one)) };
 }
 
@@ -187,5 +187,5 @@ function compareVersions(a: Version, b: Version): number {
 }
 
 function refuse(rule: ProposalRule, reason: string): Error {
-  return refusal('BYRON_PROPOSAL', `Invalid update proposal: ${reason}.`, { rule });
+  return ledgerError('BYRON_PROPOSAL', `Invalid update proposal: ${reason}.`, { rule });
 }

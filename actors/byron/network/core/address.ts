@@ -11,10 +11,10 @@ export interface PeerAddress {
  * have the same remote address.
  */
 export function idOf(peer: PeerAddress): string {
-  return peer.inboundId === undefined ? keyOf(peer) : `${keyOf(peer)}#${peer.inboundId}`;
+  return peer.inboundId === undefined ? formatAddress(peer) : `${formatAddress(peer)}#${peer.inboundId}`;
 }
 
-export function keyOf({ host, port }: PeerAddress): string {
+export function formatAddress({ host, port }: PeerAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
@@ -23,7 +23,7 @@ export type Reach = 0 | 1 | 2;
 
 /** `undefined` for an address that cannot be a peer, such as a multicast or link-local one. */
 export function reachOf(host: string): Reach | undefined {
-  return host.includes(':') ? reachOfGroups(groupsOf(host)) : reachOfOctets(host.split('.').map(Number));
+  return host.includes(':') ? reachOfGroups(parseIpv6Groups(host)) : reachOfOctets(host.split('.').map(Number));
 }
 
 function reachOfOctets([a = 0, b = 0]: readonly number[]): Reach | undefined {
@@ -43,7 +43,7 @@ function reachOfGroups(groups: readonly number[]): Reach | undefined {
 }
 
 /** The eight groups of an IPv6 address, with "::" expanded. */
-export function groupsOf(host: string): number[] {
+export function parseIpv6Groups(host: string): number[] {
   const [left = '', right = ''] = host.split('::');
   const numbers = (part: string): number[] =>
     part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16));
@@ -53,6 +53,6 @@ export function groupsOf(host: string): number[] {
 }
 
 /** Strips the prefix of an IPv4-mapped address. */
-export function plainHost(host: string): string {
+export function unmapIpv4(host: string): string {
   return host.replace(/^::ffff:(?=\d+\.)/, '');
 }

@@ -5,7 +5,7 @@ import type { OfferedHeader } from './header.ts';
 export const STALL_ms = 10_000;
 
 /** Tracks which peer is fetching which block, so that a block is requested twice only after a stall. */
-export class BodyClaims<P> {
+export class InFlightBlocks<P> {
   readonly #takers = new Map<string, P>();
   /** When each peer last sent a block. */
   readonly #progress_ms = new Map<P, number>();

@@ -1,5 +1,5 @@
 /** Lets many tasks wait for the next change without missing one that happens while they read. */
-export class Changes {
+export class ChangeNotifier {
   #count = 0;
   #waiting: (() => void)[] = [];
 
@@ -13,7 +13,7 @@ export class Changes {
     if (count === this.#count) await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
-  ring(): void {
+  notify(): void {
     this.#count++;
     const waiting = this.#waiting;
     this.#waiting = [];

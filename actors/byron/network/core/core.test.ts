@@ -3,12 +3,18 @@ import { test } from 'node:test';
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Point } from '../../storage/protocol.ts';
 import { reachOf } from './address.ts';
-import { BodyClaims, STALL_ms } from './body-claims.ts';
+import { InFlightBlocks, STALL_ms } from './body-claims.ts';
 import { Candidate } from './candidate.ts';
-import { rangesOf } from './fetch-ranges.ts';
+import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';
 import { KnownTransactions } from './known-transactions.ts';
-import { accepted, answer, handshake, type Offer, proposal } from './protocols/handshake.ts';
+import {
+  handshake,
+  negotiateVersion,
+  proposeVersions,
+  readAcceptedVersion,
+  type VersionData,
+} from './protocols/handshake.ts';
 import { ORIGIN } from './protocols/point.ts';
 import { answerQuery } from './state-answers.ts';
 import { readTopology } from './topology.ts';
@@ -21,28 +27,28 @@ const header = (slot: number, size = 700): OfferedHeader => ({
 });
 const slots = (headers: readonly OfferedHeader[]): number[] => headers.map(({ point }) => Number(point.slot));
 
-const own: Offer = { magic: 7, initiatorOnly: false, peerSharing: true, query: false };
+const own: VersionData = { magic: 7, initiatorOnly: false, peerSharing: true, query: false };
 
 test('the highest common version is agreed on, with what both want', () => {
-  const propose = (network: 'node' | 'client', offer: Offer) => {
-    const message = proposal(network, offer);
+  const propose = (network: 'node' | 'client', offer: VersionData) => {
+    const message = proposeVersions(network, offer);
     assert(message.type === 'propose');
-    return answer(network, own, message.table);
+    return negotiateVersion(network, own, message.table);
   };
   const { reply, agreement } = propose('node', { ...own, initiatorOnly: true, peerSharing: false });
   assert.deepEqual(agreement, { ...own, version: 16, initiatorOnly: true, peerSharing: false });
   assert(reply.type === 'accept');
-  assert.deepEqual(accepted('node', own, reply.version, reply.data), agreement);
-  assert.equal(accepted('node', { ...own, magic: 8 }, reply.version, reply.data), undefined);
+  assert.deepEqual(readAcceptedVersion('node', own, reply.version, reply.data), agreement);
+  assert.equal(readAcceptedVersion('node', { ...own, magic: 8 }, reply.version, reply.data), undefined);
   assert.equal(propose('client', own).agreement?.version, 0x8000 | 23);
 
   const other = propose('node', { ...own, magic: 8 });
   assert.equal(other.agreement, undefined);
   assert.match(Buffer.from(handshake.encode(other.reply)).toString('latin1'), /network magic 7 \/= 8/);
   assert.equal(propose('node', { ...own, query: true }).reply.type, 'versions');
-  const unknown = answer('node', own, new Map([[99, bytesOf('f4')]]));
+  const unknown = negotiateVersion('node', own, new Map([[99, bytesOf('f4')]]));
   assert.equal(toHex(handshake.encode(unknown.reply)), '820282008a0708090a0b0c0d0e0f10');
-  const broken = answer('node', own, new Map([[14, bytesOf('8107')]]));
+  const broken = negotiateVersion('node', own, new Map([[14, bytesOf('8107')]]));
   assert.deepEqual(broken.reply.type === 'refuse' && broken.reply.reason, 'undecodable');
 });
 
@@ -62,7 +68,7 @@ test('a candidate follows its peer through rollbacks', () => {
 });
 
 test('a block is fetched by one peer, and by the next one if that stalls', () => {
-  const claims = new BodyClaims<string>();
+  const claims = new InFlightBlocks<string>();
   const blocks = [1, 2, 3, 4].map((slot) => header(slot));
   assert.deepEqual(slots(claims.take('a', blocks.slice(1, 3), 0)), [2, 3]);
   assert.deepEqual(slots(claims.take('b', blocks, 0)), [1]);
@@ -77,16 +83,16 @@ test('a block is fetched by one peer, and by the next one if that stalls', () =>
 test('ranges are bounded in blocks and in bytes, and hold every block once', () => {
   const run = Array.from({ length: 1_200 }, (_, i) => header(i));
   assert.deepEqual(
-    rangesOf(run, 2_160).map(({ length }) => length),
+    splitIntoRanges(run, 2_160).map(({ length }) => length),
     [500, 500, 200],
   );
   assert.deepEqual(
-    rangesOf(run.slice(0, 5), 1).map(({ length }) => length),
+    splitIntoRanges(run.slice(0, 5), 1).map(({ length }) => length),
     [2, 2, 1],
   );
   const large = [header(1, 3_000_000), header(2, 1_500_000), header(3, 400_000), header(4, 400_000)];
-  assert.deepEqual(rangesOf(large, 2_160).map(slots), [[1], [2, 3], [4]]);
-  assert.deepEqual(rangesOf([], 2_160), []);
+  assert.deepEqual(splitIntoRanges(large, 2_160).map(slots), [[1], [2, 3], [4]]);
+  assert.deepEqual(splitIntoRanges([], 2_160), []);
 });
 
 test('topology files of both times are read, and others are refused by the place that is wrong', () => {

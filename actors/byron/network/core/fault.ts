@@ -1,11 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
 /** A protocol violation. It closes only that peer's connection. */
-export function peerFault(what: string): CodedError {
+export function protocolViolation(what: string): CodedError {
   return new CodedError('PEER_PROTOCOL', `the peer sent ${what}`);
 }
 
 /** A chain that this node cannot follow. @param rest_ms time before the peer is dialled again */
-export function chainFault(what: string, rest_ms: number): CodedError {
+export function chainError(what: string, rest_ms: number): CodedError {
   return new CodedError('PEER_CHAIN', what, { rest_ms });
 }

@@ -5,7 +5,7 @@ const RANGE_BLOCKS = 500;
 const RANGE_BYTES = 2_000_000;
 
 /** Splits consecutive blocks into ranges. @param k some servers end a range after k + 1 blocks */
-export function rangesOf(run: readonly OfferedHeader[], k: number): readonly (readonly OfferedHeader[])[] {
+export function splitIntoRanges(run: readonly OfferedHeader[], k: number): readonly (readonly OfferedHeader[])[] {
   const ranges: OfferedHeader[][] = [];
   const most = Math.min(RANGE_BLOCKS, k + 1);
   let bytes = Number.POSITIVE_INFINITY;

@@ -1,5 +1,5 @@
 import { join } from '../../chain/writer.ts';
-import { peerFault } from './fault.ts';
+import { protocolViolation } from './fault.ts';
 
 /** Time (µs), mode and protocol, length. */
 const HEADER_BYTES = 8;
@@ -43,7 +43,7 @@ export class FrameReader {
     let at = 0;
     while (bytes.length - at >= HEADER_BYTES) {
       const length = view.getUint16(at + 6);
-      if (length === 0) throw peerFault('an empty frame');
+      if (length === 0) throw protocolViolation('an empty frame');
       const end = at + HEADER_BYTES + length;
       if (end > bytes.length) break;
       const head = view.getUint16(at + 4);

@@ -17,7 +17,7 @@ function settle(governor: Governor, now_ms: number): void {
     actions.length > 0;
     actions = governor.decide(now_ms, fraction)
   ) {
-    for (const { do: what, peer: one } of actions) if (what === 'dial') governor.connected(one, now_ms);
+    for (const { do: what, peer: one } of actions) if (what === 'dial') governor.onConnected(one, now_ms);
   }
 }
 
@@ -27,7 +27,7 @@ const phases = (governor: Governor): number[] =>
 test('as many peers are known, connected and followed as are wanted', () => {
   const governor = new Governor(TARGETS, 0);
   governor.learn(peers(1, 50), 0);
-  assert.equal(governor.isCurious, false);
+  assert.equal(governor.needsMorePeers, false);
   settle(governor, 0);
   assert.deepEqual(phases(governor), [14, 0, 2, 4]);
 });
@@ -56,7 +56,7 @@ test('a peer that fails rests longer each time; a stranger is forgotten, one of 
       for (const action of governor.decide(now_ms, fraction)) {
         times.push(Math.round((now_ms - last_ms) / 1_000));
         last_ms = now_ms;
-        governor.ended(action.peer, now_ms, 0.5);
+        governor.onDisconnected(action.peer, now_ms, 0.5);
       }
     }
     return times;
@@ -73,25 +73,25 @@ test('a good connection makes up for failures, and a faulty peer is left alone f
       if (governor.decide(now_ms, fraction).length > 0) return now_ms - from_ms;
   };
   dialledAt(0);
-  governor.ended(peer(1), 0, 0.5);
+  governor.onDisconnected(peer(1), 0, 0.5);
   dialledAt(0);
-  governor.connected(peer(1), 10_000);
-  governor.ended(peer(1), 200_000, 0.5);
+  governor.onConnected(peer(1), 10_000);
+  governor.onDisconnected(peer(1), 200_000, 0.5);
   assert.equal(dialledAt(200_000), 5_000);
-  governor.connected(peer(1), 205_000);
-  governor.ended(peer(1), 206_000, 0.5, 180_000);
+  governor.onConnected(peer(1), 205_000);
+  governor.onDisconnected(peer(1), 206_000, 0.5, 180_000);
   assert.equal(dialledAt(206_000), 180_000);
 });
 
 test('who connects by itself is followed, too, but never in more than half of the places', () => {
   const governor = new Governor(TARGETS, 0);
-  for (const one of peers(50_000, 10)) governor.joined(one, 0);
+  for (const one of peers(50_000, 10)) governor.onInbound(one, 0);
   settle(governor, 0);
   assert.deepEqual(phases(governor), [0, 0, 8, 2]);
   governor.learn(peers(1, 10), 0);
   settle(governor, 0);
   assert.equal(governor.count('hot'), 4);
-  governor.ended(peer(50_000), 0, 0.5);
+  governor.onDisconnected(peer(50_000), 0, 0.5);
   assert(governor.list().every(({ address }) => address.port !== 50_000));
 });
 
@@ -112,7 +112,7 @@ test('every member of a local group gets its turn, however many before it are de
   governor.setLocal([{ peers: peers(1, 30), hot: 1, warm: 1, advertise: false }], 0);
   for (let port = 1; port <= 30; port++) {
     assert.deepEqual(governor.decide((port - 1) * 10_000, fraction), [{ do: 'dial', peer: peer(port) }]);
-    governor.ended(peer(port), port * 10_000, 0.5);
+    governor.onDisconnected(peer(port), port * 10_000, 0.5);
   }
 });
 
@@ -121,7 +121,7 @@ test('an inbound connection from the address of an outbound peer leaves that pee
   governor.learn([peer(1)], 0);
   settle(governor, 0);
   const inbound = { ...peer(1), inboundId: 0 };
-  governor.joined(inbound, 0);
-  governor.ended(inbound, 0, 0.5);
+  governor.onInbound(inbound, 0);
+  governor.onDisconnected(inbound, 0, 0.5);
   assert.deepEqual(phases(governor), [0, 0, 0, 1]);
 });

@@ -8,7 +8,7 @@ export interface Targets {
 }
 
 /** A group of local roots. Its hot and warm valencies are met regardless of the global targets. */
-export interface Group {
+export interface LocalRootGroup {
   readonly peers: readonly PeerAddress[];
   readonly hot: number;
   readonly warm: number;
@@ -19,11 +19,11 @@ export interface Group {
  * cold: not connected. dialling: connecting. warm: connected, with keep-alive. hot: also running chain-sync, block-fetch and
  * tx-submission.
  */
-export type Phase = 'cold' | 'dialling' | 'warm' | 'hot';
+export type PeerStatus = 'cold' | 'dialling' | 'warm' | 'hot';
 
 interface Known {
   readonly address: PeerAddress;
-  phase: Phase;
+  phase: PeerStatus;
   /** Whether it may be shared with other peers. */
   advertise: boolean;
   /** An inbound peer, whose listen address is unknown. */
@@ -60,7 +60,7 @@ export class Governor {
   readonly #targets: Targets;
   readonly #firstRest_ms: number;
   readonly #known = new Map<string, Known>();
-  #groups: readonly Group[] = [];
+  #groups: readonly LocalRootGroup[] = [];
   #churn_ms: number;
 
   constructor(targets: Targets, now_ms: number, firstRest_ms = FIRST_REST_ms) {
@@ -70,7 +70,7 @@ export class Governor {
   }
 
   /** Sets the local roots, as their names currently resolve. */
-  setLocal(groups: readonly Group[], now_ms: number): void {
+  setLocal(groups: readonly LocalRootGroup[], now_ms: number): void {
     this.#groups = groups;
     for (const { peers, advertise } of groups) for (const peer of peers) this.#add(peer, advertise, now_ms, true);
   }
@@ -81,12 +81,12 @@ export class Governor {
   }
 
   /** Adds an inbound duplex connection, over which the peer can be followed. */
-  joined(peer: PeerAddress, now_ms: number): void {
+  onInbound(peer: PeerAddress, now_ms: number): void {
     const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, rest_ms: 0 };
     this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', since_ms: now_ms });
   }
 
-  connected(peer: PeerAddress, now_ms: number): void {
+  onConnected(peer: PeerAddress, now_ms: number): void {
     const known = this.#known.get(idOf(peer));
     if (!known) return;
     known.proven = true;
@@ -98,7 +98,7 @@ export class Governor {
    * @param fraction random, in [0, 1)
    * @param least_ms minimum time before the next dial
    */
-  ended(peer: PeerAddress, now_ms: number, fraction: number, least_ms = 0): void {
+  onDisconnected(peer: PeerAddress, now_ms: number, fraction: number, least_ms = 0): void {
     const known = this.#known.get(idOf(peer));
     // A cold peer was dropped deliberately and already has its backoff.
     if (!known || known.phase === 'cold') return;
@@ -154,7 +154,7 @@ export class Governor {
   }
 
   /** True while fewer peers are known than the target. */
-  get isCurious(): boolean {
+  get needsMorePeers(): boolean {
     return this.list().filter(({ isInbound }) => !isInbound).length < this.#targets.known;
   }
 
@@ -166,23 +166,23 @@ export class Governor {
       .map(({ address }) => address);
   }
 
-  count(phase: Phase): number {
+  count(phase: PeerStatus): number {
     return inPhase([...this.#known.values()], phase).length;
   }
 
-  list(): readonly { readonly address: PeerAddress; readonly phase: Phase; readonly isInbound: boolean }[] {
+  list(): readonly { readonly address: PeerAddress; readonly phase: PeerStatus; readonly isInbound: boolean }[] {
     return [...this.#known.values()];
   }
 
   #add(address: PeerAddress, advertise: boolean, now_ms: number, isLocal: boolean): void {
     const known = this.#known.get(idOf(address));
     if (known && isLocal) known.advertise = advertise;
-    if (known || (!isLocal && !this.isCurious)) return;
+    if (known || (!isLocal && !this.needsMorePeers)) return;
     const fresh = { isInbound: false, proven: false, failures: 0, rest_ms: now_ms };
     this.#known.set(idOf(address), { ...fresh, address, advertise, phase: 'cold', since_ms: now_ms });
   }
 
-  #enter(known: Known, phase: Phase, now_ms: number): void {
+  #enter(known: Known, phase: PeerStatus, now_ms: number): void {
     // Promotion from warm to hot does not reset the age of a connection.
     if (phase === 'cold' || phase === 'dialling' || known.phase === 'dialling') known.since_ms = now_ms;
     known.phase = phase;
@@ -194,7 +194,7 @@ export class Governor {
   }
 }
 
-function inPhase(peers: readonly Known[], phase: Phase): Known[] {
+function inPhase(peers: readonly Known[], phase: PeerStatus): Known[] {
   return peers.filter((peer) => peer.phase === phase);
 }
 

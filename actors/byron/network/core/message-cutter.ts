@@ -1,4 +1,4 @@
-import { peerFault } from './fault.ts';
+import { protocolViolation } from './fault.ts';
 
 /** Maximum nesting of arrays, maps and tags. Real transactions use less than half of it. */
 const DEPTH_MAX = 32;
@@ -13,7 +13,7 @@ const UNTIL_BREAK = -1;
  * Splits a stream into messages. Each is one CBOR value and may start or end anywhere in a frame. Every byte is scanned
  * once, however it is chunked.
  */
-export class MessageCutter {
+export class MessageSplitter {
   #bytes = new Uint8Array(FIRST_BYTES);
   /** Offsets of the current message, the scan position and the end of the data. */
   #start = 0;
@@ -37,7 +37,7 @@ export class MessageCutter {
   next(maxBytes: number): Uint8Array | undefined {
     const isWhole = this.#scan();
     // A string may end far beyond the received data.
-    if (this.#at - this.#start > maxBytes) throw peerFault(`a message of more than ${maxBytes} bytes`);
+    if (this.#at - this.#start > maxBytes) throw protocolViolation(`a message of more than ${maxBytes} bytes`);
     if (!isWhole) return undefined;
     const message = this.#bytes.slice(this.#start, this.#at);
     this.#start = this.#at;
@@ -58,7 +58,7 @@ export class MessageCutter {
   #value(): boolean {
     const first = this.#bytes[this.#at] as number;
     if (first === BREAK) {
-      if (this.#open.at(-1) !== UNTIL_BREAK) throw peerFault('a CBOR break outside an indefinite-length item');
+      if (this.#open.at(-1) !== UNTIL_BREAK) throw protocolViolation('a CBOR break outside an indefinite-length item');
       this.#at++;
       this.#open.pop();
       this.#ended();
@@ -71,7 +71,7 @@ export class MessageCutter {
       this.#begin(UNTIL_BREAK);
       return true;
     }
-    if (info > 27) throw peerFault('bytes that are not CBOR');
+    if (info > 27) throw protocolViolation('bytes that are not CBOR');
     const width = info < 24 ? 0 : 1 << (info - 24);
     if (this.#at + 1 + width > this.#end) return false;
     let argument = width === 0 ? info : 0;
@@ -85,7 +85,7 @@ export class MessageCutter {
   }
 
   #begin(values: number): void {
-    if (this.#open.length === DEPTH_MAX) throw peerFault(`a message nested more than ${DEPTH_MAX} levels deep`);
+    if (this.#open.length === DEPTH_MAX) throw protocolViolation(`a message nested more than ${DEPTH_MAX} levels deep`);
     this.#open.push(values);
   }
 

@@ -1,5 +1,5 @@
-import type { Reader } from '../../chain/reader.ts';
-import { peerFault } from './fault.ts';
+import type { CborReader } from '../../chain/reader.ts';
+import { protocolViolation } from './fault.ts';
 
 /** The client is the initiator of a mini-protocol, and the server is the responder. */
 export type Role = 'client' | 'server';
@@ -27,7 +27,7 @@ export interface MiniProtocol<M extends Message> {
   /** Ingress queue limit. Exceeding it is a protocol violation. */
   readonly queueBytes: number;
   encode(message: M): Uint8Array;
-  decode(reader: Reader): M;
+  decode(reader: CborReader): M;
 }
 
 /** The terminal state. The mini-protocol may then restart on the same connection. */
@@ -35,7 +35,7 @@ export const DONE = 'done';
 export const FOREVER = Number.POSITIVE_INFINITY;
 
 /** Tracks agency. A client may pipeline messages, which take effect once it has agency again. */
-export class Conversation<M extends Message> {
+export class ProtocolStateMachine<M extends Message> {
   readonly #protocol: MiniProtocol<M>;
   readonly #role: Role;
   #state: string;
@@ -69,7 +69,7 @@ export class Conversation<M extends Message> {
 
   /** @throws PEER_PROTOCOL if the message is not allowed in the current state */
   received(type: M['type']): void {
-    if (!this.awaited) throw peerFault(`${this.#protocol.name} message ${type} without having agency`);
+    if (!this.awaited) throw protocolViolation(`${this.#protocol.name} message ${type} without having agency`);
     this.#advance(type);
     while (this.#ahead.length > 0 && !this.awaited) this.#advance(this.#ahead.shift() as M['type']);
   }
@@ -77,7 +77,7 @@ export class Conversation<M extends Message> {
   #advance(type: M['type']): void {
     const next = this.#protocol.states[this.#state]?.next[type];
     if (next === undefined)
-      throw peerFault(`${this.#protocol.name} message ${type}, which is not allowed in state ${this.#state}`);
+      throw protocolViolation(`${this.#protocol.name} message ${type}, which is not allowed in state ${this.#state}`);
     this.#state = next === DONE ? this.#protocol.first : next;
   }
 }

@@ -1,7 +1,7 @@
-import { Reader } from '../../chain/reader.ts';
+import { CborReader } from '../../chain/reader.ts';
 import { list, record, uint } from '../../chain/writer.ts';
 import type { Tip } from '../../storage/protocol.ts';
-import { peerFault } from './fault.ts';
+import { protocolViolation } from './fault.ts';
 import { encodePoint, isOrigin } from './protocols/point.ts';
 import { eraMismatch } from './protocols/transaction-form.ts';
 
@@ -10,7 +10,7 @@ const PICOSECONDS_PER_ms = 1_000_000_000n;
 const NULL = Uint8Array.of(0xf6);
 
 /** The time parameters of the genesis file. */
-export interface Calendar {
+export interface SlotConfig {
   readonly start_ms: number;
   readonly slot_ms: number;
   /** The security parameter. An epoch has 10k slots. */
@@ -18,8 +18,8 @@ export interface Calendar {
 }
 
 /** Answers a local state query. Byron has no balance query, so wallets follow the chain. @throws PEER_PROTOCOL */
-export function answerQuery(query: Uint8Array, tip: Tip, calendar: Calendar): Uint8Array {
-  const reader = new Reader(query);
+export function answerQuery(query: Uint8Array, tip: Tip, calendar: SlotConfig): Uint8Array {
+  const reader = new CborReader(query);
   const length = reader.array();
   const kind = reader.small();
   if (length === 1 && kind === 1) return systemStart(calendar);
@@ -30,7 +30,7 @@ export function answerQuery(query: Uint8Array, tip: Tip, calendar: Calendar): Ui
 }
 
 /** A ledger query, possibly for another era, or a hard fork query. */
-function answerBlockQuery(reader: Reader, calendar: Calendar): Uint8Array {
+function answerBlockQuery(reader: CborReader, calendar: SlotConfig): Uint8Array {
   reader.record(2);
   const kind = reader.small();
   reader.array();
@@ -42,14 +42,14 @@ function answerBlockQuery(reader: Reader, calendar: Calendar): Uint8Array {
 }
 
 /** Year, day of the year, and time of the day. */
-function systemStart({ start_ms }: Calendar): Uint8Array {
+function systemStart({ start_ms }: SlotConfig): Uint8Array {
   const year = new Date(start_ms).getUTCFullYear();
   const day = Math.floor((start_ms - Date.UTC(year, 0)) / DAY_ms) + 1;
   return record(uint(year), uint(day), uint(BigInt(start_ms % DAY_ms) * PICOSECONDS_PER_ms));
 }
 
 /** A single unbounded era: its start, epoch size, slot length and safe zone. */
-function eraHistory({ slot_ms, k }: Calendar): Uint8Array {
+function eraHistory({ slot_ms, k }: SlotConfig): Uint8Array {
   const begin = record(uint(0), uint(0), uint(0));
   const certain = record(uint(0), uint(2 * k), record(uint(0)));
   const parameters = record(uint(10 * k), uint(slot_ms), certain, uint(2 * k));
@@ -57,5 +57,5 @@ function eraHistory({ slot_ms, k }: Calendar): Uint8Array {
 }
 
 function unknown(): Error {
-  return peerFault('a query that the Byron era does not support');
+  return protocolViolation('a query that the Byron era does not support');
 }

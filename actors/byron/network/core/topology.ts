@@ -28,14 +28,14 @@ const PRODUCERS = z.object({
 });
 
 /** A peer's host name or IP address, and its port, as configured. */
-export interface Place {
+export interface AccessPoint {
   readonly address: string;
   readonly port: number;
 }
 
 /** A group of local roots, with its hot and warm valencies. */
 interface LocalGroup {
-  readonly places: readonly Place[];
+  readonly places: readonly AccessPoint[];
   readonly hot: number;
   readonly warm: number;
   /** Whether they may be shared with other peers. */
@@ -44,7 +44,7 @@ interface LocalGroup {
 
 export interface Topology {
   readonly local: readonly LocalGroup[];
-  readonly public: readonly Place[];
+  readonly public: readonly AccessPoint[];
 }
 
 /** @param text a topology file in either format @throws TOPOLOGY_INVALID */

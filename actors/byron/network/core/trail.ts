@@ -5,7 +5,7 @@ import { isSamePoint, ORIGIN } from './protocols/point.ts';
 const REMEMBERED = 2_200;
 
 /** A follower's recent points, used to find an intersection after a reconnect or a fork. */
-export class Trail {
+export class RecentPoints {
   #points: Point[];
 
   constructor(start: Point) {

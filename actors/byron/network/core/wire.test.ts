@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { blob, embedded, head, join, list, record, text, uint } from '../../chain/writer.ts';
 import { encodeFrame, FRAME_PAYLOAD_BYTES, type Frame, FrameReader } from './frame.ts';
-import { MessageCutter } from './message-cutter.ts';
-import { Outbox } from './outbox.ts';
+import { MessageSplitter } from './message-cutter.ts';
+import { EgressQueue } from './outbox.ts';
 
 const FAULT = { code: 'PEER_PROTOCOL' };
 
@@ -67,7 +67,7 @@ const value = fc.letrec<{ any: Uint8Array }>((tie) => {
 test('messages are cut where each of them ends, however they come', () => {
   fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 10 }), cuts, (messages, lengths) => {
-      const cutter = new MessageCutter();
+      const cutter = new MessageSplitter();
       const got: string[] = [];
       for (const piece of pieces(join(...messages), lengths)) {
         cutter.push(piece);
@@ -82,7 +82,7 @@ test('messages are cut where each of them ends, however they come', () => {
 
 test('a message that is too long is refused by what it announces; so is what is no CBOR', () => {
   const next = (bytes: Uint8Array) => () => {
-    const cutter = new MessageCutter();
+    const cutter = new MessageSplitter();
     cutter.push(bytes);
     return cutter.next(100);
   };
@@ -96,7 +96,7 @@ test('a message that is too long is refused by what it announces; so is what is 
 });
 
 test('protocols take turns, and short messages share a frame', () => {
-  const outbox = new Outbox();
+  const outbox = new EgressQueue();
   outbox.push(3, 'responder', new Uint8Array(2 * FRAME_PAYLOAD_BYTES + 5).fill(3));
   outbox.push(2, 'responder', Uint8Array.of(1));
   outbox.push(2, 'responder', Uint8Array.of(2, 3));

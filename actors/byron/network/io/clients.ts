@@ -3,19 +3,19 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { localChainSync } from '../core/protocols/chain-sync.ts';
-import type { Offer } from '../core/protocols/handshake.ts';
+import type { VersionData } from '../core/protocols/handshake.ts';
 import { localSubmission } from '../core/protocols/local-submission.ts';
 import { stateQuery } from '../core/protocols/state-query.ts';
-import type { Dialect } from '../core/protocols/transaction-form.ts';
+import type { PeerEncoding } from '../core/protocols/transaction-form.ts';
 import { txMonitor } from '../core/protocols/tx-monitor.ts';
 import { Connection } from './link/connection.ts';
-import { welcome } from './link/handshake.ts';
+import { respondToHandshake } from './link/handshake.ts';
 import { serve } from './link/serve.ts';
 import { followChainBlocks, serveChain } from './serve/chain-sync.ts';
 import { serveSubmission } from './serve/local-submission.ts';
 import { serveState } from './serve/state-query.ts';
 import { serveMempool } from './serve/tx-monitor.ts';
-import type { Shared } from './shared.ts';
+import type { NetworkContext } from './shared.ts';
 
 /** Enough for the wallets and explorers of one machine. More suggests a client that leaks connections. */
 const MAX_CLIENTS = 128;
@@ -25,15 +25,15 @@ const MAX_PATH_BYTES = 103;
 const MODE = 0o660;
 
 /** Serves local clients over a Unix socket. */
-export class Clients {
+export class LocalServer {
   readonly #path: string;
-  readonly #offer: Offer;
-  readonly #shared: Shared;
+  readonly #offer: VersionData;
+  readonly #shared: NetworkContext;
   readonly #log: Logger;
   readonly #server: Server;
   readonly #open = new Set<Connection>();
 
-  constructor(path: string, offer: Offer, shared: Shared, log: Logger) {
+  constructor(path: string, offer: VersionData, shared: NetworkContext, log: Logger) {
     this.#path = path;
     this.#offer = offer;
     this.#shared = shared;
@@ -74,8 +74,8 @@ export class Clients {
     this.#open.add(connection);
     void connection.closed.then((reason) => this.#ended(connection, reason));
     try {
-      if (!(await welcome(connection, 'client', this.#offer))) return;
-      const dialect: Dialect = { form: 'kind' };
+      if (!(await respondToHandshake(connection, 'client', this.#offer))) return;
+      const dialect: PeerEncoding = { form: 'kind' };
       serve(connection, localChainSync, (channel) => serveChain(channel, storage, followChainBlocks(storage)));
       serve(connection, localSubmission, (channel) => serveSubmission(channel, storage, dialect));
       serve(connection, stateQuery, (channel) => serveState(channel, storage, calendar));

@@ -8,16 +8,16 @@ import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
 import type { NetworkStart } from '../config.ts';
-import { BodyClaims } from '../core/body-claims.ts';
-import { Changes } from '../core/changes.ts';
+import { InFlightBlocks } from '../core/body-claims.ts';
+import { ChangeNotifier } from '../core/changes.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
 import { readTopology, type Topology } from '../core/topology.ts';
 import { NetworkMetrics } from '../metrics.ts';
 import type { ByronPeer } from '../protocol.ts';
-import { Clients } from './clients.ts';
-import { Peers } from './peers/peers.ts';
-import type { Shared } from './shared.ts';
-import { StorageLink } from './storage-link.ts';
+import { LocalServer } from './clients.ts';
+import { ConnectionManager } from './peers/peers.ts';
+import type { NetworkContext } from './shared.ts';
+import { StorageClient } from './storage-link.ts';
 
 const TOPOLOGY_BYTES_MAX = 1_000_000;
 
@@ -31,11 +31,11 @@ export interface Environment {
 
 /** Wires up the node-to-node and node-to-client servers. Storage owns the chain. */
 export class Network {
-  readonly #peers: Peers;
-  readonly #clients: Clients | undefined;
-  readonly #storage: StorageLink;
+  readonly #peers: ConnectionManager;
+  readonly #clients: LocalServer | undefined;
+  readonly #storage: StorageClient;
 
-  private constructor(peers: Peers, clients: Clients | undefined, storage: StorageLink) {
+  private constructor(peers: ConnectionManager, clients: LocalServer | undefined, storage: StorageClient) {
     this.#peers = peers;
     this.#clients = clients;
     this.#storage = storage;
@@ -45,13 +45,13 @@ export class Network {
   static async listen({ network: config, genesis: text }: NetworkStart, environment: Environment): Promise<Network> {
     const { clock, random, log } = environment;
     const genesis = readGenesis(text);
-    const storage = new StorageLink(environment.storage, clock, random);
+    const storage = new StorageClient(environment.storage, clock, random);
     const metrics = new NetworkMetrics(environment.metrics, {
       peers: (phase) => peers.count(phase),
       inbound: () => peers.inbound,
       clients: () => clients?.count ?? 0,
     });
-    const shared: Shared = {
+    const shared: NetworkContext = {
       storage,
       clock,
       random,
@@ -62,12 +62,12 @@ export class Network {
         k: genesis.k,
       },
       transactions: new KnownTransactions(),
-      claims: new BodyClaims(),
-      claimed: new Changes(),
+      claims: new InFlightBlocks(),
+      claimed: new ChangeNotifier(),
     };
     const offer = { magic: genesis.magic, initiatorOnly: false, peerSharing: config.peer_sharing, query: false };
-    const peers = new Peers(config, topologyOf(config.topology_file), offer, shared, log);
-    const clients = config.socket === '' ? undefined : new Clients(config.socket, offer, shared, log);
+    const peers = new ConnectionManager(config, topologyOf(config.topology_file), offer, shared, log);
+    const clients = config.socket === '' ? undefined : new LocalServer(config.socket, offer, shared, log);
     await peers.listen();
     try {
       await clients?.listen();
@@ -85,13 +85,13 @@ export class Network {
   }
 
   chainChanged(): void {
-    this.#storage.chain.ring();
+    this.#storage.chain.notify();
     // Blocks take transactions out of the mempool.
-    this.#storage.mempool.ring();
+    this.#storage.mempool.notify();
   }
 
   mempoolGrew(): void {
-    this.#storage.mempool.ring();
+    this.#storage.mempool.notify();
   }
 
   /** Storage restarted, so all waiting tasks must check again. */

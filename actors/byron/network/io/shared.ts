@@ -1,21 +1,21 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Random } from '../../../../runtime/random.ts';
-import type { BodyClaims } from '../core/body-claims.ts';
-import type { Changes } from '../core/changes.ts';
+import type { InFlightBlocks } from '../core/body-claims.ts';
+import type { ChangeNotifier } from '../core/changes.ts';
 import type { KnownTransactions } from '../core/known-transactions.ts';
-import type { Calendar } from '../core/state-answers.ts';
+import type { SlotConfig } from '../core/state-answers.ts';
 import type { NetworkMetrics } from '../metrics.ts';
-import type { StorageLink } from './storage-link.ts';
+import type { StorageClient } from './storage-link.ts';
 
 /** The state shared by all connections. */
-export interface Shared {
-  readonly storage: StorageLink;
-  readonly calendar: Calendar;
+export interface NetworkContext {
+  readonly storage: StorageClient;
+  readonly calendar: SlotConfig;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: NetworkMetrics;
   readonly transactions: KnownTransactions;
   /** Block assignments, and a notifier for changes to them. */
-  readonly claims: BodyClaims<object>;
-  readonly claimed: Changes;
+  readonly claims: InFlightBlocks<object>;
+  readonly claimed: ChangeNotifier;
 }

@@ -4,9 +4,9 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../../runtime/protocol.ts';
 import type { Random } from '../../../../runtime/random.ts';
-import type { MempoolItem, StorageProtocol, Verdict } from '../../storage/protocol.ts';
-import { Changes } from '../core/changes.ts';
-import { rest } from './wait.ts';
+import type { MempoolItem, StorageProtocol, SubmitResult } from '../../storage/protocol.ts';
+import { ChangeNotifier } from '../core/changes.ts';
+import { sleep } from './wait.ts';
 
 /** Longer than a restart of storage. */
 const PATIENCE_ms = 30_000;
@@ -15,13 +15,13 @@ const PASSING = ['ACTOR_RESTARTED', 'MAILBOX_FULL'];
 type Asks = StorageProtocol['ask'];
 
 /** The connections' client of the storage actor. Requests wait through a storage restart, so connections survive it. */
-export class StorageLink {
+export class StorageClient {
   readonly #peer: Peer<StorageProtocol>;
   readonly #clock: Clock;
   readonly #random: Random;
   /** Notified when the selected chain changes. */
-  readonly chain = new Changes();
-  readonly mempool = new Changes();
+  readonly chain = new ChangeNotifier();
+  readonly mempool = new ChangeNotifier();
   /** Counts storage restarts. Mempool tickets are valid only within one instance. */
   #lives = 1;
 
@@ -37,8 +37,8 @@ export class StorageLink {
 
   replaced(): void {
     this.#lives++;
-    this.chain.ring();
-    this.mempool.ring();
+    this.chain.notify();
+    this.mempool.notify();
   }
 
   async ask<K extends keyof Asks & string>(type: K, body: RequestOf<Asks[K]>): Promise<ReplyOf<Asks[K]>> {
@@ -49,13 +49,13 @@ export class StorageLink {
       } catch (error) {
         const isPassing = PASSING.some((code) => hasCode(error, code));
         if (!isPassing || this.#clock.monotonic_ms() > deadline_ms) throw error;
-        await rest(this.#clock, backoff_ms(failures, this.#random.fraction(), 1_000));
+        await sleep(this.#clock, backoff_ms(failures, this.#random.fraction(), 1_000));
       }
     }
   }
 
   /** Submits items to the mempool, and retries while it is full and the caller is still connected. */
-  async submit(items: MempoolItem[], isWanted: () => boolean): Promise<readonly Verdict[]> {
+  async submit(items: MempoolItem[], isWanted: () => boolean): Promise<readonly SubmitResult[]> {
     for (;;) {
       const { verdicts } = await this.ask('submit', { items, wait: true });
       if (!isWanted() || !verdicts.some(({ code }) => code === 'BYRON_MEMPOOL_FULL')) return verdicts;

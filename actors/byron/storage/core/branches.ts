@@ -1,41 +1,41 @@
 /** A block's location on disk. */
-export interface Place {
+export interface BlockLocation {
   readonly file: number;
   readonly offset: number;
   readonly size: number;
 }
 
 /** A volatile block. Its hashes are short strings, for use as map keys. */
-export interface BranchBlock {
+export interface VolatileBlock {
   readonly hash: string;
   readonly previous: string;
   readonly slot: bigint;
   readonly number: bigint;
   readonly isBoundary: boolean;
   readonly headerSize: number;
-  readonly place: Place;
+  readonly place: BlockLocation;
 }
 
 /** Whether the chain that ends in one block is preferred to the chain that ends in the other. */
-export function isBetter(one: Pick<BranchBlock, 'number' | 'isBoundary'>, other: typeof one | undefined): boolean {
+export function isPreferred(one: Pick<VolatileBlock, 'number' | 'isBoundary'>, other: typeof one | undefined): boolean {
   if (other === undefined || one.number > other.number) return true;
   return one.number === other.number && one.isBoundary && !other.isBoundary;
 }
 
 /** The tree of volatile blocks. Some may be waiting for a missing parent. */
-export class Branches {
-  readonly #blocks = new Map<string, BranchBlock>();
-  readonly #followers = new Map<string, BranchBlock[]>();
+export class BlockTree {
+  readonly #blocks = new Map<string, VolatileBlock>();
+  readonly #followers = new Map<string, VolatileBlock[]>();
 
   get size(): number {
     return this.#blocks.size;
   }
 
-  get(hash: string): BranchBlock | undefined {
+  get(hash: string): VolatileBlock | undefined {
     return this.#blocks.get(hash);
   }
 
-  add(block: BranchBlock): void {
+  add(block: VolatileBlock): void {
     this.#blocks.set(block.hash, block);
     const followers = this.#followers.get(block.previous);
     if (followers === undefined) this.#followers.set(block.previous, [block]);
@@ -43,8 +43,8 @@ export class Branches {
   }
 
   /** The tips of all branches through these blocks, best first, and oldest first among equals. */
-  ends(from: Iterable<string>): BranchBlock[] {
-    const ends: BranchBlock[] = [];
+  ends(from: Iterable<string>): VolatileBlock[] {
+    const ends: VolatileBlock[] = [];
     const seen = new Set<string>();
     const open = [...from];
     for (let hash = open.pop(); hash !== undefined; hash = open.pop()) {
@@ -55,13 +55,13 @@ export class Branches {
       const block = this.#blocks.get(hash);
       if (followers.length === 0 && block !== undefined) ends.push(block);
     }
-    return ends.sort((a, b) => (isBetter(a, b) ? -1 : isBetter(b, a) ? 1 : cameBefore(a, b)));
+    return ends.sort((a, b) => (isPreferred(a, b) ? -1 : isPreferred(b, a) ? 1 : cameBefore(a, b)));
   }
 
   /** The path from the last block that `isBase` (exclusive) to this one, or `undefined` if it has a gap. */
-  pathTo(end: BranchBlock, isBase: (hash: string) => boolean): BranchBlock[] | undefined {
-    const path: BranchBlock[] = [];
-    for (let block: BranchBlock | undefined = end; block !== undefined; block = this.#blocks.get(block.previous)) {
+  pathTo(end: VolatileBlock, isBase: (hash: string) => boolean): VolatileBlock[] | undefined {
+    const path: VolatileBlock[] = [];
+    for (let block: VolatileBlock | undefined = end; block !== undefined; block = this.#blocks.get(block.previous)) {
       path.push(block);
       if (isBase(block.previous)) return path.reverse();
     }
@@ -69,8 +69,8 @@ export class Branches {
   }
 
   /** Removes an invalid block and its descendants, and returns them. */
-  prune(hash: string): BranchBlock[] {
-    const removed: BranchBlock[] = [];
+  prune(hash: string): VolatileBlock[] {
+    const removed: VolatileBlock[] = [];
     const open = [hash];
     for (let next = open.pop(); next !== undefined; next = open.pop()) {
       for (const follower of this.#followers.get(next) ?? []) open.push(follower.hash);
@@ -82,8 +82,8 @@ export class Branches {
   }
 
   /** Removes blocks of earlier slots in arrival order, stopping at the first later one. Returns them. */
-  forgetBefore(slot: bigint): BranchBlock[] {
-    const removed: BranchBlock[] = [];
+  forgetBefore(slot: bigint): VolatileBlock[] {
+    const removed: VolatileBlock[] = [];
     for (const block of this.#blocks.values()) {
       if (block.slot >= slot) break;
       removed.push(block);
@@ -92,7 +92,7 @@ export class Branches {
     return removed;
   }
 
-  #remove(block: BranchBlock): void {
+  #remove(block: VolatileBlock): void {
     this.#blocks.delete(block.hash);
     const left = (this.#followers.get(block.previous) ?? []).filter((one) => one !== block);
     if (left.length === 0) this.#followers.delete(block.previous);
@@ -100,6 +100,6 @@ export class Branches {
   }
 }
 
-function cameBefore({ place: a }: BranchBlock, { place: b }: BranchBlock): number {
+function cameBefore({ place: a }: VolatileBlock, { place: b }: VolatileBlock): number {
   return a.file - b.file || a.offset - b.offset;
 }

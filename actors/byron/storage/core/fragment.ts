@@ -1,8 +1,8 @@
-import type { BranchBlock } from './branches.ts';
+import type { VolatileBlock } from './branches.ts';
 
 /** The selected chain after the immutable tip. */
 export class Fragment {
-  readonly #blocks: BranchBlock[] = [];
+  readonly #blocks: VolatileBlock[] = [];
   /** Positions, counted from the first block ever added. */
   readonly #ordinals = new Map<string, number>();
   #shifted = 0;
@@ -11,11 +11,11 @@ export class Fragment {
     return this.#blocks.length;
   }
 
-  get last(): BranchBlock | undefined {
+  get last(): VolatileBlock | undefined {
     return this.#blocks.at(-1);
   }
 
-  at(index: number): BranchBlock | undefined {
+  at(index: number): VolatileBlock | undefined {
     return this.#blocks[index];
   }
 
@@ -25,7 +25,7 @@ export class Fragment {
     return ordinal === undefined ? undefined : ordinal - this.#shifted;
   }
 
-  push(block: BranchBlock): void {
+  push(block: VolatileBlock): void {
     this.#ordinals.set(block.hash, this.#shifted + this.#blocks.length);
     this.#blocks.push(block);
   }
@@ -36,7 +36,7 @@ export class Fragment {
     if (block !== undefined) this.#ordinals.delete(block.hash);
   }
 
-  slice(from: number, to?: number): BranchBlock[] {
+  slice(from: number, to?: number): VolatileBlock[] {
     return this.#blocks.slice(from, to);
   }
 

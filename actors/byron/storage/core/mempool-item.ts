@@ -8,10 +8,10 @@ import {
   type Vote,
 } from '../../chain/governance.ts';
 import { digest } from '../../chain/hashes.ts';
-import { Reader } from '../../chain/reader.ts';
+import { CborReader } from '../../chain/reader.ts';
 import { signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from '../../chain/signing.ts';
 import { readTransaction, type Transaction } from '../../chain/transaction.ts';
-import type { Draft } from '../../ledger/core/draft.ts';
+import type { PendingState } from '../../ledger/core/draft.ts';
 
 interface Common {
   readonly id: Uint8Array;
@@ -31,13 +31,13 @@ export type Item =
  * @throws CodedError BYRON_MALFORMED
  */
 export function decodeItem(kind: number, bytes: Uint8Array): Item {
-  const reader = new Reader(bytes, true);
+  const reader = new CborReader(bytes, true);
   const item = readItem(kind, reader, bytes);
   reader.end();
   return item;
 }
 
-function readItem(kind: number, reader: Reader, bytes: Uint8Array): Item {
+function readItem(kind: number, reader: CborReader, bytes: Uint8Array): Item {
   if (kind === 0) {
     const transaction = readTransaction(reader);
     return { kind, bytes, transaction, id: digest(transaction.bytes) };
@@ -59,7 +59,7 @@ export function signaturesOf(item: Item, magic: number): [SignedMessage, object]
 }
 
 /** @param unsigned the objects with invalid signatures @throws CodedError with the reason for the rejection */
-export function addItem(draft: Draft, item: Item, unsigned: ReadonlySet<object>): void {
+export function addItem(draft: PendingState, item: Item, unsigned: ReadonlySet<object>): void {
   if (item.kind === 0) draft.addTransaction(item.transaction, item.id, unsigned);
   else if (item.kind === 1) draft.addCertificate(item.certificate, !unsigned.has(item.certificate));
   else if (item.kind === 2) draft.addProposal(item.proposal, item.id, !unsigned.has(item.proposal));

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { latin1 } from '../../chain/hashes.ts';
-import type { Draft } from '../../ledger/core/draft.ts';
+import type { PendingState } from '../../ledger/core/draft.ts';
 import { addItem, type Item } from './mempool-item.ts';
 
 /** Block space reserved for the header, the wrappers, certificates and an update. */
@@ -16,19 +16,19 @@ export interface PendingItem {
 }
 
 /** The space available for a block's body. */
-export function bodyBytes({ parameters }: Draft): number {
+export function bodyBytes({ parameters }: PendingState): number {
   return Number(parameters.maxBlockSize - BLOCK_OVERHEAD_BYTES);
 }
 
 /** Pending items in arrival order. They are valid when applied in that order to the selected chain. */
 export class Mempool {
-  #draft: Draft;
+  #draft: PendingState;
   #pending: PendingItem[] = [];
   #byId = new Map<string, Item>();
   #bytes = 0;
   #ticket = 0n;
 
-  constructor(draft: Draft) {
+  constructor(draft: PendingState) {
     this.#draft = draft;
   }
 
@@ -49,7 +49,7 @@ export class Mempool {
   }
 
   /** The ledger state after all items. */
-  get draft(): Draft {
+  get draft(): PendingState {
     return this.#draft;
   }
 
@@ -73,7 +73,7 @@ export class Mempool {
    * @param draft the state at the new tip
    * @param returned items from rolled-back blocks, which go first
    */
-  renew(draft: Draft, returned: readonly Item[]): Item[] {
+  renew(draft: PendingState, returned: readonly Item[]): Item[] {
     const before = this.#pending;
     const hasSameRules = draft.parameters === this.#draft.parameters;
     this.#draft = draft;
@@ -104,7 +104,7 @@ export class Mempool {
    * Selects a block's items in order, up to the first that does not fit. A block has at most one proposal.
    * @param draft the block's state, to which the selected items are applied
    */
-  behind(draft: Draft, fits: (item: Item) => boolean): Item[] {
+  behind(draft: PendingState, fits: (item: Item) => boolean): Item[] {
     const hasSameRules = draft.parameters === this.#draft.parameters;
     const taken: Item[] = [];
     let proposals = 0;
@@ -124,7 +124,7 @@ export class Mempool {
 }
 
 /** Reapplies a previously valid item. Returns false if it is no longer valid. */
-function isValid(draft: Draft, item: Item, hasSameRules: boolean): boolean {
+function isValid(draft: PendingState, item: Item, hasSameRules: boolean): boolean {
   if (item.kind === 0 && hasSameRules) return draft.addAgain(item.transaction, item.id);
   try {
     addItem(draft, item, ALL_SIGNED);

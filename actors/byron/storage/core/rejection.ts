@@ -1,11 +1,11 @@
 import type { CodedError } from '../../../../runtime/errors.ts';
 import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
-import { keyName } from '../../chain/hashes.ts';
+import { hashKey } from '../../chain/hashes.ts';
 import { LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
 import { blob, embedded, head, join, record, uint } from '../../chain/writer.ts';
 import type { DelegationRule } from '../../ledger/core/delegation.ts';
-import type { Draft } from '../../ledger/core/draft.ts';
-import { outputKey } from '../../ledger/core/outputs.ts';
+import type { PendingState } from '../../ledger/core/draft.ts';
+import { utxoKey } from '../../ledger/core/outputs.ts';
 import type { ProposalRule, VoteRule } from '../../ledger/core/updates.ts';
 import type { Item } from './mempool-item.ts';
 
@@ -13,14 +13,14 @@ const TEXT = new TextEncoder();
 
 /** The context of a rejection. */
 interface Circumstances {
-  readonly draft: Draft;
+  readonly draft: PendingState;
   readonly magic: number;
   readonly addressMagic: number | undefined;
   readonly epoch: bigint;
 }
 
 /** Encodes a rejection in the format that Cardano nodes send to wallets, which may parse it. @param error the ledger's error */
-export function publishedReason(item: Item, error: CodedError, at: Circumstances): Uint8Array {
+export function encodeRejectReason(item: Item, error: CodedError, at: Circumstances): Uint8Array {
   return record(record(uint(0), record(uint(item.kind), reasonOf(item, error, at))));
 }
 
@@ -37,7 +37,7 @@ function transactionReason(transaction: Transaction, id: Uint8Array, error: Code
   const { draft, magic, addressMagic } = at;
   const { data } = error;
   const invalid = (...reason: Uint8Array[]): Uint8Array => record(uint(0), record(...reason));
-  const spent = inputs.map(({ transaction: from, index }) => draft.outputs.get(outputKey(from, index)));
+  const spent = inputs.map(({ transaction: from, index }) => draft.outputs.get(utxoKey(from, index)));
   switch (error.code) {
     case 'BYRON_TX_INPUT':
       return record(
@@ -82,14 +82,14 @@ function transactionReason(transaction: Transaction, id: Uint8Array, error: Code
 }
 
 function certificateReason({ epoch, issuer }: Certificate, rule: DelegationRule, at: Circumstances): Uint8Array {
-  const key = hex(keyName(issuer));
+  const key = hex(hashKey(issuer));
   if (rule === 'signature') return record(uint(0));
   if (rule === 'once_an_epoch') return record(uint(1), uint(epoch), key);
   if (rule === 'once_a_slot') return record(uint(2), uint(at.draft.slot), key);
   return rule === 'issuer' ? record(uint(3), key) : record(uint(4), uint(at.epoch), uint(epoch));
 }
 
-function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, parameters }: Draft): Uint8Array {
+function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, parameters }: PendingState): Uint8Array {
   const { version, changes, application, applicationVersion, systems, bytes, proposer } = proposal;
   const software = record(text(application), uint(applicationVersion));
   const tooLarge = (most: bigint, size: bigint): Uint8Array => record(uint(most), uint(size));
@@ -103,7 +103,7 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
     case 'application_twice':
       return record(uint(1), software);
     case 'proposer':
-      return record(uint(2), hex(keyName(proposer)));
+      return record(uint(2), hex(hashKey(proposer)));
     case 'protocol':
       return record(uint(3), encodeVersion(version), encodeVersion(updates.version));
     case 'script':
@@ -131,7 +131,7 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
 function voteReason({ proposal, voter }: Vote, rule: VoteRule, { data }: CodedError): Uint8Array {
   if (rule === 'signature') return record(uint(0));
   if (rule === 'proposal') return record(uint(1), blob(proposal));
-  if (rule === 'voter') return record(uint(2), hex(keyName(voter)));
+  if (rule === 'voter') return record(uint(2), hex(hashKey(voter)));
   return record(uint(3), hex(data.voter as string));
 }
 

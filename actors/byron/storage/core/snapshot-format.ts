@@ -1,7 +1,7 @@
 import { crc32 } from '../../../../wasm/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
-import type { Entry } from '../../ledger/core/outputs.ts';
+import type { UtxoEntry } from '../../ledger/core/outputs.ts';
 import { loadState, saveState } from '../../ledger/core/saved-state.ts';
 
 /**
@@ -29,7 +29,7 @@ export function encodeHead(genesis: Genesis, state: LedgerState): Uint8Array {
 }
 
 /** Encodes the outputs lazily, in chunks. The caller must handle changes made during iteration. */
-export function* encodeOutputs(outputs: Iterable<readonly [string, Entry]>): Generator<Uint8Array> {
+export function* encodeOutputs(outputs: Iterable<readonly [string, UtxoEntry]>): Generator<Uint8Array> {
   let piece = Buffer.allocUnsafe(PIECE_BYTES);
   let at = 0;
   for (const [key, { address, lovelace }] of outputs) {

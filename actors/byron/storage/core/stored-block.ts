@@ -1,10 +1,10 @@
-import { type Header, hashedHeader } from '../../chain/block.ts';
+import { type Header, headerHashInput } from '../../chain/block.ts';
 import { digest, latin1 } from '../../chain/hashes.ts';
-import type { BranchBlock, Place } from './branches.ts';
+import type { BlockLocation, VolatileBlock } from './branches.ts';
 
 /** The hash of a block. */
 export function hashOfHeader({ isBoundary, bytes }: Header): Uint8Array {
-  return digest(hashedHeader(isBoundary, bytes));
+  return digest(headerHashInput(isBoundary, bytes));
 }
 
 export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): bigint {
@@ -12,7 +12,7 @@ export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): big
 }
 
 /** Derives a stored block's position from its header. @param slots slots per epoch */
-export function branchBlock(header: Header, hash: Uint8Array, slots: bigint, place: Place): BranchBlock {
+export function toVolatileBlock(header: Header, hash: Uint8Array, slots: bigint, place: BlockLocation): VolatileBlock {
   return {
     hash: latin1(hash),
     previous: latin1(header.previous),

@@ -3,16 +3,16 @@ import { crc32 } from '../../../../wasm/hash.ts';
 import { decodeHeader } from '../../chain/block.ts';
 import { ChunkIndex, type IndexedBlock } from '../core/chunk-index.ts';
 import { hashOfHeader, slotOfHeader } from '../core/stored-block.ts';
-import { GrowingFile } from './disk.ts';
-import { storedIn } from './volatile-files.ts';
+import { AppendOnlyFile } from './disk.ts';
+import { readStoredBlocks } from './volatile-files.ts';
 
 /** Offset of the header in a stored block, after the bytes `82 kind 83`. */
-export const HEADER_AT = 3;
+export const HEADER_OFFSET = 3;
 /** Read size during a full check. */
 const PIECE_BYTES = 4_000_000;
 
 /** A block that is moved to the ImmutableDB. */
-export interface FinalBlock extends Omit<IndexedBlock, 'offset' | 'crc'> {
+export interface ImmutableBlock extends Omit<IndexedBlock, 'offset' | 'crc'> {
   readonly stored: Uint8Array;
 }
 
@@ -21,21 +21,21 @@ export class Chunk {
   /** Without a file extension. */
   readonly path: string;
   readonly index: ChunkIndex;
-  readonly #blocks: GrowingFile;
-  readonly #primary: GrowingFile;
-  readonly #secondary: GrowingFile;
+  readonly #blocks: AppendOnlyFile;
+  readonly #primary: AppendOnlyFile;
+  readonly #secondary: AppendOnlyFile;
 
-  private constructor(path: string, index: ChunkIndex, blocks: GrowingFile) {
+  private constructor(path: string, index: ChunkIndex, blocks: AppendOnlyFile) {
     this.path = path;
     this.#blocks = blocks;
     this.index = index;
-    this.#primary = GrowingFile.open(`${path}.primary`);
-    this.#secondary = GrowingFile.open(`${path}.secondary`);
+    this.#primary = AppendOnlyFile.open(`${path}.primary`);
+    this.#secondary = AppendOnlyFile.open(`${path}.secondary`);
   }
 
   /** @param path without a file extension @throws CodedError BYRON_DATABASE_… */
   static create(path: string, epoch: bigint, slots: number): Chunk {
-    const blocks = GrowingFile.open(`${path}.chunk`);
+    const blocks = AppendOnlyFile.open(`${path}.chunk`);
     blocks.cut(0);
     const chunk = new Chunk(path, new ChunkIndex(epoch, slots), blocks);
     chunk.writeIndex(false);
@@ -48,8 +48,8 @@ export class Chunk {
    * on.
    */
   static open(path: string, { epoch, slots, isThorough, adopt }: ChunkOptions): { chunk: Chunk; damagedBytes: number } {
-    const blocks = GrowingFile.open(`${path}.chunk`);
-    const secondary = GrowingFile.open(`${path}.secondary`);
+    const blocks = AppendOnlyFile.open(`${path}.chunk`);
+    const secondary = AppendOnlyFile.open(`${path}.secondary`);
     const hasBoundary = blocks.length > 2 && blocks.read(0, 2)[1] === 0;
     const read = ChunkIndex.read(epoch, slots, secondary.read(0, secondary.length), hasBoundary);
     secondary.close();
@@ -67,7 +67,7 @@ export class Chunk {
   }
 
   /** @throws CodedError BYRON_DATABASE_…, in which case none is written */
-  append(blocks: readonly FinalBlock[]): void {
+  append(blocks: readonly ImmutableBlock[]): void {
     const { count, openPrimaryBytes } = this.index;
     const { length } = this.#blocks;
     let offset = length;
@@ -95,7 +95,7 @@ export class Chunk {
   }
 
   header(position: number): Uint8Array {
-    return this.#blocks.read(this.index.offset(position) + HEADER_AT, this.index.at(position).headerSize);
+    return this.#blocks.read(this.index.offset(position) + HEADER_OFFSET, this.index.at(position).headerSize);
   }
 
   size(position: number): number {
@@ -149,7 +149,7 @@ interface ChunkOptions {
 }
 
 /** The position of the first corrupt block. `readEnd` checks the last one. */
-function firstDamaged(blocks: GrowingFile, index: ChunkIndex): number | undefined {
+function firstDamaged(blocks: AppendOnlyFile, index: ChunkIndex): number | undefined {
   const last = index.count - 1;
   for (let first = 0; first < last; ) {
     const from = index.offset(first);
@@ -169,11 +169,11 @@ function firstDamaged(blocks: GrowingFile, index: ChunkIndex): number | undefine
  * Scans the file from the last indexed block, or from the start without an index, because more blocks may follow. Truncates
  * corrupt data and returns its size.
  */
-function readEnd(blocks: GrowingFile, index: ChunkIndex): number {
+function readEnd(blocks: AppendOnlyFile, index: ChunkIndex): number {
   const { length } = blocks;
   const last = index.count > 0 ? index.at(index.count - 1) : undefined;
   index.cut(Math.max(0, index.count - 1));
-  for (const { stored, header, offset } of storedIn(blocks, last?.offset ?? 0, () => undefined)) {
+  for (const { stored, header, offset } of readStoredBlocks(blocks, last?.offset ?? 0, () => undefined)) {
     const crc = crc32(stored);
     const isLinked = index.count === 0 || equalBytes(header.previous, index.at(index.count - 1).hash);
     if (!isLinked || (last?.offset === offset && last.crc !== crc)) {

@@ -5,7 +5,7 @@ import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.t
  * Runs a database operation and maps system errors to coded ones.
  * @throws CodedError BYRON_DATABASE_FULL, BYRON_DATABASE_IO, or the operation's own
  */
-export function onDisk<T>(path: string, action: () => T): T {
+export function withDiskErrors<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
@@ -32,7 +32,7 @@ export function diskError(path: string, error: unknown): unknown {
 }
 
 /** An append-only file. Writes survive a process crash, and after `sync` also a power failure. */
-export class GrowingFile {
+export class AppendOnlyFile {
   readonly path: string;
   readonly #fd: number;
   #length: number;
@@ -44,8 +44,11 @@ export class GrowingFile {
   }
 
   /** Opens or creates the file. @throws CodedError BYRON_DATABASE_… */
-  static open(path: string): GrowingFile {
-    return onDisk(path, () => new GrowingFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644)));
+  static open(path: string): AppendOnlyFile {
+    return withDiskErrors(
+      path,
+      () => new AppendOnlyFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644)),
+    );
   }
 
   get length(): number {
@@ -66,7 +69,7 @@ export class GrowingFile {
 
   /** @throws CodedError BYRON_DATABASE_IO if the file is too short */
   read(offset: number, size: number): Uint8Array {
-    return onDisk(this.path, () => {
+    return withDiskErrors(this.path, () => {
       const bytes = new Uint8Array(size);
       let done = 0;
       while (done < size) {
@@ -80,7 +83,7 @@ export class GrowingFile {
 
   /** Truncates the file to `length` bytes. */
   cut(length: number): void {
-    onDisk(this.path, () => ftruncateSync(this.#fd, length));
+    withDiskErrors(this.path, () => ftruncateSync(this.#fd, length));
     this.#length = length;
   }
 
@@ -91,7 +94,7 @@ export class GrowingFile {
   }
 
   sync(): void {
-    onDisk(this.path, () => fdatasyncSync(this.#fd));
+    withDiskErrors(this.path, () => fdatasyncSync(this.#fd));
   }
 
   close(): void {

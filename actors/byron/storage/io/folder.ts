@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../runtime/file-lock.ts';
-import { writeWhole } from '../../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../../runtime/whole-file.ts';
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { type Header, headerOf } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
-import { onDisk } from './disk.ts';
+import { withDiskErrors } from './disk.ts';
 
 /** Lock attempts: a process that is exiting may still hold the lock. */
 const LOCK_LOOKS = 20;
@@ -17,7 +17,7 @@ const LOOK_ms = 100;
 const FIRST_BYTES = 1_000;
 
 /** A database directory that this process has locked. */
-export interface Folder {
+export interface DatabaseDirectory {
   /** The previous process shut down cleanly. */
   readonly isClean: boolean;
   /** @param isClean all data is flushed */
@@ -28,12 +28,12 @@ export interface Folder {
  * Locks a database directory, creating it if needed, and checks its network.
  * @throws CodedError BYRON_DATABASE_LOCKED, BYRON_DATABASE_FOREIGN, BYRON_DATABASE_…
  */
-export async function takeFolder(path: string, genesis: Genesis, log: Logger): Promise<Folder> {
+export async function lockDirectory(path: string, genesis: Genesis, log: Logger): Promise<DatabaseDirectory> {
   const clean = join(path, 'clean');
-  onDisk(path, () => mkdirSync(path, { recursive: true }));
+  withDiskErrors(path, () => mkdirSync(path, { recursive: true }));
   const unlock = await lock(path);
   try {
-    return onDisk(path, () => {
+    return withDiskErrors(path, () => {
       checkNetwork(path, genesis, log);
       const isClean = existsSync(clean);
       rmSync(clean, { force: true });
@@ -41,7 +41,7 @@ export async function takeFolder(path: string, genesis: Genesis, log: Logger): P
         isClean,
         release(isDone) {
           try {
-            if (isDone) writeWhole(clean, '');
+            if (isDone) writeFileAtomically(clean, '');
           } catch {
             // Without the marker, the next start only has to check every block.
           } finally {
@@ -58,7 +58,7 @@ export async function takeFolder(path: string, genesis: Genesis, log: Logger): P
 
 async function lock(path: string): Promise<() => void> {
   for (let look = 1; ; look++) {
-    const attempt = onDisk(path, () => takeFileLock(join(path, 'lock')));
+    const attempt = withDiskErrors(path, () => takeFileLock(join(path, 'lock')));
     if (attempt.taken) return attempt.release;
     if (look === LOCK_LOOKS)
       throw new CodedError(
@@ -84,7 +84,7 @@ function checkNetwork(path: string, { magic, hash }: Genesis, log: Logger): void
       { path, network },
     );
   if (found === magic.toString()) return;
-  writeWhole(file, magic.toString());
+  writeFileAtomically(file, magic.toString());
   if (found !== undefined) log.warn({ path: file }, 'rewrote a corrupt protocolMagicId file');
 }
 

@@ -6,8 +6,8 @@ import { decodeHeader } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { Tip } from '../../ledger/core/succession.ts';
 import type { IndexedBlock } from '../core/chunk-index.ts';
-import { Chunk, type FinalBlock } from './chunk.ts';
-import { onDisk } from './disk.ts';
+import { Chunk, type ImmutableBlock } from './chunk.ts';
+import { withDiskErrors } from './disk.ts';
 
 const NAME = /^(\d{5,})\.chunk$/;
 /** Older chunks kept open for peers that fetch history. Each peer reads one or two at a time. */
@@ -19,12 +19,12 @@ const CHUNKS_OPEN = 16;
 const EPOCHS_KEPT = 30;
 
 /** An immutable block's location. */
-export interface FinalPlace {
+export interface ImmutableLocation {
   readonly epoch: number;
   readonly position: number;
 }
 
-export interface ImmutableOptions {
+export interface ImmutableDbOptions {
   readonly folder: string;
   readonly genesis: Genesis;
   /** Check every block, after an unclean shutdown. */
@@ -35,7 +35,7 @@ export interface ImmutableOptions {
 }
 
 /** The ImmutableDB: one chunk per epoch, in cardano-node's format. */
-export class Immutable {
+export class ImmutableDb {
   readonly #folder: string;
   readonly #slots: number;
   /** Epochs that have blocks, in order. */
@@ -54,9 +54,9 @@ export class Immutable {
   }
 
   /** Opens the chain up to the first corruption, and repairs it. @throws CodedError BYRON_DATABASE_… */
-  static open({ folder, genesis, isThorough, adopt, log }: ImmutableOptions): Immutable {
+  static open({ folder, genesis, isThorough, adopt, log }: ImmutableDbOptions): ImmutableDb {
     const slots = 10 * genesis.k;
-    const found = onDisk(folder, () => {
+    const found = withDiskErrors(folder, () => {
       mkdirSync(folder, { recursive: true });
       return readdirSync(folder).flatMap((name) => NAME.exec(name)?.[1] ?? []);
     });
@@ -89,7 +89,7 @@ export class Immutable {
     }
     renewIndex(false);
     setAside(folder, rest, adopt, log);
-    return new Immutable(folder, slots, epochs, last);
+    return new ImmutableDb(folder, slots, epochs, last);
   }
 
   /** The immutable tip, or `undefined` if the database is empty. */
@@ -98,20 +98,20 @@ export class Immutable {
   }
 
   /** Appends blocks in chain order. @throws CodedError BYRON_DATABASE_…, in which case some may have been written */
-  append(blocks: readonly (FinalBlock & { readonly number: bigint })[]): void {
+  append(blocks: readonly (ImmutableBlock & { readonly number: bigint })[]): void {
     for (let first = 0; first < blocks.length; ) {
-      const epoch = this.#epochOf(blocks[first] as FinalBlock);
+      const epoch = this.#epochOf(blocks[first] as ImmutableBlock);
       let next = first + 1;
-      while (next < blocks.length && this.#epochOf(blocks[next] as FinalBlock) === epoch) next++;
+      while (next < blocks.length && this.#epochOf(blocks[next] as ImmutableBlock) === epoch) next++;
       this.#chunkFor(epoch).append(blocks.slice(first, next));
-      const { hash, slot, number, isBoundary } = blocks[next - 1] as FinalBlock & { number: bigint };
+      const { hash, slot, number, isBoundary } = blocks[next - 1] as ImmutableBlock & { number: bigint };
       this.#tip = { hash, slot, number, isBoundary };
       first = next;
     }
   }
 
   /** `undefined` where there is no such block. */
-  find(slot: bigint, hash: Uint8Array): FinalPlace | undefined {
+  find(slot: bigint, hash: Uint8Array): ImmutableLocation | undefined {
     const epoch = Number(slot / BigInt(this.#slots));
     if (this.#epochs[this.#ordinal(epoch)] !== epoch) return undefined;
     const position = this.#chunk(epoch).index.find(slot, hash);
@@ -119,31 +119,31 @@ export class Immutable {
   }
 
   /** The next location, or the first one. `undefined` at the tip. */
-  next(place: FinalPlace | undefined): FinalPlace | undefined {
+  next(place: ImmutableLocation | undefined): ImmutableLocation | undefined {
     if (place !== undefined && place.position + 1 < this.#chunk(place.epoch).index.count)
       return { epoch: place.epoch, position: place.position + 1 };
     const epoch = this.#epochs[place === undefined ? 0 : this.#ordinal(place.epoch) + 1];
     return epoch === undefined ? undefined : { epoch, position: 0 };
   }
 
-  at({ epoch, position }: FinalPlace): IndexedBlock {
+  at({ epoch, position }: ImmutableLocation): IndexedBlock {
     return this.#chunk(epoch).index.at(position);
   }
 
-  size({ epoch, position }: FinalPlace): number {
+  size({ epoch, position }: ImmutableLocation): number {
     return this.#chunk(epoch).size(position);
   }
 
-  read({ epoch, position }: FinalPlace): Uint8Array {
+  read({ epoch, position }: ImmutableLocation): Uint8Array {
     return this.#chunk(epoch).read(position);
   }
 
-  header({ epoch, position }: FinalPlace): Uint8Array {
+  header({ epoch, position }: ImmutableLocation): Uint8Array {
     return this.#chunk(epoch).header(position);
   }
 
   /** The block at a location, as a tip. */
-  tipAt(place: FinalPlace): Tip {
+  tipAt(place: ImmutableLocation): Tip {
     const { hash, slot, isBoundary } = this.at(place);
     return { hash, slot, isBoundary, number: decodeHeader(isBoundary ? 0 : 1, this.header(place)).number };
   }
@@ -158,7 +158,7 @@ export class Immutable {
     for (const chunk of this.#open.values()) chunk.close();
   }
 
-  #epochOf({ slot }: FinalBlock): number {
+  #epochOf({ slot }: ImmutableBlock): number {
     return Number(slot / BigInt(this.#slots));
   }
 
@@ -208,7 +208,7 @@ export class Immutable {
 }
 
 /** Blocks after a gap become volatile again. They wait for the gap to be filled and need not be fetched again. */
-function setAside(folder: string, names: readonly string[], adopt: ImmutableOptions['adopt'], log: Logger): void {
+function setAside(folder: string, names: readonly string[], adopt: ImmutableDbOptions['adopt'], log: Logger): void {
   let kept = 0;
   for (const name of names) {
     const path = join(folder, name);

@@ -5,9 +5,9 @@ import { hasCode } from '../../../../runtime/errors.ts';
 import { crc32 } from '../../../../wasm/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
-import type { FormerState } from '../core/former-state.ts';
+import type { PastLedgerView } from '../core/former-state.ts';
 import { CHECKSUM_BYTES, decodeSnapshot, encodeHead, encodeOutputs } from '../core/snapshot-format.ts';
-import { diskError, onDisk } from './disk.ts';
+import { diskError, withDiskErrors } from './disk.ts';
 
 const NAME = /^(\d+)\.state$/;
 /** Suffix of a snapshot that is being written. */
@@ -23,7 +23,7 @@ export class Snapshots {
   constructor(folder: string, genesis: Genesis) {
     this.#folder = folder;
     this.#genesis = genesis;
-    onDisk(folder, () => {
+    withDiskErrors(folder, () => {
       mkdirSync(folder, { recursive: true });
       // Remove partial files left by a killed process.
       for (const name of readdirSync(folder))
@@ -47,7 +47,7 @@ export class Snapshots {
   }
 
   /** Writes a snapshot incrementally and removes old ones. @throws CodedError BYRON_DATABASE_… */
-  async write(former: FormerState): Promise<void> {
+  async write(former: PastLedgerView): Promise<void> {
     const path = this.#path(former.state.tip?.slot ?? 0n);
     const fresh = `${path}${UNFINISHED}`;
     try {
@@ -76,7 +76,7 @@ export class Snapshots {
   }
 
   #read(path: string): LedgerState | undefined {
-    const bytes = onDisk(path, () => readFileSync(path));
+    const bytes = withDiskErrors(path, () => readFileSync(path));
     try {
       return decodeSnapshot(bytes, this.#genesis);
     } catch (error) {

@@ -1,29 +1,29 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Header, headerOf } from '../../chain/block.ts';
-import { cutBlocks, STORED_BLOCK_BYTES } from '../../chain/block-run.ts';
-import type { Place } from '../core/branches.ts';
-import { GrowingFile, onDisk } from './disk.ts';
+import { STORED_BLOCK_BYTES, splitBlocks } from '../../chain/block-run.ts';
+import type { BlockLocation } from '../core/branches.ts';
+import { AppendOnlyFile, withDiskErrors } from './disk.ts';
 
 const BLOCKS_PER_FILE = 1_000;
 const NAME = /^blocks-(\d+)\.dat$/;
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 
 interface VolatileFile {
-  readonly file: GrowingFile;
+  readonly file: AppendOnlyFile;
   /** Number of blocks that are still needed. */
   wanted: number;
   written: number;
 }
 
 /** A truncation made when a file was opened. */
-export interface Cut {
+export interface Truncation {
   readonly path: string;
   readonly bytes: number;
 }
 
 /** The VolatileDB: blocks in arrival order, in files of 1,000. */
-export class VolatileFiles {
+export class VolatileDb {
   readonly #folder: string;
   readonly #files = new Map<number, VolatileFile>();
   /** The file that is written to. */
@@ -34,7 +34,7 @@ export class VolatileFiles {
   constructor(folder: string, blocksPerFile = BLOCKS_PER_FILE) {
     this.#folder = folder;
     this.#blocksPerFile = blocksPerFile;
-    onDisk(folder, () => {
+    withDiskErrors(folder, () => {
       mkdirSync(folder, { recursive: true });
       for (const name of readdirSync(folder)) {
         const match = NAME.exec(name);
@@ -47,11 +47,11 @@ export class VolatileFiles {
   adopt(path: string, from: number): void {
     const next = this.#lastNumber + 1;
     if (from === 0) {
-      onDisk(path, () => renameSync(path, this.#path(next)));
+      withDiskErrors(path, () => renameSync(path, this.#path(next)));
       this.#open(next);
       return;
     }
-    const source = GrowingFile.open(path);
+    const source = AppendOnlyFile.open(path);
     const target = this.#open(next).file;
     for (let at = from; at < source.length; at += PIECE_BYTES)
       target.append(source.read(at, Math.min(PIECE_BYTES, source.length - at)));
@@ -59,11 +59,11 @@ export class VolatileFiles {
   }
 
   /** Yields all blocks in arrival order. An incomplete block at the end of a file is truncated and reported. */
-  *blocks(onCut: (cut: Cut) => void): Generator<{ header: Header; place: Place }> {
+  *blocks(onCut: (cut: Truncation) => void): Generator<{ header: Header; place: BlockLocation }> {
     const numbers = [...this.#files.keys()].sort((a, b) => a - b);
     for (const number of numbers) {
       const one = this.#files.get(number) as VolatileFile;
-      for (const { stored, header, offset } of storedIn(one.file, 0, onCut)) {
+      for (const { stored, header, offset } of readStoredBlocks(one.file, 0, onCut)) {
         one.wanted++;
         one.written++;
         yield { header, place: { file: number, offset, size: stored.length } };
@@ -73,7 +73,7 @@ export class VolatileFiles {
   }
 
   /** @throws CodedError BYRON_DATABASE_…, in which case none is written */
-  append(blocks: readonly Uint8Array[]): Place[] {
+  append(blocks: readonly Uint8Array[]): BlockLocation[] {
     let one = this.#files.get(this.#current);
     if (one === undefined || one.written >= this.#blocksPerFile) {
       one = this.#open(this.#lastNumber + 1);
@@ -90,12 +90,12 @@ export class VolatileFiles {
   }
 
   /** @param from an offset within the block @throws CodedError BYRON_DATABASE_IO */
-  read({ file, offset, size }: Place, from = 0, length = size - from): Uint8Array {
+  read({ file, offset, size }: BlockLocation, from = 0, length = size - from): Uint8Array {
     return (this.#files.get(file) as VolatileFile).file.read(offset + from, length);
   }
 
   /** Marks blocks as no longer needed. Returns true if `collect` would now remove a file. */
-  forget(places: Iterable<Place>): boolean {
+  forget(places: Iterable<BlockLocation>): boolean {
     for (const { file } of places) (this.#files.get(file) as VolatileFile).wanted--;
     return this.#unwanted().length > 0;
   }
@@ -104,7 +104,7 @@ export class VolatileFiles {
   collect(): void {
     for (const [number, { file }] of this.#unwanted()) {
       file.close();
-      onDisk(file.path, () => rmSync(file.path, { force: true }));
+      withDiskErrors(file.path, () => rmSync(file.path, { force: true }));
       this.#files.delete(number);
     }
   }
@@ -122,7 +122,7 @@ export class VolatileFiles {
   }
 
   #open(number: number): VolatileFile {
-    const one = { file: GrowingFile.open(this.#path(number)), wanted: 0, written: 0 };
+    const one = { file: AppendOnlyFile.open(this.#path(number)), wanted: 0, written: 0 };
     this.#files.set(number, one);
     return one;
   }
@@ -139,10 +139,14 @@ interface Found {
 }
 
 /** Yields a file's blocks from an offset on, and truncates anything after the last complete one. */
-export function* storedIn(file: GrowingFile, from: number, onCut: (cut: Cut) => void): Generator<Found> {
+export function* readStoredBlocks(
+  file: AppendOnlyFile,
+  from: number,
+  onCut: (cut: Truncation) => void,
+): Generator<Found> {
   for (let at = from; at < file.length; ) {
     const piece = file.read(at, Math.min(PIECE_BYTES, file.length - at));
-    const blocks = cutBlocks(piece, at + piece.length === file.length);
+    const blocks = splitBlocks(piece, at + piece.length === file.length);
     for (let next = nextOf(blocks); next !== undefined; next = nextOf(blocks)) {
       if (next === 'damaged') {
         onCut({ path: file.path, bytes: file.length - at });

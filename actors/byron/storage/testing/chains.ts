@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { readGenesis } from '../../chain/genesis.ts';
-import { boundaryBlock, type Draft, genesisText, K, type Made, mainBlock } from '../../chain/testing.ts';
-import { Chain, type ChainOptions } from '../chain.ts';
+import { boundaryBlock, type Draft, type ForgedBlock, genesisText, K, mainBlock } from '../../chain/testing.ts';
+import { ChainDb, type ChainDbOptions } from '../chain.ts';
 
 export const genesis = readGenesis(genesisText());
 const SLOTS = BigInt(10 * K);
 
 /** A block of a synthetic chain, and its place in it. */
-export interface Grown extends Made {
+export interface Grown extends ForgedBlock {
   readonly parent: Grown | undefined;
   readonly slot: bigint;
   readonly number: bigint;
@@ -45,17 +45,25 @@ export function lineOf(end: Grown): Grown[] {
   return line.reverse();
 }
 
-export function bytesOf(blocks: readonly Made[]): Uint8Array[] {
+export function bytesOf(blocks: readonly ForgedBlock[]): Uint8Array[] {
   return blocks.map(({ bytes }) => bytes);
 }
 
-export function temporaryFolder(t: { after(clean: () => void): void }): string {
+export function temporaryDirectory(t: { after(clean: () => void): void }): string {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
 
-export function openChain(folder: string, options: Partial<ChainOptions> = {}): Promise<Chain> {
+export function openChain(folder: string, options: Partial<ChainDbOptions> = {}): Promise<ChainDb> {
   const log = pino({ level: 'silent' });
-  return Chain.open({ folder, genesis, signatureShare: 0.22, clock: systemClock, log, blocksPerFile: 20, ...options });
+  return ChainDb.open({
+    folder,
+    genesis,
+    signatureShare: 0.22,
+    clock: systemClock,
+    log,
+    blocksPerFile: 20,
+    ...options,
+  });
 }

@@ -23,7 +23,7 @@ export function machineDigest(id: string): Uint8Array | null {
  * Returns what shows that a record bound to `bound` and found at `here` is a copy, or null. Without a machine id, only
  * the inode is compared.
  */
-export function copyEvidence(bound: Binding, here: Binding): 'machine' | 'file' | null {
+export function detectCopy(bound: Binding, here: Binding): 'machine' | 'file' | null {
   const machines = bound.machine !== null && here.machine !== null;
   if (machines && !equalBytes(bound.machine!, here.machine!)) return 'machine';
   return bound.inode === here.inode ? null : 'file';
@@ -31,7 +31,7 @@ export function copyEvidence(bound: Binding, here: Binding): 'machine' | 'file' 
 
 /** @throws CodedError SIGNER_RECORD_COPIED */
 export function checkBinding(path: string, bound: Binding, here: Binding): void {
-  const evidence = copyEvidence(bound, here);
+  const evidence = detectCopy(bound, here);
   if (evidence === null) return;
   const what = evidence === 'machine' ? 'was written on another machine' : 'is a copy, or was restored from a backup';
   throw new CodedError(

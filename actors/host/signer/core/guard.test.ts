@@ -4,22 +4,22 @@ import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../../pocket/chain/consensus/consensus.ts';
 import {
-  accepted,
+  acceptAtHeight,
+  acceptUnsignedFrom,
   COMPLETE,
+  checkGuard,
   FRESH,
   type Guard,
-  guardRule,
+  initializeFloor,
   isUnknown,
-  latched,
-  oriented,
-  type Shown,
-  strictest,
-  vouched,
+  markStale,
+  mergeGuards,
+  type ObservedMessage,
 } from './guard.ts';
 import { type SafetyState, UNSIGNED_STATE } from './rules.ts';
 
 const digest = (n: number) => new Uint8Array(32).fill(n);
-const shown = (height: bigint, round = 0, step = STEP_COMMIT, of = 1): Shown => ({
+const shown = (height: bigint, round = 0, step = STEP_COMMIT, of = 1): ObservedMessage => ({
   type: MESSAGE_VOTE,
   height,
   round,
@@ -53,47 +53,47 @@ test('in the last view every vote must be in the record, and be the same', () =>
 });
 
 test('a stale record signs nothing until an operator accepts it, and then only above what was seen', () => {
-  const stale = latched(latched(latched(COMPLETE, shown(9n, 1)), shown(12n)), shown(11n, 7));
+  const stale = markStale(markStale(markStale(COMPLETE, shown(9n, 1)), shown(12n)), shown(11n, 7));
   assert.deepEqual(stale.stale, { height: 12n, round: 0 });
-  assert.throws(() => guardRule(stale, at(5n), 100n), refused('SIGNER_RECORD_STALE'));
-  const after = accepted(stale, 0n);
+  assert.throws(() => checkGuard(stale, at(5n), 100n), refused('SIGNER_RECORD_STALE'));
+  const after = acceptAtHeight(stale, 0n);
   // The height after the one seen may be in progress, with votes of the key that nobody has shown yet.
-  assert.throws(() => guardRule(after, at(5n), 13n), refused('SIGN_BELOW_FLOOR'));
-  guardRule(after, at(5n), 14n);
+  assert.throws(() => checkGuard(after, at(5n), 13n), refused('SIGN_BELOW_FLOOR'));
+  checkGuard(after, at(5n), 14n);
   assert.equal(isUnknown(after, at(5n), shown(13n)), false);
   assert.equal(isUnknown(after, at(5n), shown(14n)), true);
-  assert.equal(accepted(stale, 50n).floor, 51n);
-  assert.equal(accepted(COMPLETE, 0n).floor, 0n);
-  assert.equal(accepted({ ...COMPLETE, floor: 60n }, 50n).floor, 60n);
-  assert.equal(accepted(FRESH, 50n).fresh, false);
-  assert.deepEqual(accepted(FRESH, 0n), FRESH, 'that it is the only signer does not tell what it has signed');
+  assert.equal(acceptAtHeight(stale, 50n).floor, 51n);
+  assert.equal(acceptAtHeight(COMPLETE, 0n).floor, 0n);
+  assert.equal(acceptAtHeight({ ...COMPLETE, floor: 60n }, 50n).floor, 60n);
+  assert.equal(acceptAtHeight(FRESH, 50n).fresh, false);
+  assert.deepEqual(acceptAtHeight(FRESH, 0n), FRESH, 'that it is the only signer does not tell what it has signed');
 });
 
 test('on the word that nothing was signed from a height on it signs there, unless a vote there was seen', () => {
-  const stale = latched(oriented(FRESH, UNSIGNED_STATE, 40n), shown(42n));
-  assert.throws(() => vouched(stale, UNSIGNED_STATE, 42n), refused('SIGNER_RISK'));
-  assert.throws(() => vouched(COMPLETE, at(43n), 43n), refused('SIGNER_RISK'));
-  const guard = vouched(stale, UNSIGNED_STATE, 43n);
-  guardRule(guard, UNSIGNED_STATE, 43n);
-  assert.throws(() => guardRule(guard, UNSIGNED_STATE, 42n), refused('SIGN_BELOW_FLOOR'));
+  const stale = markStale(initializeFloor(FRESH, UNSIGNED_STATE, 40n), shown(42n));
+  assert.throws(() => acceptUnsignedFrom(stale, UNSIGNED_STATE, 42n), refused('SIGNER_RISK'));
+  assert.throws(() => acceptUnsignedFrom(COMPLETE, at(43n), 43n), refused('SIGNER_RISK'));
+  const guard = acceptUnsignedFrom(stale, UNSIGNED_STATE, 43n);
+  checkGuard(guard, UNSIGNED_STATE, 43n);
+  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 42n), refused('SIGN_BELOW_FLOOR'));
   assert.equal(isUnknown(guard, UNSIGNED_STATE, shown(42n)), false);
   assert.equal(isUnknown(guard, UNSIGNED_STATE, shown(43n)), true, 'the word is not taken against what is seen');
-  assert.deepEqual(oriented(guard, UNSIGNED_STATE, 42n), guard);
+  assert.deepEqual(initializeFloor(guard, UNSIGNED_STATE, 42n), guard);
 });
 
 test('a fresh record on a chain that goes on leaves out the height shown and the next', () => {
-  const guard = oriented(FRESH, UNSIGNED_STATE, 40n);
-  assert.throws(() => guardRule(guard, UNSIGNED_STATE, 41n), refused('SIGN_BELOW_FLOOR'));
-  guardRule(guard, UNSIGNED_STATE, 42n);
+  const guard = initializeFloor(FRESH, UNSIGNED_STATE, 40n);
+  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 41n), refused('SIGN_BELOW_FLOOR'));
+  checkGuard(guard, UNSIGNED_STATE, 42n);
   // Only the first one counts: else it would run behind the chain for ever.
-  assert.equal(oriented(guard, UNSIGNED_STATE, 41n), guard);
+  assert.equal(initializeFloor(guard, UNSIGNED_STATE, 41n), guard);
 });
 
 test('a validator that takes part from the first block on leaves out no height', () => {
-  guardRule(FRESH, UNSIGNED_STATE, 1n);
-  const guard = oriented(FRESH, at(1n), 1n);
+  checkGuard(FRESH, UNSIGNED_STATE, 1n);
+  const guard = initializeFloor(FRESH, at(1n), 1n);
   assert.equal(guard.fresh, false);
-  guardRule(guard, at(1n), 2n);
+  checkGuard(guard, at(1n), 2n);
 });
 
 test('the stricter of two guards refuses what either refuses', () => {
@@ -106,7 +106,7 @@ test('the stricter of two guards refuses what either refuses', () => {
   });
   const refusal = (guard: Guard, height: bigint): boolean => {
     try {
-      guardRule(guard, UNSIGNED_STATE, height);
+      checkGuard(guard, UNSIGNED_STATE, height);
       return false;
     } catch {
       return true;
@@ -114,8 +114,8 @@ test('the stricter of two guards refuses what either refuses', () => {
   };
   fc.assert(
     fc.property(guards, guards, fc.bigInt({ min: 1n, max: 6n }), (a, b, height) => {
-      assert.equal(refusal(strictest(a, b), height), refusal(a, height) || refusal(b, height));
-      assert.deepEqual(strictest(a, b), strictest(b, a));
+      assert.equal(refusal(mergeGuards(a, b), height), refusal(a, height) || refusal(b, height));
+      assert.deepEqual(mergeGuards(a, b), mergeGuards(b, a));
     }),
   );
 });

@@ -3,7 +3,7 @@ import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 import { compareViews, type SafetyState } from './rules.ts';
 
 /** A view in which a signature by this key was observed. */
-export interface Sighting {
+export interface ObservedSignature {
   readonly height: bigint;
   readonly round: number;
 }
@@ -18,7 +18,7 @@ export interface Guard {
   /** True for a new record that has not seen a certificate of the chain yet. */
   readonly fresh: boolean;
   /** The latest view with a signature by this key that the record lacks. While it is set, nothing is signed. */
-  readonly stale: Sighting | null;
+  readonly stale: ObservedSignature | null;
 }
 
 /** The guard of a complete record. */
@@ -27,7 +27,7 @@ export const COMPLETE: Guard = { floor: 0n, fresh: false, stale: null };
 export const FRESH: Guard = { floor: 0n, fresh: true, stale: null };
 
 /** A message that is claimed to be signed by this key. */
-export interface Shown extends Sighting {
+export interface ObservedMessage extends ObservedSignature {
   readonly type: number;
   readonly step: number;
   /** The SHA-256 of the signed bytes. */
@@ -35,7 +35,7 @@ export interface Shown extends Sighting {
 }
 
 /** @throws CodedError SIGNER_RECORD_STALE, SIGN_BELOW_FLOOR */
-export function guardRule({ stale, floor }: Guard, state: SafetyState, height: bigint): void {
+export function checkGuard({ stale, floor }: Guard, state: SafetyState, height: bigint): void {
   if (stale !== null) {
     throw new CodedError(
       'SIGNER_RECORD_STALE',
@@ -55,7 +55,7 @@ export function guardRule({ stale, floor }: Guard, state: SafetyState, height: b
  * True if a message of this key is later than the record, or differs from the one recorded at its position. Earlier
  * views do not matter, because nothing is signed in them again.
  */
-export function isUnknown(guard: Guard, state: SafetyState, message: Shown): boolean {
+export function isUnknown(guard: Guard, state: SafetyState, message: ObservedMessage): boolean {
   if (message.height <= guard.floor) return false;
   const view = compareViews(message, state);
   if (view !== 0) return view > 0;
@@ -64,7 +64,7 @@ export function isUnknown(guard: Guard, state: SafetyState, message: Shown): boo
 }
 
 /** Marks the record as stale. The latest unknown view is kept for the operator and for accepting the record. */
-export function latched(guard: Guard, { height, round }: Sighting): Guard {
+export function markStale(guard: Guard, { height, round }: ObservedSignature): Guard {
   const { stale } = guard;
   if (stale !== null && compareViews(stale, { height, round }) >= 0) return guard;
   return { ...guard, stale: { height, round } };
@@ -75,7 +75,7 @@ export function latched(guard: Guard, { height, round }: Sighting): Guard {
  * may have signed before the record was created. The certified height is decided and the next may be in progress, so
  * both are skipped. A validator that has voted since the first block skips nothing.
  */
-export function oriented(guard: Guard, state: SafetyState, height: bigint): Guard {
+export function initializeFloor(guard: Guard, state: SafetyState, height: bigint): Guard {
   if (!guard.fresh) return guard;
   return { ...guard, fresh: false, floor: state.height < height ? height + 1n : guard.floor };
 }
@@ -85,7 +85,7 @@ export function oriented(guard: Guard, state: SafetyState, height: bigint): Guar
  * progress. If the height is unknown, a new record still waits for its first certificate.
  * @param reached the network's height according to the operator, or 0 to use the observed one
  */
-export function accepted({ stale, floor, fresh }: Guard, reached: bigint): Guard {
+export function acceptAtHeight({ stale, floor, fresh }: Guard, reached: bigint): Guard {
   const known = maximum(stale?.height ?? 0n, reached);
   if (known === 0n) return { stale: null, fresh, floor };
   return { stale: null, fresh: false, floor: maximum(floor, known + 1n) };
@@ -96,7 +96,7 @@ export function accepted({ stale, floor, fresh }: Guard, reached: bigint): Guard
  * that needs this key to decide its next height would stay halted.
  * @throws CodedError SIGNER_RISK if a signature at or above that height is recorded or was observed
  */
-export function vouched({ stale }: Guard, state: SafetyState, from: bigint): Guard {
+export function acceptUnsignedFrom({ stale }: Guard, state: SafetyState, from: bigint): Guard {
   const height = maximum(stale?.height ?? 0n, state.height);
   if (height < from) return { stale: null, fresh: false, floor: from - 1n };
   throw new CodedError(
@@ -107,9 +107,9 @@ export function vouched({ stale }: Guard, state: SafetyState, from: bigint): Gua
 }
 
 /** The stricter of two guards of one key. */
-export function strictest(a: Guard, b: Guard): Guard {
+export function mergeGuards(a: Guard, b: Guard): Guard {
   const stricter = { ...a, floor: maximum(a.floor, b.floor), fresh: a.fresh && b.fresh };
-  return b.stale === null ? stricter : latched(stricter, b.stale);
+  return b.stale === null ? stricter : markStale(stricter, b.stale);
 }
 
 function maximum(a: bigint, b: bigint): bigint {

@@ -2,11 +2,11 @@ import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { parseJson } from '../../../../runtime/input/text.ts';
 import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../../pocket/chain/consensus/consensus.ts';
-import { fromHex, plainHex, toHex } from '../../../pocket/chain/encoding/hex.ts';
+import { fromHex, normalizeHex, toHex } from '../../../pocket/chain/encoding/hex.ts';
 import type { RecordContent, RecordOwner } from './record.ts';
 
 /** A record on its way to another machine: all that the key has promised, and no key. */
-export interface Exported extends RecordContent {
+export interface ExportedRecord extends RecordContent {
   readonly owner: RecordOwner;
 }
 
@@ -16,11 +16,11 @@ const VERSION = 1;
 const hex = (bytes: number) =>
   z
     .string()
-    .overwrite(plainHex)
+    .overwrite(normalizeHex)
     .regex(new RegExp(`^[0-9a-f]{${2 * bytes}}$`), `must be ${bytes} bytes in hex`);
 const qc = z
   .string()
-  .overwrite(plainHex)
+  .overwrite(normalizeHex)
   .regex(/^([0-9a-f]{2})+$/)
   .nullable();
 /** As a decimal text: JSON numbers end at 2^53. */
@@ -57,7 +57,7 @@ const schema = z.strictObject({
 });
 
 /** The text of an export; `parseExport` reads it. */
-export function formatExport({ owner, state, guard }: Exported): string {
+export function formatExport({ owner, state, guard }: ExportedRecord): string {
   const optional = (bytes: Uint8Array | null): string | null => (bytes === null ? null : toHex(bytes));
   const document = {
     format: FORMAT,
@@ -83,7 +83,7 @@ export function formatExport({ owner, state, guard }: Exported): string {
 }
 
 /** @param name how messages call the file @throws CodedError SIGNER_EXPORT_INVALID */
-export function parseExport(text: string, name: string): Exported {
+export function parseExport(text: string, name: string): ExportedRecord {
   const parsed = schema.safeParse(parseJson(text, { name, code: 'SIGNER_EXPORT_INVALID' }));
   if (!parsed.success) {
     const { path, message } = parsed.error.issues[0]!;

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeQc } from '../../../pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
-import { strictest } from './guard.ts';
+import { mergeGuards } from './guard.ts';
 import type { RecordContent } from './record.ts';
 import { compareViews, type SafetyState, type SignedMessage } from './rules.ts';
 
@@ -10,7 +10,7 @@ import { compareViews, type SafetyState, type SignedMessage } from './rules.ts';
  * @throws CodedError SIGNER_RECORDS_CONTRADICT
  */
 export function mergeRecords(a: RecordContent, b: RecordContent): RecordContent {
-  return { state: mergeStates(a.state, b.state), guard: strictest(a.guard, b.guard) };
+  return { state: mergeStates(a.state, b.state), guard: mergeGuards(a.guard, b.guard) };
 }
 
 function mergeStates(a: SafetyState, b: SafetyState): SafetyState {

@@ -117,7 +117,7 @@ function readGuard(input: Reader): Guard {
 }
 
 /** Reads the unverified sequence number and checksum offset from a slot's header. Null if the header is invalid. */
-export function claimOf(prefix: Uint8Array): { sequence: bigint; checksumAt: number } | null {
+export function parseSlotPrefix(prefix: Uint8Array): { sequence: bigint; checksumAt: number } | null {
   const input = new Reader(prefix);
   if (prefix.length < PREFIX_BYTES || !equalBytes(input.bytes(MAGIC.length), MAGIC)) return null;
   input.u16();

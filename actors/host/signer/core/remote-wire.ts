@@ -26,11 +26,13 @@ interface Identity {
 }
 
 /** Everything that can be asked over the connection: what a signer is asked, and first of all who it is. */
-export type RemoteAsks = { [K in keyof Questions]: { body: RequestOf<Questions[K]>; reply: ReplyOf<Questions[K]> } } & {
+export type RemoteMethods = {
+  [K in keyof Questions]: { body: RequestOf<Questions[K]>; reply: ReplyOf<Questions[K]> };
+} & {
   /** Opens a stream: one network on both ends. */
   hello: { body: { networkId: string }; reply: Identity };
 };
-export type RemoteAsk = keyof RemoteAsks;
+export type RemoteMethod = keyof RemoteMethods;
 
 const bytes = (least: number, most: number) =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length >= least && value.length <= most);
@@ -50,7 +52,7 @@ const message = {
 };
 const signature = bytes(64, 64);
 
-const BODIES: { [K in RemoteAsk]: z.ZodType<RemoteAsks[K]['body']> } = {
+const BODIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['body']> } = {
   hello: z.strictObject({ networkId: z.string().min(1).max(64) }),
   identity: nothing,
   sign: z.strictObject(message),
@@ -69,7 +71,7 @@ const BODIES: { [K in RemoteAsk]: z.ZodType<RemoteAsks[K]['body']> } = {
   certify: z.strictObject({ peerId: z.string().max(128), expires_ms: z.number() }),
 };
 
-const REPLIES: { [K in RemoteAsk]: z.ZodType<RemoteAsks[K]['reply']> } = {
+const REPLIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['reply']> } = {
   hello: identity,
   identity,
   sign: z.strictObject({ signature }),
@@ -89,7 +91,7 @@ const REPLIES: { [K in RemoteAsk]: z.ZodType<RemoteAsks[K]['reply']> } = {
 };
 
 const id = z.int().min(0).max(0xffffffff);
-const requestSchema = z.strictObject({ id, ask: z.enum(Object.keys(BODIES) as [RemoteAsk]), body: z.unknown() });
+const requestSchema = z.strictObject({ id, ask: z.enum(Object.keys(BODIES) as [RemoteMethod]), body: z.unknown() });
 const answerSchema = z.strictObject({
   id,
   body: z.unknown().optional(),
@@ -103,10 +105,12 @@ const answerSchema = z.strictObject({
 });
 
 /** A request, by the name of what is asked. */
-export type RemoteRequest = { [K in RemoteAsk]: { id: number; ask: K; body: RemoteAsks[K]['body'] } }[RemoteAsk];
+export type RemoteRequest = {
+  [K in RemoteMethod]: { id: number; ask: K; body: RemoteMethods[K]['body'] };
+}[RemoteMethod];
 
 /** What of an answer does not depend on what was asked. */
-export type RemoteAnswer = { id: number } & ({ body: unknown } | { error: ErrorRecord });
+export type RemoteResponse = { id: number } & ({ body: unknown } | { error: ErrorRecord });
 
 /** No records: they would make the meaning of a frame depend on the frames before it. Stakes may be larger than 64 bits. */
 const packr = new Packr({ useRecords: false, mapsAsObjects: true, int64AsType: 'bigint', useBigIntExtension: true });
@@ -121,18 +125,18 @@ export function decodeRequest(payload: Uint8Array): RemoteRequest {
   return { id, ask, body: checked(BODIES[ask], body) } as RemoteRequest;
 }
 
-export function encodeAnswer(answer: RemoteAnswer): Uint8Array {
+export function encodeResponse(answer: RemoteResponse): Uint8Array {
   return packr.pack(answer);
 }
 
-/** The body is checked by `replyOf`, once it is known what was asked. @throws SIGNER_LINK_MALFORMED */
-export function decodeAnswer(payload: Uint8Array): RemoteAnswer {
+/** The body is checked by `parseReply`, once it is known what was asked. @throws SIGNER_LINK_MALFORMED */
+export function decodeResponse(payload: Uint8Array): RemoteResponse {
   const { id, body, error } = checked(answerSchema, unpacked(payload));
   return error === undefined ? { id, body } : { id, error };
 }
 
 /** @throws SIGNER_LINK_MALFORMED */
-export function replyOf<K extends RemoteAsk>(ask: K, body: unknown): RemoteAsks[K]['reply'] {
+export function parseReply<K extends RemoteMethod>(ask: K, body: unknown): RemoteMethods[K]['reply'] {
   return checked(REPLIES[ask], body);
 }
 

@@ -20,22 +20,26 @@ export interface CheckedRequest extends SignRequest {
 }
 
 /** The refusal of what is no message that may be signed. */
-export function invalid(reason: string): CodedError {
+export function invalidRequestError(reason: string): CodedError {
   return new CodedError('SIGN_INVALID', `Invalid signing request: ${reason}. This is a bug in the caller.`);
 }
 
 /** Checks the form of a request, which depends neither on what was signed before nor on the rules. @throws SIGN_INVALID, QC_* */
 export function checkRequest(request: SignRequest): CheckedRequest {
   const { type, height, round, step, blockHash, justify } = request;
-  if (type !== MESSAGE_PROPOSE && type !== MESSAGE_VOTE) throw invalid('its type is neither proposal nor vote');
-  if (!Number.isInteger(step) || step < STEP_NEWROUND || step > STEP_DECIDE) throw invalid('its step is unknown');
+  if (type !== MESSAGE_PROPOSE && type !== MESSAGE_VOTE)
+    throw invalidRequestError('its type is neither proposal nor vote');
+  if (!Number.isInteger(step) || step < STEP_NEWROUND || step > STEP_DECIDE)
+    throw invalidRequestError('its step is unknown');
   if (type === MESSAGE_VOTE && (step === STEP_NEWROUND || step === STEP_DECIDE)) {
-    throw invalid('this step has no votes');
+    throw invalidRequestError('this step has no votes');
   }
-  if (typeof height !== 'bigint' || height < 1n || height > MAX_HEIGHT) throw invalid('its height is out of range');
-  if (!Number.isInteger(round) || round < 0 || round > MAX_ROUND) throw invalid('its round is out of range');
+  if (typeof height !== 'bigint' || height < 1n || height > MAX_HEIGHT)
+    throw invalidRequestError('its height is out of range');
+  if (!Number.isInteger(round) || round < 0 || round > MAX_ROUND)
+    throw invalidRequestError('its round is out of range');
   checkBlockHash(step, blockHash);
-  if (justify !== null && !(justify instanceof Uint8Array)) throw invalid('its justification is not bytes');
+  if (justify !== null && !(justify instanceof Uint8Array)) throw invalidRequestError('its justification is not bytes');
   // A copy: the record keeps it, and would keep the whole message that it came in.
   const qc = justify === null ? null : Uint8Array.from(justify);
   const justifyQc = qc === null ? null : decodeQc(qc);
@@ -44,8 +48,8 @@ export function checkRequest(request: SignRequest): CheckedRequest {
 
 function checkBlockHash(step: number, blockHash: Uint8Array | null): void {
   if (step === STEP_NEWROUND) {
-    if (blockHash !== null) throw invalid('a NEWROUND must not have a block hash');
+    if (blockHash !== null) throw invalidRequestError('a NEWROUND must not have a block hash');
   } else if (!(blockHash instanceof Uint8Array) || blockHash.length !== HASH_BYTES) {
-    throw invalid('the block hash is not 32 bytes');
+    throw invalidRequestError('the block hash is not 32 bytes');
   }
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 import type { SafetyRecord } from '../protocol.ts';
-import { type CheckedRequest, invalid } from './request.ts';
+import { type CheckedRequest, invalidRequestError } from './request.ts';
 
 /** One signature of the current view. */
 export interface SignedMessage {
@@ -96,7 +96,7 @@ function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Arra
 function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedRequest): void {
   if (height <= state.height || height === 1n) return;
   const follows = qc !== null && (qc.height === height || (qc.height === height - 1n && qc.step === STEP_COMMIT));
-  if (!follows) throw invalid('no certificate proves that the previous height is decided');
+  if (!follows) throw invalidRequestError('no certificate proves that the previous height is decided');
 }
 
 /**
@@ -132,13 +132,13 @@ function commitRule(request: CheckedRequest): void {
   const wanted = JUSTIFIED_BY.get(request.step);
   if (wanted === undefined) return;
   const qc = request.justifyQc;
-  if (qc === null) throw invalid('the QC of the previous step is missing');
+  if (qc === null) throw invalidRequestError('the QC of the previous step is missing');
   const fits =
     qc.step === wanted &&
     compareViews(qc, request) === 0 &&
     request.blockHash !== null &&
     equalBytes(qc.blockHash, request.blockHash);
-  if (!fits) throw invalid('the QC does not certify the previous step of this block and view');
+  if (!fits) throw invalidRequestError('the QC does not certify the previous step of this block and view');
 }
 
 /** The position within a view. A leader proposes a step before it votes in it. */

@@ -26,7 +26,7 @@ const schema = z.strictObject({
 });
 
 /** Keeps what was proven, so that a restarted signer need not be shown the whole chain of changes again. */
-export function votersText({ sets, changedBy }: Voters, networkId: string): string {
+export function formatVoters({ sets, changedBy }: Voters, networkId: string): string {
   const document = {
     version: VERSION,
     network: networkId,

@@ -4,8 +4,8 @@ import { blockHash, encodeHeader, type Header } from '../../../pocket/chain/bloc
 import { encodeQc, STEP_COMMIT } from '../../../pocket/chain/consensus/consensus.ts';
 import { TEST_NETWORK, testHeaders, testQc, testValidators } from '../../../pocket/chain/testing.ts';
 import type { ShownHeader } from '../protocol.ts';
-import { followed, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
-import { parseVoters, votersText } from './voters-text.ts';
+import { applyValidatorChange, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
+import { formatVoters, parseVoters } from './voters-text.ts';
 
 const all = testValidators(9);
 /** The set changes at every second height. */
@@ -30,7 +30,7 @@ function shown(header: Header, signers = decidersOf(header.height).slice(1), nex
 
 const genesis = genesisVoters(decidersOf(1n));
 const follow = (voters: Voters, ...heights: number[]): Voters =>
-  heights.reduce((known, height) => followed(known, TEST_NETWORK, shown(headerAt(height))), voters);
+  heights.reduce((known, height) => applyValidatorChange(known, TEST_NETWORK, shown(headerAt(height))), voters);
 const addresses = (validators: readonly { address: Uint8Array }[]) => validators.map(({ address }) => address);
 
 test('the set of each height is known from the headers that changed it', () => {
@@ -50,8 +50,8 @@ test('repeats and headers that change nothing are harmless; old sets are forgott
 });
 
 test('no change is believed that is skipped to, not decided, or shown with other validators', () => {
-  const refuse = (header: Parameters<typeof followed>[2], code: string, known = genesis) =>
-    assert.throws(() => followed(known, TEST_NETWORK, header), { code });
+  const refuse = (header: Parameters<typeof applyValidatorChange>[2], code: string, known = genesis) =>
+    assert.throws(() => applyValidatorChange(known, TEST_NETWORK, header), { code });
   refuse(shown(headerAt(4)), 'LIGHT_SET_CHANGED');
   refuse(shown(headerAt(2), all.slice(4, 8)), 'QC_UNKNOWN_SIGNER');
   refuse(shown(headerAt(2), decidersOf(2n).slice(2)), 'QC_TOO_FEW_SIGNERS');
@@ -59,12 +59,12 @@ test('no change is believed that is skipped to, not decided, or shown with other
   refuse({ ...shown(headerAt(2)), commitQc: shown(headerAt(1)).commitQc }, 'LIGHT_QC_FOREIGN');
   refuse(shown({ ...headerAt(2), networkId: 'other' }), 'LIGHT_HEADER_INVALID');
   refuse({ ...shown(headerAt(2)), header: Uint8Array.of(1, 2) }, 'HEADER_MALFORMED');
-  assert.throws(() => followed(genesis, 'other', shown(headerAt(2))), { code: 'LIGHT_HEADER_INVALID' });
+  assert.throws(() => applyValidatorChange(genesis, 'other', shown(headerAt(2))), { code: 'LIGHT_HEADER_INVALID' });
 });
 
 test('what was proven is read back as it was kept; anything else is proven again', () => {
   const voters = follow(genesis, 2, 4);
-  const text = votersText(voters, TEST_NETWORK);
+  const text = formatVoters(voters, TEST_NETWORK);
   const read = parseVoters(text, TEST_NETWORK);
   assert.ok(read !== null);
   assert.equal(knownFrom(read), 5n);

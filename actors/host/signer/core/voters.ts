@@ -56,7 +56,7 @@ export function knownFrom({ sets }: Voters): bigint {
  * @returns the same object if nothing changed
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN
  */
-export function followed(voters: Voters, networkId: string, shown: ShownHeader): Voters {
+export function applyValidatorChange(voters: Voters, networkId: string, shown: ShownHeader): Voters {
   // Copy the bytes, so that the stored header does not keep the whole message in memory.
   const header = decodeHeader(Uint8Array.from(shown.header));
   if (header.height < knownFrom(voters)) return voters;

@@ -2,8 +2,8 @@ import '../../../../net/promise-with-resolvers.ts';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
-import { encrypter } from '../../../../net/encrypter.ts';
-import { muxer } from '../../../../net/muxer.ts';
+import { createEncrypter } from '../../../../net/encrypter.ts';
+import { createMuxer } from '../../../../net/muxer.ts';
 
 /** For a dial, the Noise handshake, the negotiation of a stream: far above a slow round trip. */
 export const LINK_TIMEOUT_ms = 5_000;
@@ -29,8 +29,8 @@ export function createLinkHost({ key, listen, gate }: LinkHostOptions): Promise<
     privateKey: key,
     addresses: { listen },
     transports: [tcp({ maxConnections: MAX_CONNECTIONS })],
-    connectionEncrypters: [encrypter()],
-    streamMuxers: [muxer(MAX_STREAMS)],
+    connectionEncrypters: [createEncrypter()],
+    streamMuxers: [createMuxer(MAX_STREAMS)],
     connectionGater: gate,
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,

@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash.ts';
-import { copyEvidence, machineDigest } from '../core/binding.ts';
+import { detectCopy, machineDigest } from '../core/binding.ts';
 import { COMPLETE } from '../core/guard.ts';
 import { SLOT_BYTES } from '../core/record.ts';
 import type { SafetyState } from '../core/rules.ts';
@@ -222,11 +222,11 @@ test('the machine counts where both are known, the file always', () => {
   const [here, there] = [machineDigest('a\n'), machineDigest('b\n')];
   const at = (machine: Uint8Array | null, inode = 1n) => ({ machine, inode });
   assert.equal(machineDigest('\n'), null);
-  assert.equal(copyEvidence(at(here), at(machineDigest('a'))), null);
-  assert.equal(copyEvidence(at(here), at(there)), 'machine');
-  assert.equal(copyEvidence(at(here), at(null)), null);
-  assert.equal(copyEvidence(at(null), at(here)), null);
-  assert.equal(copyEvidence(at(here), at(here, 2n)), 'file');
+  assert.equal(detectCopy(at(here), at(machineDigest('a'))), null);
+  assert.equal(detectCopy(at(here), at(there)), 'machine');
+  assert.equal(detectCopy(at(here), at(null)), null);
+  assert.equal(detectCopy(at(null), at(here)), null);
+  assert.equal(detectCopy(at(here), at(here, 2n)), 'file');
 });
 
 /** The bytes of a record as the version before wrote them: no place, no guard. */

@@ -13,14 +13,14 @@ import {
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../pocket/chain/encoding/hex.ts';
-import { type Binding, checkBinding, copyEvidence } from '../core/binding.ts';
+import { type Binding, checkBinding, detectCopy } from '../core/binding.ts';
 import { COMPLETE, FRESH, type Guard } from '../core/guard.ts';
 import {
   CHECKSUM_BYTES,
-  claimOf,
   decodeRecord,
   encodeRecord,
   PREFIX_BYTES,
+  parseSlotPrefix,
   type RecordContent,
   type RecordOwner,
   SLOT_BYTES,
@@ -28,7 +28,7 @@ import {
 } from '../core/record.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../core/rules.ts';
 import { takeLock } from './lock-file.ts';
-import { thisMachine } from './machine.ts';
+import { readMachineDigest } from './machine.ts';
 
 const SLOTS = 2n;
 /** Only the owner may read the record. */
@@ -122,7 +122,7 @@ export class RecordFile {
         const stored = readNewest(fd);
         if (stored === null) throw corruptError(path);
         const { binding } = stored;
-        return { stored, copied: binding === null ? null : copyEvidence(binding, placeOf(fd)) };
+        return { stored, copied: binding === null ? null : detectCopy(binding, placeOf(fd)) };
       } finally {
         closeSync(fd);
       }
@@ -241,7 +241,7 @@ function syncFolder(path: string): void {
 
 /** The location of an open record. A renamed file keeps its inode. */
 function placeOf(fd: number): Binding {
-  return { machine: thisMachine(), inode: fstatSync(fd, { bigint: true }).ino };
+  return { machine: readMachineDigest(), inode: fstatSync(fd, { bigint: true }).ino };
 }
 
 function readNewest(fd: number): StoredRecord | null {
@@ -252,7 +252,7 @@ function readNewest(fd: number): StoredRecord | null {
 
 /** The unverified sequence number and checksum of a slot. Null and empty if the slot was never written. */
 function readSeal(fd: number, index: number): { sequence: bigint | null; checksum: Uint8Array } {
-  const claim = claimOf(readAt(fd, index * SLOT_BYTES, PREFIX_BYTES));
+  const claim = parseSlotPrefix(readAt(fd, index * SLOT_BYTES, PREFIX_BYTES));
   if (claim === null) return { sequence: null, checksum: new Uint8Array() };
   return { sequence: claim.sequence, checksum: readAt(fd, index * SLOT_BYTES + claim.checksumAt, CHECKSUM_BYTES) };
 }

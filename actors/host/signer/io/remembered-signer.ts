@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import * as z from 'zod';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeWhole } from '../../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../../runtime/whole-file.ts';
 import { decodeCertificate } from '../../../pocket/chain/consensus/certificate.ts';
 import { addressOf } from '../../../pocket/chain/encoding/address.ts';
 import { equalBytes, fromHex, toHex } from '../../../pocket/chain/encoding/hex.ts';
@@ -25,7 +25,7 @@ const schema = z.strictObject({
  * What a node remembers of its remote signer, so that it can start and follow the chain while that is away: whose key it
  * is, and the certificate that opens the streams of other validators. Nothing in it can sign.
  */
-export class RememberedSigner {
+export class SignerIdentityCache {
   readonly #path: string;
   readonly #remote: string;
   readonly #log: Logger;
@@ -92,7 +92,7 @@ export class RememberedSigner {
       certificate: toHex(this.#certificate),
     };
     try {
-      writeWhole(this.#path, `${JSON.stringify(document)}\n`, 0o600);
+      writeFileAtomically(this.#path, `${JSON.stringify(document)}\n`, 0o600);
     } catch (error) {
       this.#log.warn(
         { file: this.#path, error: toErrorRecord(error) },

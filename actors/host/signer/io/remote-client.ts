@@ -9,21 +9,21 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../..
 import type { Random } from '../../../../runtime/random.ts';
 import { equalBytes, toHex } from '../../../pocket/chain/encoding/hex.ts';
 import {
-  decodeAnswer,
+  decodeResponse,
   encodeRequest,
   FRAME_ANSWER,
   FRAME_REQUEST,
+  parseReply,
   REMOTE_PROTOCOL,
-  type RemoteAsk,
-  type RemoteAsks,
+  type RemoteMethod,
+  type RemoteMethods,
   type RemoteRequest,
-  replyOf,
 } from '../core/remote-wire.ts';
 import { SIGNER_ERRORS } from '../errors.ts';
 import type { RemoteMetrics } from '../metrics.ts';
 import { createLinkHost, LINK_TIMEOUT_ms } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
-import type { RememberedSigner } from './remembered-signer.ts';
+import type { SignerIdentityCache } from './remembered-signer.ts';
 
 /** Shorter than the 5 s timeout of consensus, so that it sees SIGNER_UNREACHABLE instead of its own deadline. */
 const ANSWER_TIMEOUT_ms = 4_000;
@@ -46,7 +46,7 @@ export interface RemoteClientOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: RemoteMetrics;
-  readonly remembered: RememberedSigner;
+  readonly remembered: SignerIdentityCache;
 }
 
 interface Open {
@@ -54,7 +54,7 @@ interface Open {
   readonly settle: (answer: { body: unknown } | { error: unknown }) => void;
 }
 
-type Identity = RemoteAsks['hello']['reply'];
+type Identity = RemoteMethods['hello']['reply'];
 
 /**
  * The node's side of a remote signer connection. It reconnects indefinitely. While the signer is disconnected, new and
@@ -100,7 +100,7 @@ export class RemoteClient {
   }
 
   /** While the signer is unreachable, returns the last certificate until it expires. @throws as `ask` */
-  async certify(body: RemoteAsks['certify']['body']): Promise<RemoteAsks['certify']['reply']> {
+  async certify(body: RemoteMethods['certify']['body']): Promise<RemoteMethods['certify']['reply']> {
     const { remembered, clock } = this.#options;
     try {
       const reply = await this.ask('certify', body);
@@ -114,7 +114,7 @@ export class RemoteClient {
   }
 
   /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */
-  async ask<K extends RemoteAsk>(ask: K, body: RemoteAsks[K]['body']): Promise<RemoteAsks[K]['reply']> {
+  async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
     const { clock, metrics } = this.#options;
@@ -132,11 +132,11 @@ export class RemoteClient {
     await this.#host.stop();
   }
 
-  async #exchange<K extends RemoteAsk>(
+  async #exchange<K extends RemoteMethod>(
     stream: LinkStream,
     ask: K,
-    body: RemoteAsks[K]['body'],
-  ): Promise<RemoteAsks[K]['reply']> {
+    body: RemoteMethods[K]['body'],
+  ): Promise<RemoteMethods[K]['reply']> {
     if (this.#open.size >= MAX_OPEN) {
       throw new CodedError('MAILBOX_FULL', 'Too many pending requests to the remote signer. Retry shortly.', { ask });
     }
@@ -160,7 +160,7 @@ export class RemoteClient {
       stream.send(FRAME_REQUEST, request);
     });
     if ('error' in answer) throw answer.error;
-    return replyOf(ask, answer.body);
+    return parseReply(ask, answer.body);
   }
 
   /** Makes one connection attempt. Never throws: a failure schedules a retry. */
@@ -227,7 +227,7 @@ export class RemoteClient {
   #onFrame({ kind, payload }: Frame): void {
     if (kind !== FRAME_ANSWER)
       throw new CodedError('SIGNER_LINK_MALFORMED', 'The signer sent a frame of unknown kind.');
-    const { id, ...answer } = decodeAnswer(payload);
+    const { id, ...answer } = decodeResponse(payload);
     if (!('error' in answer)) {
       this.#open.get(id)?.settle(answer);
       return;

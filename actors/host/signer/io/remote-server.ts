@@ -8,13 +8,13 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import {
   decodeRequest,
-  encodeAnswer,
+  encodeResponse,
   FRAME_ANSWER,
   FRAME_REQUEST,
   REMOTE_PROTOCOL,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
-import type { SignerAnswers } from '../signer.ts';
+import type { SignerHandlers } from '../signer.ts';
 import { createLinkHost, MAX_STREAMS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 
@@ -33,7 +33,7 @@ export interface RemoteServerOptions {
   /** The peer ids of the nodes that may connect. */
   readonly allowed: ReadonlySet<string>;
   readonly networkId: string;
-  readonly answers: SignerAnswers;
+  readonly answers: SignerHandlers;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -120,11 +120,11 @@ export class RemoteServer {
           'The node sends more requests than a validator needs. Slow down and retry.',
         );
       }
-      return encodeAnswer({ id, body: this.#reply(session, request) });
+      return encodeResponse({ id, body: this.#reply(session, request) });
     } catch (error) {
       const { code, message, data } = toErrorRecord(error);
       if (code === INTERNAL_ERROR) this.#options.log.error({ ask: request.ask, error: message }, 'a request failed');
-      return encodeAnswer({ id, error: { code, message, data } });
+      return encodeResponse({ id, error: { code, message, data } });
     }
   }
 
@@ -182,7 +182,7 @@ export class RemoteServer {
     former.greeted = false;
     const code = 'SIGNER_LINK_REPLACED';
     const message = 'Another connection took the signer over.';
-    if (another) former.stream.send(FRAME_ANSWER, encodeAnswer({ id: 0, error: { code, message, data: {} } }));
+    if (another) former.stream.send(FRAME_ANSWER, encodeResponse({ id: 0, error: { code, message, data: {} } }));
     former.stream.finish('it was replaced by a newer connection');
   }
 }

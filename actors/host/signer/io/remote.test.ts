@@ -26,7 +26,7 @@ import { electionInput } from '../../../pocket/chain/consensus/sortition.ts';
 import { TEST_NETWORK, testValidators } from '../../../pocket/chain/testing.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
-import { RememberedSigner } from './remembered-signer.ts';
+import { SignerIdentityCache } from './remembered-signer.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
 
@@ -113,7 +113,7 @@ async function node(address: string, rest: Partial<RemoteClientOptions> = {}): P
     random: systemRandom,
     log,
     metrics: remoteSignerMetrics(new Registry()),
-    remembered: new RememberedSigner(join(home, `met-${++nodes}`), address, log),
+    remembered: new SignerIdentityCache(join(home, `met-${++nodes}`), address, log),
     ...rest,
   });
   ends.push(() => client.stop());
@@ -216,7 +216,7 @@ describe('a remote signer', () => {
     const { address, stop } = await served('remembered');
     const log = pino({ level: 'silent' });
     const file = join(home, 'met');
-    const remembered = () => new RememberedSigner(file, address, log);
+    const remembered = () => new SignerIdentityCache(file, address, log);
     const first = await node(address, { remembered: remembered() });
     const expires_ms = Date.now() + 60_000;
     const { certificate } = await first.certify({ peerId: nodeId, expires_ms });
@@ -231,7 +231,7 @@ describe('a remote signer', () => {
     await assert.rejects(second.certify({ peerId: otherId, expires_ms }), { code: 'SIGNER_UNREACHABLE' });
     assert.equal(remembered().certificate(nodeId, expires_ms), undefined, 'it has an end');
     assert.ok(!readFileSync(file, 'utf8').includes(Buffer.from(seed).toString('hex')));
-    const elsewhere = new RememberedSigner(file, address.replace(/tcp.\d+/, 'tcp/1'), log);
+    const elsewhere = new SignerIdentityCache(file, address.replace(/tcp.\d+/, 'tcp/1'), log);
     assert.equal(elsewhere.identity, undefined, 'another signer is another key');
     writeFileSync(file, '{"version":1');
     assert.equal(remembered().identity, undefined);

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeWhole } from '../../../../runtime/whole-file.ts';
+import { writeFileAtomically } from '../../../../runtime/whole-file.ts';
 import type { Validator } from '../../../pocket/chain/consensus/validators.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';
-import { parseVoters, votersText } from '../core/voters-text.ts';
+import { formatVoters, parseVoters } from '../core/voters-text.ts';
 
 /**
  * What is proven about the sets of validators, in a file beside the record. It is a convenience: without it, or with a
@@ -39,7 +39,7 @@ export class VotersFile {
 
   write(voters: Voters): void {
     try {
-      writeWhole(this.#path, votersText(voters, this.#networkId), 0o600);
+      writeFileAtomically(this.#path, formatVoters(voters, this.#networkId), 0o600);
     } catch (error) {
       this.#log.warn({ file: this.#path, error: toErrorRecord(error) }, 'cannot store the validator sets');
     }

@@ -22,7 +22,7 @@ interface Family {
  * Merges the metrics of all threads into one Prometheus text: HELP and TYPE once per name, every sample with
  * the label `actor`. A metric that has that label itself (restarts, counted by the supervisor) keeps its own.
  */
-export function exposition(observations: readonly Observation[]): Exposition {
+export function formatExposition(observations: readonly Observation[]): Exposition {
   const families = new Map<string, Family>();
   let conflicts = 0;
   for (const { actor, metrics } of observations) {

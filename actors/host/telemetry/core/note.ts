@@ -7,14 +7,14 @@ const position = z.int().min(0);
  * The checkpoint that telemetry saves for its next incarnation. Names repeat thousands of times, so rows refer to tables. A row
  * holds the actor index, the metric index, the series key, the earlier total and the current count.
  */
-export const noteSchema = z.strictObject({
+export const checkpointSchema = z.strictObject({
   version: z.literal(1),
   actors: z.array(z.tuple([z.string(), z.int().min(1)])),
   metrics: z.array(z.string()),
   rows: z.array(z.tuple([position, position, z.string(), count, count])),
 });
 
-export type Note = z.infer<typeof noteSchema>;
+export type TotalsCheckpoint = z.infer<typeof checkpointSchema>;
 
 /** An encoded checkpoint, and the number of rows that did not fit. */
 interface Fitted {
@@ -23,7 +23,11 @@ interface Fitted {
 }
 
 /** Encodes as many leading rows of a checkpoint as fit within the limit. */
-export function fitted(note: Note, limit_bytes: number, encode: (note: Note) => Uint8Array): Fitted {
+export function encodeWithinLimit(
+  note: TotalsCheckpoint,
+  limit_bytes: number,
+  encode: (note: TotalsCheckpoint) => Uint8Array,
+): Fitted {
   for (let rows = note.rows; ; ) {
     const bytes = encode({ ...note, rows });
     if (bytes.length <= limit_bytes || rows.length === 0) return { bytes, missing: note.rows.length - rows.length };

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import type { Observation } from '../../../../runtime/actor.ts';
-import { exposition } from './exposition.ts';
-import { fitted, noteSchema } from './note.ts';
+import { formatExposition } from './exposition.ts';
+import { checkpointSchema, encodeWithinLimit } from './note.ts';
 import { Totals } from './totals.ts';
 
 const packr = new Packr({ useRecords: false });
@@ -77,7 +77,7 @@ class Model {
 
   /** Telemetry begins anew, with its note and nothing else. */
   #forget(): void {
-    this.#totals = this.#note ? new Totals(noteSchema.parse(packr.unpack(this.#note))) : new Totals();
+    this.#totals = this.#note ? new Totals(checkpointSchema.parse(packr.unpack(this.#note))) : new Totals();
   }
 
   async #scrape(missing: readonly string[]): Promise<void> {
@@ -87,8 +87,8 @@ class Model {
       const metrics = await life.registry.getMetricsAsJSON();
       observations.push({ actor: name, incarnation: this.#incarnations.get(name)!, metrics });
     }
-    const shown = samples(exposition(this.#totals.add(observations)).text);
-    this.#note = fitted(this.#totals.note(), LIMIT_bytes, (part) => packr.pack(part)).bytes;
+    const shown = samples(formatExposition(this.#totals.add(observations)).text);
+    this.#note = encodeWithinLimit(this.#totals.note(), LIMIT_bytes, (part) => packr.pack(part)).bytes;
     for (const [series, before] of this.#exposed) {
       if (missing.some((name) => series.includes(`"${name}"`))) continue;
       assert.ok((shown.get(series) ?? -1) >= before, `${series}: ${before}, then ${shown.get(series)}`);
@@ -157,9 +157,9 @@ test('a note that is too large keeps what former lives have counted before what 
   const many = (name: string) => Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`${name}${index}`, 2]));
   totals.add([counts('present', 1, many('p')), counts('former', 1, many('f'))]);
   totals.add([counts('present', 1, many('p')), counts('former', 2, many('f'))]);
-  const { bytes, missing } = fitted(totals.note(), 16_000, (note) => packr.pack(note));
+  const { bytes, missing } = encodeWithinLimit(totals.note(), 16_000, (note) => packr.pack(note));
   assert.ok(bytes.length <= 16_000 && missing > 0 && missing < 500, `${bytes.length} bytes without ${missing}`);
-  const kept = new Totals(noteSchema.parse(packr.unpack(bytes)));
+  const kept = new Totals(checkpointSchema.parse(packr.unpack(bytes)));
   const [, former] = kept.add([counts('present', 1, many('p')), counts('former', 3, many('f'))]);
   assert.ok(former!.metrics[0]!.values.every(({ value }) => value === 6));
 });

@@ -1,5 +1,5 @@
 import type { Observation } from '../../../../runtime/actor.ts';
-import type { Note } from './note.ts';
+import type { TotalsCheckpoint } from './note.ts';
 
 /**
  * The maximum number of series that are preserved across actor restarts. A node has about 800. A series beyond the limit
@@ -35,7 +35,7 @@ export class Totals {
   #refused = 0;
 
   /** Restores the totals that an earlier incarnation of telemetry saved. */
-  constructor(note?: Note) {
+  constructor(note?: TotalsCheckpoint) {
     for (const [name, incarnation] of note?.actors ?? []) this.#actors.set(name, { incarnation, metrics: new Map() });
     for (const [actor, metric, key, base, last] of note?.rows ?? []) {
       const [name] = note?.actors[actor] ?? [];
@@ -66,10 +66,10 @@ export class Totals {
   }
 
   /** Builds the checkpoint for the next incarnation of telemetry. Values that cannot be observed again come first. */
-  note(): Note {
-    const actors: Note['actors'] = [];
+  note(): TotalsCheckpoint {
+    const actors: TotalsCheckpoint['actors'] = [];
     const metrics = new Map<string, number>();
-    const rows: Note['rows'] = [];
+    const rows: TotalsCheckpoint['rows'] = [];
     for (const [name, { incarnation, metrics: families }] of this.#actors) {
       const actor = actors.push([name, incarnation]) - 1;
       for (const [family, series] of families) {

@@ -2,7 +2,7 @@ import { Registry } from 'prom-client';
 import type { Observation } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { TelemetryConfig } from '../config.ts';
-import { exposition } from '../core/exposition.ts';
+import { formatExposition } from '../core/exposition.ts';
 import type { Totals } from '../core/totals.ts';
 import { processMetrics, type TelemetryMetrics } from '../metrics.ts';
 
@@ -24,7 +24,7 @@ const MAX_TARGETS = 64;
  * Collects the metrics of all threads, and caches the result for `cache_ms`. An actor that does not respond in
  * time is omitted, so that a stuck actor cannot hide the others.
  */
-export function collector(parts: CollectorParts): () => Promise<string> {
+export function createCollector(parts: CollectorParts): () => Promise<string> {
   const { clock, config, metrics, totals } = parts;
   const own = new Registry();
   processMetrics(own);
@@ -43,7 +43,7 @@ export function collector(parts: CollectorParts): () => Promise<string> {
     await parts.keep();
     // Process metrics survive actor restarts and need no totals.
     const node: Observation = { actor: 'node', incarnation: 1, metrics: await own.getMetricsAsJSON() };
-    const { text, conflicts } = exposition([node, ...sums]);
+    const { text, conflicts } = formatExposition([node, ...sums]);
     if (conflicts > 0) metrics.conflicts.inc(conflicts);
     return text;
   };

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { MAX_NOTE_BYTES, type MainProtocol } from '../../../../runtime/main-protocol.ts';
-import { fitted, noteSchema } from '../core/note.ts';
+import { checkpointSchema, encodeWithinLimit } from '../core/note.ts';
 import { Totals } from '../core/totals.ts';
 
 /** The main thread is mostly idle. If it takes this long, the machine is overloaded. */
@@ -12,7 +12,7 @@ const KEPT_TIMEOUT_ms = 5_000;
 const packr = new Packr({ useRecords: false });
 
 /** Stores the counter totals in the main thread, where they survive a crash of telemetry. */
-export class Memory {
+export class CheckpointStore {
   readonly #main: Peer<MainProtocol>;
   readonly #log: Logger;
   #saidTooLarge = false;
@@ -24,10 +24,10 @@ export class Memory {
   }
 
   /** Loads the saved totals. Returns empty totals if they are unavailable. */
-  async recall(): Promise<Totals> {
+  async load(): Promise<Totals> {
     try {
       const { note } = await this.#main.ask('kept', {}, { timeout_ms: KEPT_TIMEOUT_ms });
-      return note === null ? new Totals() : new Totals(noteSchema.parse(packr.unpack(note)));
+      return note === null ? new Totals() : new Totals(checkpointSchema.parse(packr.unpack(note)));
     } catch (error) {
       this.#log.warn(
         { code: toErrorRecord(error).code },
@@ -38,7 +38,7 @@ export class Memory {
   }
 
   /** Saves the totals. A failure is logged and does not reject. */
-  async keep(totals: Totals): Promise<void> {
+  async save(totals: Totals): Promise<void> {
     try {
       await this.#main.ask('keep', { note: this.#encode(totals) });
       this.#isKept = true;
@@ -53,7 +53,7 @@ export class Memory {
   }
 
   #encode(totals: Totals): Uint8Array {
-    const { bytes, missing } = fitted(totals.note(), MAX_NOTE_BYTES, (note) => packr.pack(note));
+    const { bytes, missing } = encodeWithinLimit(totals.note(), MAX_NOTE_BYTES, (note) => packr.pack(note));
     if (missing > 0 && !this.#saidTooLarge) {
       this.#log.warn({ missing }, 'too many counter totals to save; some may reset if telemetry restarts');
       this.#saidTooLarge = true;

@@ -12,12 +12,12 @@ export interface TrustedHeader {
 }
 
 /** A trusted header with all its fields. */
-export interface BelievedHeader extends TrustedHeader {
+export interface VerifiedHeader extends TrustedHeader {
   readonly header: Header;
 }
 
 /** The client's starting point: genesis, or a header whose hash comes from a trusted source. */
-export function trustHeader(header: Header): BelievedHeader {
+export function trustHeader(header: Header): VerifiedHeader {
   return { header, hash: blockHash(header) };
 }
 
@@ -37,7 +37,7 @@ export function verifyHeader(
   commitQc: Uint8Array,
   validators: ValidatorSet,
   verify: typeof verifyQc = verifyQc,
-): BelievedHeader {
+): VerifiedHeader {
   const next = trustHeader(header);
   requireSuccession(trusted, header);
   requireDecided(next, commitQc, validators, trusted.header.nextValSetHash, verify);
@@ -58,7 +58,7 @@ export function verifyDecided(
   header: Header,
   commitQc: Uint8Array,
   validators: ValidatorSet,
-): BelievedHeader {
+): VerifiedHeader {
   const next = trustHeader(header);
   if (header.networkId !== trusted.networkId) {
     throw refuse('LIGHT_HEADER_INVALID', header, `it belongs to network ${header.networkId}, not ${trusted.networkId}`);
@@ -69,7 +69,7 @@ export function verifyDecided(
 
 /** Checks that this is the trusted set, that it is the header's set, and that it committed the header. */
 function requireDecided(
-  { header, hash }: BelievedHeader,
+  { header, hash }: VerifiedHeader,
   commitQc: Uint8Array,
   validators: ValidatorSet,
   trustedHash: Uint8Array,

@@ -13,7 +13,7 @@ import {
   EXPECTED_CANDIDATES,
   electionInput,
   MAX_EXPECTED_CANDIDATES,
-  type Staked,
+  type StakedValidator,
   weightedRoundRobin,
 } from './sortition.ts';
 
@@ -66,7 +66,7 @@ function chiSquare(observed: readonly number[], expected: readonly number[]): nu
 }
 
 /** The one that leads an election of these, by outputs that are a hash of its name. */
-function electedOf(validators: readonly Staked[], name: string): Candidate | undefined {
+function electedOf(validators: readonly StakedValidator[], name: string): Candidate | undefined {
   const total = validators.reduce((sum, { stake }) => sum + stake, 0n);
   const candidates = validators.flatMap(({ address, stake }): Candidate[] => {
     const beta = outputOf(`${name} ${toHex(address)}`);
@@ -291,7 +291,7 @@ test('the higher value leads, the lower address where values are equal, in whate
 const ring = fc
   .array(fc.bigInt(0n, 2n ** 100n), { minLength: 1, maxLength: 20 })
   .filter((stakes) => stakes.some((stake) => stake > 0n))
-  .map((stakes) => stakes.map((stake, i): Staked => ({ address: addressAt(i + 1), stake })));
+  .map((stakes) => stakes.map((stake, i): StakedValidator => ({ address: addressAt(i + 1), stake })));
 
 /** The most that a validator may be off its share after this many turns, see weightedRoundRobin. */
 function mostOff(turns: number): number {
@@ -303,7 +303,7 @@ test('in any run of turns each validator leads in proportion to its stake', () =
   fc.assert(
     fc.property(ring, height, fc.integer({ min: 1, max: 400 }), (validators, start, turns) => {
       const total = validators.reduce((sum, { stake }) => sum + stake, 0n);
-      const led = new Map<Staked, number>(validators.map((validator) => [validator, 0]));
+      const led = new Map<StakedValidator, number>(validators.map((validator) => [validator, 0]));
       for (let i = 0; i < turns; i++) {
         const leader = weightedRoundRobin(validators, start + BigInt(i), 0);
         led.set(leader, led.get(leader)! + 1);
@@ -320,7 +320,7 @@ test('in any run of turns each validator leads in proportion to its stake', () =
 test('over many heights the turns are off by four at most, where chance would be off by tens', () => {
   const stakes = [700n, 150n, 100n, 40n, 10n];
   const validators = stakes.map((share, i) => ({ address: addressAt(i + 1), stake: share * 15_000_000n }));
-  const led = new Map<Staked, number>(validators.map((validator) => [validator, 0]));
+  const led = new Map<StakedValidator, number>(validators.map((validator) => [validator, 0]));
   for (let turns = 1; turns <= 20_000; turns++) {
     const leader = weightedRoundRobin(validators, BigInt(turns), 0);
     led.set(leader, led.get(leader)! + 1);
@@ -334,7 +334,7 @@ test('over many heights the turns are off by four at most, where chance would be
 test('validators of equal stake all have their turn, as in a plain round robin', () => {
   for (const count of [1, 4, 10, 100]) {
     const validators = Array.from({ length: count }, (_, i) => ({ address: addressAt(i), stake: 15_000_000_000n }));
-    const leaders = new Set<Staked>();
+    const leaders = new Set<StakedValidator>();
     for (let turn = 0; turn < 2 * count; turn++) leaders.add(weightedRoundRobin(validators, 1_000n, turn));
     assert.equal(leaders.size, count, `${count} validators`);
   }
@@ -378,7 +378,7 @@ test('the turns of a known network never change', () => {
 
 test('a set without stake, or a view that cannot be, is refused', () => {
   const one = [{ address: addressAt(1), stake: 1n }];
-  const wrong: [Staked[], bigint, number][] = [
+  const wrong: [StakedValidator[], bigint, number][] = [
     [[], 1n, 0],
     [[{ address: addressAt(1), stake: 0n }], 1n, 0],
     [[...one, { address: addressAt(2), stake: -1n }], 1n, 0],

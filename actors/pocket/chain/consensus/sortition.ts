@@ -32,7 +32,7 @@ const MAX_WEIGHT = 512;
 const GOLDEN_STEP = 0x9e37_79b9_7f4a_7c15n;
 const TURN_BITS = 64n;
 
-export interface Staked {
+export interface StakedValidator {
   /** 20 bytes. */
   readonly address: Uint8Array;
   /** uPOKT. */
@@ -152,7 +152,7 @@ export function betterCandidate<C extends Candidate>(a: C, b: C): C {
  * @param entries of different addresses, in any order; who has no stake never leads
  * @throws CodedError SORTITION_INVALID
  */
-export function weightedRoundRobin<S extends Staked>(entries: readonly S[], height: bigint, round: number): S {
+export function weightedRoundRobin<S extends StakedValidator>(entries: readonly S[], height: bigint, round: number): S {
   checkView(height, round);
   const ring = [...entries].sort((a, b) => compareBytes(a.address, b.address));
   let total = 0n;

@@ -6,7 +6,7 @@ import type { Actor } from '../state/actor.ts';
 import { testValidators } from '../testing.ts';
 import {
   activeValidators,
-  exceedsFaults,
+  isAboveFaultThreshold,
   isQuorumOf,
   leaderOf,
   nextValidatorSet,
@@ -40,7 +40,7 @@ test('a quorum is more than two thirds of the power, whoever stands in it twice'
       assert.equal(isQuorumOf(set, [...ballots, ...ballots]), 3n * power > 2n * set.totalPower);
       // Whoever is left cannot make a quorum without one of those that exceed the faults.
       const others = validators.filter((one) => !ballots.includes(one));
-      assert.equal(exceedsFaults(set, power), !isQuorumOf(set, others));
+      assert.equal(isAboveFaultThreshold(set, power), !isQuorumOf(set, others));
     }),
   );
 });

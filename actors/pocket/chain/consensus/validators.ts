@@ -105,7 +105,7 @@ export function isQuorumOf(set: ValidatorSet, ballots: Iterable<{ readonly addre
 }
 
 /** True if this power exceeds what can be faulty, so that it includes an honest validator. */
-export function exceedsFaults(set: ValidatorSet, power: bigint): boolean {
+export function isAboveFaultThreshold(set: ValidatorSet, power: bigint): boolean {
   return power > (set.totalPower - 1n) / 3n;
 }
 

@@ -30,6 +30,6 @@ export function formatAmount(amount: bigint): string {
   return amount.toString();
 }
 
-export function lesser(a: bigint, b: bigint): bigint {
+export function minAmount(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }

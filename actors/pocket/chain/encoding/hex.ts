@@ -16,6 +16,6 @@ export function fromHex(text: string): Uint8Array {
 }
 
 /** Normalizes hex to lower case without 0x. Other text is returned unchanged. */
-export function plainHex(text: string): string {
+export function normalizeHex(text: string): string {
   return /^(?:0x)?[0-9a-f]+$/i.test(text) ? text.replace(/^0x/i, '').toLowerCase() : text;
 }

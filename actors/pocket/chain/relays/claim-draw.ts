@@ -7,7 +7,7 @@ type Claimed = Parameters<typeof claimedBytes>[0];
 const MILLION = 1_000_000n;
 
 /** The random value for a claim. @param proofSeed the hash of the block before the proof window */
-export function drawOf(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
+export function computeDraw(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(64);
   bytes.set(proofSeed);
   bytes.set(sha256(claimedBytes(claim)), 32);

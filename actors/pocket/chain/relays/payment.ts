@@ -1,4 +1,4 @@
-import { lesser } from '../encoding/amounts.ts';
+import { minAmount } from '../encoding/amounts.ts';
 import { BASE_TARGET, claimedAmount } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
 
@@ -29,7 +29,7 @@ export function claimCap(stake: bigint, services: number, servicers: number): bi
  * The value of compute units in uPOKT.
  * @param target the service's difficulty target; with the base target every relay counts
  */
-export function unitsValue(
+export function priceOfUnits(
   units: bigint,
   { multiplier, granularity }: Pick<RelayRules, 'multiplier' | 'granularity'>,
   target = BASE_TARGET,
@@ -37,7 +37,7 @@ export function unitsValue(
   return claimedAmount(units, target, { multiplier, granularity });
 }
 
-export function sharesOf(amount: bigint): Shares {
+export function splitPayment(amount: bigint): Shares {
   const dao = (amount * DAO_SHARE) / WHOLE;
   const proposer = (amount * PROPOSER_SHARE) / WHOLE;
   const owner = (amount * OWNER_SHARE) / WHOLE;
@@ -45,9 +45,9 @@ export function sharesOf(amount: bigint): Shares {
 }
 
 /** The fine in uPOKT for a missing proof. */
-export function fineOf(
+export function missingProofFine(
   amount: bigint,
   { proofThreshold, missingProofPenalty }: Pick<RelayRules, 'proofThreshold' | 'missingProofPenalty'>,
 ): bigint {
-  return (lesser(amount, proofThreshold) * missingProofPenalty) / proofThreshold;
+  return (minAmount(amount, proofThreshold) * missingProofPenalty) / proofThreshold;
 }

@@ -4,7 +4,7 @@ const SPACES = /[\t\n\r ]/;
 const LIST = '['.charCodeAt(0);
 
 /** The compute units of a request: one per call, so a JSON-RPC batch costs its length. */
-export function unitsOf(body: Uint8Array): bigint {
+export function countComputeUnits(body: Uint8Array): bigint {
   let at = 0;
   while (at < body.length && SPACES.test(String.fromCharCode(body[at]!))) at++;
   if (body[at] !== LIST) return 1n;

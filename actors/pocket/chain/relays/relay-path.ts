@@ -22,7 +22,7 @@ export interface ClaimedRelay {
  * @param recordHash SHA-256 of the record
  * @param sideNodes from the leaf to the root, including those of empty subtrees
  */
-export function showsRelay(
+export function verifyRelayPath(
   root: Uint8Array,
   { digest, computeUnits }: ClaimedRelay,
   recordHash: Uint8Array,
@@ -38,9 +38,9 @@ export function showsRelay(
   let node = digestOf(SPEC, sha256(leaf), leaf);
   let before = 0n;
   for (const [i, side] of sideNodes.entries()) {
-    if (side.length !== SPEC.digestBytes || unitsIn(node) + unitsIn(side) > LARGEST_SUM) return false;
+    if (side.length !== SPEC.digestBytes || readUnitSum(node) + readUnitSum(side) > LARGEST_SUM) return false;
     const isRight = bitAt(path, sideNodes.length - 1 - i) === 1;
-    if (isRight) before += unitsIn(side);
+    if (isRight) before += readUnitSum(side);
     const inner = isRight ? encodeInner(SPEC, side, node) : encodeInner(SPEC, node, side);
     node = digestOf(SPEC, sha256(inner), inner);
   }
@@ -60,6 +60,6 @@ export function relayAt<T extends ClaimedRelay>(relays: readonly T[], position: 
 }
 
 /** The sum in a digest, or in a root. */
-export function unitsIn(digest: Uint8Array): bigint {
+export function readUnitSum(digest: Uint8Array): bigint {
   return new DataView(digest.buffer, digest.byteOffset).getBigUint64(32);
 }

@@ -11,7 +11,7 @@ import type { SessionStart } from '../state/session-start.ts';
  */
 
 /** The session that starts at block `height`, or null. @param last the previous session, if any */
-export function startedBy(
+export function sessionStartedAt(
   height: bigint,
   parentHash: Uint8Array,
   last: SessionStart | undefined,
@@ -51,7 +51,10 @@ export function sessionPreimage(
 }
 
 /** Sorts the candidates by rank. */
-export function lineOf<T extends { readonly address: Uint8Array }>(seed: Uint8Array, candidates: readonly T[]): T[] {
+export function rankServicers<T extends { readonly address: Uint8Array }>(
+  seed: Uint8Array,
+  candidates: readonly T[],
+): T[] {
   const ranks = hashMany(
     'sha3-256',
     candidates.map((one) => rankPreimage(seed, one.address)),
@@ -76,7 +79,7 @@ function rankPreimage(seed: Uint8Array, address: Uint8Array): Uint8Array {
  * are no more servicers than seats, all are seated.
  * @param near a subset of the ranking that fills half of the seats first
  */
-export function seatsOf<T>(line: readonly T[], id: Uint8Array, seats: number, near: readonly T[] = []): T[] {
+export function assignSeats<T>(line: readonly T[], id: Uint8Array, seats: number, near: readonly T[] = []): T[] {
   const drawn = new DataView(id.buffer, id.byteOffset).getBigUint64(0);
   const first = stretch(near, drawn, Math.floor(seats / 2));
   const others = stretch(line, drawn, seats + first.length).filter((one) => !first.includes(one));

@@ -40,6 +40,6 @@ export function sessionWindows(
 }
 
 /** A claim committed at `height` is settled at the end of the returned height. */
-export function settlementOf(height: bigint, { claimOpen, proofClose }: SessionWindows): bigint {
+export function settlementHeight(height: bigint, { claimOpen, proofClose }: SessionWindows): bigint {
   return height + proofClose - claimOpen;
 }

@@ -80,13 +80,13 @@ export function isActive({ pausedHeight, unstakingHeight }: Actor): boolean {
 }
 
 /** The actor's current values. An inactive actor has no services, so it joins no new session. */
-export function presentTerm(actor: Actor): Omit<Term, 'until'> {
+export function currentTerm(actor: Actor): Omit<Term, 'until'> {
   return { chains: isActive(actor) ? actor.chains : [], stake: actor.stakedAmount, gateways: actor.gateways };
 }
 
 /** The actor's values at the start of a session. @param session the session's start height */
 export function termAt(actor: Actor, session: bigint): Omit<Term, 'until'> {
-  return actor.terms.find(({ until }) => until >= session) ?? presentTerm(actor);
+  return actor.terms.find(({ until }) => until >= session) ?? currentTerm(actor);
 }
 
 /** The value of an actor in the trie of its type. @throws STATE_MALFORMED, AMOUNT_INVALID */

@@ -10,7 +10,7 @@ export const CLAIM_ROOT_BYTES = HASH_BYTES + 16;
 const SERVICE_ID = /^[0-9A-Za-z]{4}$/;
 
 /** Identifies a claim. There is at most one claim for each such combination. */
-export interface ClaimPlace {
+export interface ClaimId {
   /** 20 bytes. */
   servicer: Uint8Array;
   /** 20 bytes. */
@@ -22,7 +22,7 @@ export interface ClaimPlace {
 }
 
 /** An unsettled claim for the relays that a servicer has served an application in one session. */
-export interface Claim extends ClaimPlace {
+export interface Claim extends ClaimId {
   /** Root of the sum trie of the relays, with the sum of their compute units and their number. */
   root: Uint8Array;
   /** uPOKT deducted from the application's stake. */
@@ -55,18 +55,12 @@ export function decodeClaim(bytes: Uint8Array): Claim {
 }
 
 /** Its key there. */
-export function claimKey({ servicer, application, service, sessionHeight }: ClaimPlace): Uint8Array {
+export function claimKey({ servicer, application, service, sessionHeight }: ClaimId): Uint8Array {
   return sha3_256(encodeCanonical(ClaimSchema, { servicer, application, service, sessionHeight }));
 }
 
 /** The fields that the servicer submitted, encoded as input to the draw. */
-export function claimedBytes({
-  servicer,
-  application,
-  service,
-  sessionHeight,
-  root,
-}: ClaimPlace & Pick<Claim, 'root'>) {
+export function claimedBytes({ servicer, application, service, sessionHeight, root }: ClaimId & Pick<Claim, 'root'>) {
   return encodeCanonical(ClaimSchema, { servicer, application, service, sessionHeight, root });
 }
 

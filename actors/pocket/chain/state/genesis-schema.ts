@@ -3,7 +3,7 @@ import { MAX_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { NETWORK_ID } from '../encoding/canonical.ts';
-import { equalBytes, fromHex, plainHex, toHex } from '../encoding/hex.ts';
+import { equalBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText } from '../encoding/text.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
@@ -18,7 +18,7 @@ const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 
 const address = z
   .string('write 40 hex digits')
-  .overwrite(plainHex)
+  .overwrite(normalizeHex)
   .regex(ADDRESS, 'write 40 hex digits')
   .transform(fromHex);
 
@@ -77,7 +77,7 @@ const eventHeight = whole(-1, Number.MAX_SAFE_INTEGER).default(-1).transform(Big
 
 const publicKey = z
   .string('write 64 hex digits')
-  .overwrite(plainHex)
+  .overwrite(normalizeHex)
   .regex(/^[0-9a-f]{64}$/, 'write 64 hex digits')
   .transform(fromHex);
 
@@ -142,7 +142,7 @@ const paramValue = z.union(
 function plainOwners(values: Record<string, string>): Record<string, string> {
   const plain = ([name, value]: [string, string]): [string, string] => [
     name,
-    isOwnerParam(name) ? plainHex(value) : value,
+    isOwnerParam(name) ? normalizeHex(value) : value,
   ];
   return Object.fromEntries(Object.entries(values).map(plain));
 }

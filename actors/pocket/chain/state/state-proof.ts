@@ -3,9 +3,9 @@ import { SparseMerkleTrie } from '../../../../wasm/trie.ts';
 import type { CompactProof } from '../../../../wasm/trie-proof.ts';
 import { decodeHeader, type Header } from '../blocks/block.ts';
 import {
-  type BelievedHeader,
   type TrustedHeader,
   trustHeader,
+  type VerifiedHeader,
   verifyDecided,
   verifyHeader,
 } from '../blocks/light-client.ts';
@@ -22,7 +22,7 @@ import { decodeStateValue, type ProvableTree, type StateValue, trieKeyOf } from 
 export type Voter = Pick<Validator, 'address' | 'publicKey' | 'power'>;
 
 /** A header with its commit certificate and validator set. */
-export interface Certified {
+export interface CertifiedHeader {
   /** Canonical bytes. */
   readonly header: Uint8Array;
   /** Canonical bytes of the commit QC of that block; empty for genesis. */
@@ -32,7 +32,7 @@ export interface Certified {
 }
 
 /** A self-contained proof that the state of a committed header has a value, or no value, at a key. */
-export interface StateProof extends Certified {
+export interface StateProof extends CertifiedHeader {
   readonly tree: ProvableTree;
   /** A 20-byte address, a parameter name in UTF-8, or the trie key of a session or claim. */
   readonly key: Uint8Array;
@@ -95,7 +95,7 @@ function decodeTrieProof(bytes: Uint8Array): CompactProof {
  */
 export function verifyStateProof(proof: StateProof, trust: Trust): Proven {
   const { tree, key, value } = proof;
-  const header = believe(proof, trust);
+  const header = verifyCertifiedHeader(proof, trust);
   if (!shows(header.header, proof)) {
     const what = value === null ? 'the absence of the key' : 'the value';
     throw new CodedError(
@@ -112,7 +112,7 @@ export function verifyStateProof(proof: StateProof, trust: Trust): Proven {
 }
 
 /** Verifies a header with its certificate and validator set. @throws LIGHT_*, QC_*, VALIDATORS_INVALID */
-export function believe(proof: Certified, trust: Trust): BelievedHeader {
+export function verifyCertifiedHeader(proof: CertifiedHeader, trust: Trust): VerifiedHeader {
   const header = decodeHeader(proof.header);
   const validators = voters(proof.validators);
   switch (trust.kind) {
@@ -138,7 +138,7 @@ export function believe(proof: Certified, trust: Trust): BelievedHeader {
 }
 
 /** The header is trusted by its hash, but the certificate and validator set must still match it. */
-function requireOwn({ commitQc }: Certified, header: Header, validators: ValidatorSet): BelievedHeader {
+function requireOwn({ commitQc }: CertifiedHeader, header: Header, validators: ValidatorSet): VerifiedHeader {
   const trusted = { networkId: header.networkId, validatorsHash: header.valSetHash };
   if (header.height > 0n) return verifyDecided(trusted, header, commitQc, validators);
   const fits = commitQc.length === 0 && equalBytes(validatorSetHash(validators), header.valSetHash);

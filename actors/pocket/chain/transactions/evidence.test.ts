@@ -15,7 +15,7 @@ import {
 } from '../consensus/consensus.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { TEST_NETWORK, testValidators } from '../testing.ts';
-import { type Evidence, evidenceOf, evidenceProblem, verifyEvidence } from './evidence.ts';
+import { type Evidence, evidenceOf, findEvidenceProblem, verifyEvidence } from './evidence.ts';
 import {
   decodeTransaction,
   encodeTransaction,
@@ -174,7 +174,7 @@ test('whatever bytes two messages have, evidence is in order or there is none', 
       assert.deepEqual(evidence, evidenceOf(b, a));
       if (evidence === null) return;
       found++;
-      assert.equal(evidenceProblem(evidence), null);
+      assert.equal(findEvidenceProblem(evidence), null);
       assert.ok(compareBytes(evidence.first.blockHash, evidence.second.blockHash) < 0);
       const bytes = evidenceTransaction(evidence, TEST_NETWORK, 8n);
       assert.deepEqual(encodeTransaction(decodeTransaction(bytes)), bytes);

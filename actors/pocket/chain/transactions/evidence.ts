@@ -51,7 +51,7 @@ export function evidenceOf(a: ConsensusMessage, b: ConsensusMessage): Evidence |
 export function evidenceBetween(address: Uint8Array, a: Statement, b: Statement): Evidence | null {
   const ordered = compareBytes(a.blockHash, b.blockHash) < 0 ? { first: a, second: b } : { first: b, second: a };
   const evidence = { ...ordered, address };
-  return evidenceProblem(evidence) === null ? evidence : null;
+  return findEvidenceProblem(evidence) === null ? evidence : null;
 }
 
 /** The statement in a message, or null if the message cannot be used as evidence. */
@@ -68,7 +68,7 @@ function choosesBlock({ type, step }: { type: number; step: number }): boolean {
 }
 
 /** Describes why the evidence is malformed, or returns null. Does not verify signatures. */
-export function evidenceProblem({ first, second, address }: Evidence): string | null {
+export function findEvidenceProblem({ first, second, address }: Evidence): string | null {
   if (address.length !== ADDRESS_BYTES) return 'the address of the validator must be 20 bytes';
   for (const statement of [first, second]) {
     const problem = statementProblem(statement);

@@ -20,8 +20,8 @@ import {
   type Statement as WireStatement,
 } from '../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR } from '../state/actor.ts';
-import { CLAIM_ROOT_BYTES, type ClaimPlace } from '../state/claim.ts';
-import { evidenceProblem, type Statement } from './evidence.ts';
+import { CLAIM_ROOT_BYTES, type ClaimId } from '../state/claim.ts';
+import { findEvidenceProblem, type Statement } from './evidence.ts';
 import type {
   Message,
   MessageClaim,
@@ -195,7 +195,7 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
       wire: ({ first, second, address }) => ({ first, second, address }),
       read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),
       check(message) {
-        const problem = evidenceProblem(message);
+        const problem = findEvidenceProblem(message);
         check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
       },
     },
@@ -228,7 +228,7 @@ function checkOnActor(message: { actorType: number; address: Uint8Array; signer:
   checkAddress('signer', message.signer);
 }
 
-function checkOnClaim({ servicer, application, service, signer }: ClaimPlace & { signer: Uint8Array }): void {
+function checkOnClaim({ servicer, application, service, signer }: ClaimId & { signer: Uint8Array }): void {
   checkAddress('servicer', servicer);
   checkAddress('application', application);
   checkAddress('signer', signer);

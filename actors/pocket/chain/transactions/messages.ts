@@ -1,4 +1,4 @@
-import type { ClaimPlace } from '../state/claim.ts';
+import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Moves uPOKT. */
@@ -69,7 +69,7 @@ export type MessageDelegate = MessageOnGateway<'utility.MessageDelegate'>;
 export type MessageUndelegate = MessageOnGateway<'utility.MessageUndelegate'>;
 
 /** Claims the relays that a servicer has served in a session. */
-export interface MessageClaim extends ClaimPlace {
+export interface MessageClaim extends ClaimId {
   type: 'utility.MessageClaim';
   /** As in Claim. */
   root: Uint8Array;
@@ -78,7 +78,7 @@ export interface MessageClaim extends ClaimPlace {
 }
 
 /** Proves the selected relay of a claim. */
-export interface MessageProof extends ClaimPlace {
+export interface MessageProof extends ClaimId {
   type: 'utility.MessageProof';
   /** Canonical CountedRelay. */
   record: Uint8Array;
@@ -121,7 +121,7 @@ export function signerOf(message: Message): Uint8Array | null {
 }
 
 /** A claim, or the proof of one. */
-export function isOnClaim(message: Message): message is MessageClaim | MessageProof {
+export function isClaimOrProof(message: Message): message is MessageClaim | MessageProof {
   return message.type === 'utility.MessageClaim' || message.type === 'utility.MessageProof';
 }
 

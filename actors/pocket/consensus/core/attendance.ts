@@ -1,7 +1,7 @@
 import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { leaderOf } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { certificateOf } from './certificates.ts';
+import { buildCertificate } from './certificates.ts';
 import { emit, type State } from './state.ts';
 
 /**
@@ -15,7 +15,7 @@ export function isCommitVote({ type, step }: { type: number; step: number }): bo
 }
 
 /** Keeps the newest COMMIT vote of each validator for the current height and the tip. */
-export function noteCommitVote(s: State, message: ConsensusMessage) {
+export function recordCommitVote(s: State, message: ConsensusMessage) {
   const { height, round, blockHash, address, signature } = message;
   if (!isCommitVote(message) || !blockHash || height < s.tip.height || height > s.height) return;
   const earlier = s.commitVotes.get(toHex(address));
@@ -24,13 +24,13 @@ export function noteCommitVote(s: State, message: ConsensusMessage) {
 }
 
 /** Drops the votes of heights below the tip, which no future header can include. */
-export function forgetCommitVotes(s: State) {
+export function pruneCommitVotes(s: State) {
   for (const [sender, vote] of s.commitVotes) if (vote.height < s.tip.height) s.commitVotes.delete(sender);
 }
 
 /** Sends this validator's COMMIT vote to every validator that may propose the next block. */
-export function showCommitVote(s: State, message: ConsensusMessage) {
-  noteCommitVote(s, message);
+export function sendCommitVote(s: State, message: ConsensusMessage) {
+  recordCommitVote(s, message);
   if (s.settings.election === 'sortition') return emit(s, { kind: 'broadcast', message });
   const { address } = leaderOf(s.validators, s.height + 1n, 0);
   const isKnown = equalBytes(address, s.view.leader.address) || equalBytes(address, s.settings.self);
@@ -38,7 +38,7 @@ export function showCommitVote(s: State, message: ConsensusMessage) {
 }
 
 /** The commit QC of the tip, extended with all known late votes. Null at genesis. */
-export function fullCertificate(s: State): Uint8Array | null {
+export function buildFullCommitQc(s: State): Uint8Array | null {
   const { commitQc, height, blockHash } = s.tip;
   if (!commitQc) return null;
   const qc = decodeQc(commitQc);
@@ -52,5 +52,5 @@ export function fullCertificate(s: State): Uint8Array | null {
   );
   if (late.length === 0) return commitQc;
   const signatures = [...qc.signatures, ...late.map(({ address, signature }) => ({ address, signature }))];
-  return certificateOf(s, { ...qc, signatures }).bytes;
+  return buildCertificate(s, { ...qc, signatures }).bytes;
 }

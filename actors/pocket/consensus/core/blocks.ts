@@ -1,15 +1,24 @@
 import { blockHash, decodeBlock } from '../../chain/blocks/block.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import type { Ask } from './effect.ts';
-import { ask, asking, emit, forget, type KnownBlock, known, mayAsk, type State } from './state.ts';
+import type { CoreRequest } from './effect.ts';
+import {
+  ask,
+  cancelRequests,
+  canRequest,
+  emit,
+  findPendingRequest,
+  getKnownBlock,
+  type KnownBlock,
+  type State,
+} from './state.ts';
 
 /** The most blocks of one height kept in memory. Each view adds one. Unused blocks are evicted and can be reloaded. */
 const MAX_BLOCKS = 8;
 
 /** Decodes and stores a block. Returns null if the bytes are malformed or do not match the hash. */
-export function admit(s: State, bytes: Uint8Array, hash: Uint8Array, executed: boolean): KnownBlock | null {
-  const earlier = known(s, hash);
+export function addBlock(s: State, bytes: Uint8Array, hash: Uint8Array, executed: boolean): KnownBlock | null {
+  const earlier = getKnownBlock(s, hash);
   // Compare the bytes: a false body under a known hash would otherwise be accepted and forwarded as genuine.
   if (earlier) return equalBytes(earlier.bytes, bytes) ? earlier : null;
   try {
@@ -22,7 +31,7 @@ export function admit(s: State, bytes: Uint8Array, hash: Uint8Array, executed: b
 }
 
 /** Stores a block that this node's ledger built. Returns null if it is malformed. */
-export function admitOwn(s: State, bytes: Uint8Array): KnownBlock | null {
+export function addOwnBlock(s: State, bytes: Uint8Array): KnownBlock | null {
   try {
     const block = decodeBlock(bytes);
     return remember(s, { hash: blockHash(block.header), bytes, block, executed: true });
@@ -43,26 +52,30 @@ function remember(s: State, found: KnownBlock): KnownBlock {
 }
 
 /** Returns the block if it is in memory. Otherwise starts or continues a search for it and returns null. */
-export function obtain(s: State, hash: Uint8Array): KnownBlock | null {
-  const found = known(s, hash);
+export function getOrFetchBlock(s: State, hash: Uint8Array): KnownBlock | null {
+  const found = getKnownBlock(s, hash);
   if (found) return found;
   if (!s.search || !equalBytes(s.search.blockHash, hash)) {
-    forget(s, 'load', 'fetchBlock');
+    cancelRequests(s, 'load', 'fetchBlock');
     s.search = { blockHash: hash, loaded: false, asked: 0 };
   }
-  if (asking(s, 'load') || asking(s, 'fetchBlock')) return null;
+  if (findPendingRequest(s, 'load') || findPendingRequest(s, 'fetchBlock')) return null;
   if (!s.search.loaded) ask(s, { kind: 'load', blockHash: hash });
-  else if (s.search.asked < others(s).length) ask(s, { kind: 'fetchBlock', from: source(s), blockHash: hash });
+  else if (s.search.asked < otherValidators(s).length) ask(s, { kind: 'fetchBlock', from: source(s), blockHash: hash });
   return null;
 }
 
 /** Handles the response of persistence or a validator to a block search. */
-export function searched(s: State, question: Extract<Ask, { kind: 'load' | 'fetchBlock' }>, bytes: Uint8Array | null) {
+export function onSearchResponse(
+  s: State,
+  question: Extract<CoreRequest, { kind: 'load' | 'fetchBlock' }>,
+  bytes: Uint8Array | null,
+) {
   const { search } = s;
   if (!search) return;
   const local = question.kind === 'load';
   // Persistence stores only executed blocks.
-  if (bytes && admit(s, bytes, search.blockHash, local)) {
+  if (bytes && addBlock(s, bytes, search.blockHash, local)) {
     s.search = null;
     return;
   }
@@ -76,32 +89,32 @@ export function searched(s: State, question: Extract<Ask, { kind: 'load' | 'fetc
 }
 
 /** True if the block is executed and staged. Otherwise requests its execution, one block at a time. */
-export function isExecuted(s: State, found: KnownBlock): boolean {
+export function ensureExecuted(s: State, found: KnownBlock): boolean {
   if (found.executed) return true;
-  const running = asking(s, 'execute');
-  if (running && !equalBytes(running.blockHash, found.hash)) forget(s, 'execute');
-  if (mayAsk(s, 'execute')) {
+  const running = findPendingRequest(s, 'execute');
+  if (running && !equalBytes(running.blockHash, found.hash)) cancelRequests(s, 'execute');
+  if (canRequest(s, 'execute')) {
     ask(s, { kind: 'execute', block: found.bytes, blockHash: found.hash, isDecided: s.decided !== null });
   }
   return false;
 }
 
-export function others(s: State): readonly Validator[] {
+export function otherValidators(s: State): readonly Validator[] {
   return s.validators.list.filter(({ address }) => toHex(address) !== s.selfHex);
 }
 
 /** The validator to ask for a block next. */
 function source(s: State): Uint8Array {
-  const list = others(s);
+  const list = otherValidators(s);
   return list[s.source % list.length]!.address;
 }
 
 export function nextSource(s: State) {
-  s.source = (s.source + 1) % Math.max(1, others(s).length);
+  s.source = (s.source + 1) % Math.max(1, otherValidators(s).length);
 }
 
 /** Asks this validator first, because it has referred to the block. */
 export function preferSource(s: State, address: Uint8Array) {
-  const index = others(s).findIndex((one) => equalBytes(one.address, address));
+  const index = otherValidators(s).findIndex((one) => equalBytes(one.address, address));
   if (index >= 0) s.source = index;
 }

@@ -1,12 +1,12 @@
 import { STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { admit, preferSource } from './blocks.ts';
-import { certify, provenHeight } from './certificates.ts';
+import { addBlock, preferSource } from './blocks.ts';
+import { provenHeight, verifyCertificate } from './certificates.ts';
 import { decide } from './decide.ts';
-import type { Certified } from './rules.ts';
-import { cancelTimer, forget, known, report, type State } from './state.ts';
-import type { Arrival } from './sync-state.ts';
-import { currentSetHash, distrust, prove, takeFromWindow } from './sync-window.ts';
+import type { VerifiedQc } from './rules.ts';
+import { cancelRequests, cancelTimer, getKnownBlock, report, type State } from './state.ts';
+import type { FetchedBlock } from './sync-state.ts';
+import { currentSetHash, discardPeerBlocks, markReliable, takeFromWindow } from './sync-window.ts';
 
 /** How long fetching pauses after a certified block contradicts the local chain. The peer may well be right. */
 const HOLD_ms = 10_000;
@@ -17,25 +17,25 @@ const SETTLE_ms = 1_000;
  * Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such a proof
  * suspends the rounds, so a lying peer cannot stop a validator from voting.
  */
-export function learn(s: State, certified: Certified, from: Uint8Array) {
+export function onLaterCertificate(s: State, certified: VerifiedQc, from: Uint8Array) {
   const target = provenHeight(certified);
   if (target < s.height) return;
   preferSource(s, from);
   const { qc } = certified;
   if (qc.step === STEP_COMMIT && qc.height === s.height) decide(s, certified);
   if (target === s.height && s.decided) return;
-  fallBehind(s, target);
+  startCatchup(s, target);
 }
 
 /** `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
-export function fallBehind(s: State, target: bigint) {
+export function startCatchup(s: State, target: bigint) {
   if (s.catchup) {
     if (target > s.catchup.target) s.catchup.target = target;
     return;
   }
   s.catchup = { target };
   s.view.started = false;
-  forget(s, 'sign', 'propose');
+  cancelRequests(s, 'sign', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
   report(s, { fact: 'behind', height: s.height, target });
@@ -59,23 +59,23 @@ function isMoreExpected(s: State): boolean {
 }
 
 /** Decides the current height with a fetched block, if a valid one is available. */
-export function takeFetched(s: State) {
-  while (!(s.decided && known(s, s.decided.qc.blockHash))) {
+export function decideFetchedBlock(s: State) {
+  while (!(s.decided && getKnownBlock(s, s.decided.qc.blockHash))) {
     const next = takeFromWindow(s);
     if (!next) return;
     const wrong = take(s, next);
     if (wrong === null) break;
-    distrust(s, next.peer, wrong);
+    discardPeerBlocks(s, next.peer, wrong);
   }
 }
 
 /** Returns the reason why the block or its certificate is invalid, or null. */
-function take(s: State, arrival: Arrival): string | null {
+function take(s: State, arrival: FetchedBlock): string | null {
   const { header, hash, block, commitQc, peer } = arrival;
   const ahead = arrival.certified && equalBytes(header.valSetHash, currentSetHash(s)) ? arrival.certified : null;
-  const certified = ahead ?? certify(s, commitQc);
+  const certified = ahead ?? verifyCertificate(s, commitQc);
   if (!certified) return 'qc_invalid';
-  prove(peer);
+  markReliable(peer);
   if (!equalBytes(header.parentHash, s.tip.blockHash)) {
     const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
     report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
@@ -83,8 +83,8 @@ function take(s: State, arrival: Arrival): string | null {
     return null;
   }
   decide(s, certified);
-  admit(s, block, hash, arrival.ahead === 'executed');
+  addBlock(s, block, hash, arrival.ahead === 'executed');
   const beyond = [...s.sync.window].reduce((top, [height, one]) => (one.certified && height > top ? height : top), 0n);
-  if (beyond > s.height) fallBehind(s, beyond);
+  if (beyond > s.height) startCatchup(s, beyond);
   return null;
 }

@@ -1,26 +1,26 @@
 import { STEP_DECIDE } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import { executedAfter, forgetAhead, isRunGrowing } from './ahead.ts';
-import { isExecuted, obtain } from './blocks.ts';
-import type { Decided } from './effect.ts';
-import { enterHeight, learnPace } from './pacemaker.ts';
-import type { Certified } from './rules.ts';
-import { ask, cancelTimer, emit, forget, known, mayAsk, report, type State } from './state.ts';
+import { executedAfter, isBatchGrowing, resetExecutedAhead } from './ahead.ts';
+import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
+import type { DecidedBlock } from './effect.ts';
+import { adaptTimeout, enterHeight } from './pacemaker.ts';
+import type { VerifiedQc } from './rules.ts';
+import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, report, type State } from './state.ts';
 
 /** Records a verified commit QC of the current height. A second one for a different block is a fork. */
-export function decide(s: State, certified: Certified) {
+export function decide(s: State, certified: VerifiedQc) {
   if (s.decided) return contradict(s, s.decided, certified.qc.blockHash);
   s.decided = certified;
-  if (certified.qc.round === s.view.round) learnPace(s);
-  forget(s, 'sign', 'propose');
+  if (certified.qc.round === s.view.round) adaptTimeout(s);
+  cancelRequests(s, 'sign', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
   s.view.step = STEP_DECIDE;
   report(s, { fact: 'step', step: STEP_DECIDE });
 }
 
-function contradict(s: State, decided: Certified, other: Uint8Array) {
+function contradict(s: State, decided: VerifiedQc, other: Uint8Array) {
   if (equalBytes(decided.qc.blockHash, other)) return;
   emit(s, {
     kind: 'fatal',
@@ -33,8 +33,8 @@ function contradict(s: State, decided: Certified, other: Uint8Array) {
 /** Advances the decided block towards its commit: obtains the body, executes it, then commits it. */
 export function commitDecided(s: State) {
   if (!s.decided) return;
-  const found = obtain(s, s.decided.qc.blockHash);
-  if (!found || !isExecuted(s, found) || !mayAsk(s, 'commit') || isRunGrowing(s, found)) return;
+  const found = getOrFetchBlock(s, s.decided.qc.blockHash);
+  if (!found || !ensureExecuted(s, found) || !canRequest(s, 'commit') || isBatchGrowing(s, found)) return;
   const after = executedAfter(s, found.hash);
   const { qc, bytes } = after.at(-1)?.certified ?? s.decided;
   ask(s, { kind: 'commit', blockHash: qc.blockHash, commitQc: bytes, after });
@@ -45,9 +45,9 @@ export function commitDecided(s: State) {
  * @param after later blocks that were committed together with the block of this height
  * @param validators the validator set of the next height
  */
-export function committed(s: State, after: readonly Decided[], validators: Tip['validators']) {
+export function onCommitted(s: State, after: readonly DecidedBlock[], validators: Tip['validators']) {
   const { decided } = s;
-  const found = decided && known(s, decided.qc.blockHash);
+  const found = decided && getKnownBlock(s, decided.qc.blockHash);
   if (!decided || !found) return;
   const synced = s.catchup !== null || !s.isValidator;
   const blocks = [{ header: found.block.header, certified: decided }, ...after];
@@ -62,17 +62,17 @@ export function committed(s: State, after: readonly Decided[], validators: Tip['
   enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators });
 }
 
-export function commitFailed(s: State, code: string) {
-  const found = s.decided && known(s, s.decided.qc.blockHash);
+export function onCommitFailed(s: State, code: string) {
+  const found = s.decided && getKnownBlock(s, s.decided.qc.blockHash);
   if (code === 'BLOCK_NOT_STAGED' && found) {
     found.executed = false;
-    forgetAhead(s);
-  } else if (code === 'COMMIT_CONFLICT' && mayAsk(s, 'tip')) ask(s, { kind: 'tip' });
+    resetExecutedAhead(s);
+  } else if (code === 'COMMIT_CONFLICT' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
   else s.paused.add('commit');
 }
 
 /** Handles the tip that was reread after persistence disagreed with the core. Persistence is authoritative. */
-export function tipRead(s: State, tip: Tip) {
+export function onTipRead(s: State, tip: Tip) {
   s.paused.add('commit').add('execute').add('propose');
   if (s.decided && tip.height === s.height) contradict(s, s.decided, tip.blockHash);
   if (tip.height !== s.tip.height || !equalBytes(tip.blockHash, s.tip.blockHash)) enterHeight(s, tip);

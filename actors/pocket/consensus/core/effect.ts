@@ -3,19 +3,19 @@ import type { Header } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import type { TimerName } from './input.ts';
-import type { Certified } from './rules.ts';
+import type { VerifiedQc } from './rules.ts';
 
 /** A block header with its commit QC. */
-export interface Decided {
+export interface DecidedBlock {
   readonly header: Header;
-  readonly certified: Certified;
+  readonly certified: VerifiedQc;
 }
 
 /**
  * A request to another actor. The response comes back as an input with the same id. The shell retries while that actor
  * is restarting or overloaded and the core still wants the response. Any other error comes back as `failed`.
  */
-export type Ask =
+export type CoreRequest =
   | { kind: 'sign'; request: SignRequest }
   /** This validator's VRF proof for the leader election of a view. */
   | { kind: 'prove'; height: bigint; round: number; parentHash: Uint8Array }
@@ -30,7 +30,7 @@ export type Ask =
   /** With `isDecided`, the block is about to be committed and can be fetched again, so staging need not be durable. */
   | { kind: 'execute'; block: Uint8Array; blockHash: Uint8Array; isDecided: boolean }
   /** Commits the block of this height and the executed blocks in `after`. The hash and QC are those of the last. */
-  | { kind: 'commit'; blockHash: Uint8Array; commitQc: Uint8Array; after: readonly Decided[] }
+  | { kind: 'commit'; blockHash: Uint8Array; commitQc: Uint8Array; after: readonly DecidedBlock[] }
   /** A staged or committed block from persistence. */
   | { kind: 'load'; blockHash: Uint8Array }
   /** A block of this height from another validator. */
@@ -48,11 +48,11 @@ export type Ask =
   | { kind: 'restoreChunk'; index: number; chunk: Uint8Array }
   | { kind: 'restoreEnd' }
   | { kind: 'tip' };
-export type AskKind = Ask['kind'];
+export type RequestKind = CoreRequest['kind'];
 /** Requests to a peer. All except `fetchBlock` are part of sync. */
-export type Fetch = Extract<Ask, { kind: `fetch${string}` }>;
-export type SyncFetch = Exclude<Fetch, { kind: 'fetchBlock' }>;
-export type Restore = Extract<Ask, { kind: `restore${string}` }>;
+export type PeerRequest = Extract<CoreRequest, { kind: `fetch${string}` }>;
+export type SyncPeerRequest = Exclude<PeerRequest, { kind: 'fetchBlock' }>;
+export type RestoreRequest = Extract<CoreRequest, { kind: `restore${string}` }>;
 
 /** The sync state of a node. A validator ends in `pacemaker`, and a full node in `synced`. */
 export type SyncPhase = 'unsynced' | 'sync_mode' | 'pacemaker' | 'synced';
@@ -61,7 +61,7 @@ export type SyncPhase = 'unsynced' | 'sync_mode' | 'pacemaker' | 'synced';
 export type ViewCause = 'height' | 'timeout' | 'invalid' | 'jump' | 'trigger' | 'recovery';
 
 /** An event for operators, which the shell turns into logs and metrics. The protocol does not depend on it. */
-export type Fact =
+export type CoreEvent =
   | { fact: 'view'; height: bigint; round: number; leader: string; cause: ViewCause }
   | { fact: 'elected'; height: bigint; round: number; leader: string }
   | { fact: 'step'; step: number }
@@ -73,7 +73,7 @@ export type Fact =
   | { fact: 'ownKey'; height: bigint; round: number; step: number }
   | { fact: 'equivocation'; address: string; height: bigint; round: number; step: number }
   | { fact: 'refused'; code: string; step: number; height: bigint; round: number }
-  | { fact: 'failed'; ask: AskKind; code: string; message: string }
+  | { fact: 'failed'; ask: RequestKind; code: string; message: string }
   /** The signer's record lacks a message that this validator has sent. */
   | { fact: 'recordBehind'; height: bigint; round: number; step: number }
   | { fact: 'undecidable'; blockHash: string; code: string; message: string }
@@ -92,7 +92,7 @@ export type FetchOutcome = 'ok' | 'empty' | 'unreachable' | 'stalled' | 'lie';
 export type SnapshotStage = 'headers' | 'manifests' | 'opening' | 'chunks' | 'closing' | 'restored' | 'abandoned';
 
 export type Effect =
-  | { kind: 'ask'; id: number; ask: Ask }
+  | { kind: 'ask'; id: number; ask: CoreRequest }
   | { kind: 'send'; to: readonly Uint8Array[]; message: ConsensusMessage }
   | { kind: 'broadcast'; message: ConsensusMessage }
   /** Forwards another validator's message to the peers that cannot reach it, except to `from`. */
@@ -108,6 +108,6 @@ export type Effect =
   | { kind: 'recognize'; message: ConsensusMessage }
   /** Double-sign evidence to submit to the ledger. */
   | { kind: 'evidence'; evidence: Evidence }
-  | { kind: 'fact'; fact: Fact }
+  | { kind: 'fact'; fact: CoreEvent }
   /** This node contradicts the chain. Continuing would only hide the problem. */
   | { kind: 'fatal'; code: string; message: string; data: Record<string, unknown> };

@@ -11,7 +11,7 @@ import {
 import { leaderOf, type Validator, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/state/genesis.ts';
-import { ask, drop, mayAsk, report, type State } from './state.ts';
+import { ask, canRequest, drop, report, type State } from './state.ts';
 
 /**
  * Leader election (section 2.3 of the Pocket consensus specification). The genesis file selects the method.
@@ -36,27 +36,27 @@ export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigi
 /**
  * True if the sender leads the later view that its proposal is for. With sortition, this cannot be known in advance.
  */
-export function mayLeadLater(s: State, { height, round, address }: ConsensusMessage): boolean {
+export function canLeadLater(s: State, { height, round, address }: ConsensusMessage): boolean {
   if (s.settings.election === 'sortition') return false;
   return equalBytes(leaderOf(s.validators, height, round).address, address);
 }
 
 /** True if this validator has its VRF proof for the view, or needs none. Otherwise requests the proof. */
-export function isDrawn(s: State): boolean {
+export function ensureElectionProof(s: State): boolean {
   if (s.settings.election === 'round_robin' || s.view.proof) return true;
-  if (mayAsk(s, 'prove')) ask(s, { kind: 'prove', ...drawOf(s) });
+  if (canRequest(s, 'prove')) ask(s, { kind: 'prove', ...drawOf(s) });
   return false;
 }
 
 /** True if the VRF proof in a message of this height is its author's. With round robin, no proof is valid. */
-export function proofFits(s: State, { round, address, proof }: ConsensusMessage): boolean {
+export function isProofValid(s: State, { round, address, proof }: ConsensusMessage): boolean {
   const validator = s.validators.byAddress(toHex(address));
   if (s.settings.election === 'round_robin' || !proof || !validator) return false;
   return s.rules.draw(validator, inputOf(s, round), proof) !== null;
 }
 
 /** Processes the VRF proof in a NEWROUND or PREPARE of this view, once per validator. */
-export function takeProof(s: State, { address, proof }: ConsensusMessage) {
+export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   const { view, validators } = s;
   const sender = toHex(address);
   const validator = validators.byAddress(sender);

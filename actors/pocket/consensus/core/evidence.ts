@@ -13,7 +13,7 @@ import { emit, report, type State } from './state.ts';
 const MAX_STATEMENTS = 32;
 
 /** Records what a validator has signed at the last two heights, and reports it if it double-signs. */
-export function watch(s: State, message: ConsensusMessage) {
+export function detectDoubleSign(s: State, message: ConsensusMessage) {
   const statement = statementOf(message);
   if (!statement || statement.height < s.tip.height || statement.height > s.height) return;
   const sender = toHex(message.address);
@@ -37,7 +37,7 @@ function farthest({ view }: State, statements: readonly Statement[]): Statement 
 }
 
 /** Drops the statements of heights below the tip. */
-export function forgetStatements(s: State) {
+export function pruneStatements(s: State) {
   for (const [sender, said] of s.statements) {
     const recent = said.filter(({ height }) => height >= s.tip.height);
     if (recent.length > 0) s.statements.set(sender, recent);

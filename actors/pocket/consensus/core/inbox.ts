@@ -7,46 +7,46 @@ import {
   STEP_PREPARE,
 } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { isCommitVote, noteCommitVote } from './attendance.ts';
-import { learn } from './catchup.ts';
-import { certifyJustify, isRoundDue } from './certificates.ts';
-import { mayLeadLater, takeProof } from './election.ts';
-import { watch } from './evidence.ts';
+import { isCommitVote, recordCommitVote } from './attendance.ts';
+import { onLaterCertificate } from './catchup.ts';
+import { isRoundJustified, verifyJustifyQc } from './certificates.ts';
+import { applyProof, canLeadLater } from './election.ts';
+import { detectDoubleSign } from './evidence.ts';
 import { receiveNewRound, receiveVote } from './leader.ts';
-import { enterView, noteRound } from './pacemaker.ts';
-import { isEnlarged, isWantedNewRound, relay } from './relay.ts';
-import type { HeardMessage } from './relay-state.ts';
+import { enterView, recordRound } from './pacemaker.ts';
+import { forwardMessage, hasUnsignedParts, isWantedNewRound } from './relay.ts';
+import type { ReceivedMessage } from './relay-state.ts';
 import { receiveDecide, receiveProposal } from './replica.ts';
-import { drop, emit, isOpen, placeOf, report, type State } from './state.ts';
+import { drop, emit, isViewOpen, positionOf, report, type State } from './state.ts';
 import { suspectAhead } from './sync-peers.ts';
 
 /** The most messages with certificates or proofs that are verified per validator, per tick or view. */
 const MAX_PROOFS = 8;
 
 /** Handles a message from another validator. Future messages are buffered. Old ones are dropped and counted. */
-export function receive(s: State, message: HeardMessage) {
+export function receive(s: State, message: ReceivedMessage) {
   const sender = toHex(message.address);
   if (sender === s.selfHex) return receiveOwn(s, message);
-  watch(s, message);
-  noteCommitVote(s, message);
+  detectDoubleSign(s, message);
+  recordCommitVote(s, message);
   if (!mayProve(s, sender, message)) return drop(s, s.forgers.has(sender) ? 'forger' : 'too_many_proofs');
   // This follows the rate limit: a dropped message must not mark another peer's copy of it as already seen.
-  if (!relay(s, message)) return;
+  if (!forwardMessage(s, message)) return;
   if (message.height < s.height) return receiveLate(s, message);
   if (message.height > s.height) return receiveAhead(s, sender, message);
-  noteRound(s, sender, message.round);
+  recordRound(s, sender, message.round);
   if (isDecide(message)) return receiveDecide(s, message);
   if (message.round < s.view.round) return drop(s, 'old_round');
   followCertificate(s, message);
-  if (message.round === s.view.round && isOpen(s)) return take(s, message);
-  hold(s, sender, message);
+  if (message.round === s.view.round && isViewOpen(s)) return dispatchMessage(s, message);
+  bufferMessage(s, sender, message);
 }
 
 /**
  * Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to forge,
  * and a valid certificate has any number of variants. An honest validator sends only a few per view.
  */
-function mayProve(s: State, sender: string, { justify, proof, timeout, via }: HeardMessage): boolean {
+function mayProve(s: State, sender: string, { justify, proof, timeout, via }: ReceivedMessage): boolean {
   if (!justify && !proof && !timeout) return true;
   if (s.forgers.has(sender) || (via && s.forgers.has(toHex(via)))) return false;
   // A forwarding peer has its own budget, so that it cannot use up the author's.
@@ -59,7 +59,7 @@ function mayProve(s: State, sender: string, { justify, proof, timeout, via }: He
 /** A message signed with this node's key is either a replay or proof that another process has the key. */
 function receiveOwn(s: State, { type, height, round, step, signature }: ConsensusMessage) {
   drop(s, 'own_key');
-  const said = height === s.height && round === s.view.round ? s.view.said.get(placeOf({ type, step })) : null;
+  const said = height === s.height && round === s.view.round ? s.view.said.get(positionOf({ type, step })) : null;
   if (said && !equalBytes(said.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
 }
 
@@ -73,8 +73,8 @@ export function isStale(s: State, message: ConsensusMessage): boolean {
 }
 
 /** Dispatches a message of the current view, whether it is a peer's or this validator's own. */
-export function take(s: State, message: HeardMessage) {
-  takeProof(s, message);
+export function dispatchMessage(s: State, message: ReceivedMessage) {
+  applyProof(s, message);
   if (message.type === MESSAGE_VOTE) receiveVote(s, message);
   else if (message.step === STEP_NEWROUND) receiveNewRound(s, message);
   else if (isDecide(message)) receiveDecide(s, message);
@@ -86,7 +86,7 @@ function isDecide({ type, step }: ConsensusMessage): boolean {
 }
 
 /** Resends the last DECIDE to a validator that is still at the previous height. */
-function receiveLate(s: State, message: HeardMessage) {
+function receiveLate(s: State, message: ReceivedMessage) {
   const { lastDecide, reminded } = s;
   if (isCommitVote(message)) return;
   const sender = toHex(message.address);
@@ -99,10 +99,10 @@ function receiveLate(s: State, message: HeardMessage) {
   drop(s, 'old_height');
 }
 
-function receiveAhead(s: State, sender: string, message: HeardMessage) {
-  if (message.height === s.height + 1n) hold(s, sender, message);
-  const certified = certifyJustify(s, message);
-  if (certified) learn(s, certified, message.address);
+function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
+  if (message.height === s.height + 1n) bufferMessage(s, sender, message);
+  const certified = verifyJustifyQc(s, message);
+  if (certified) onLaterCertificate(s, certified, message.address);
   else if (message.height > s.height + 1n) {
     suspectAhead(s, message.address);
     drop(s, 'ahead_unproven');
@@ -110,31 +110,31 @@ function receiveAhead(s: State, sender: string, message: HeardMessage) {
 }
 
 /** Buffers a future message. Only the newest per validator and position is kept, so at most 10 per validator. */
-function hold(s: State, sender: string, message: HeardMessage) {
+function bufferMessage(s: State, sender: string, message: ReceivedMessage) {
   const { height, round, step, type } = message;
   if (type === MESSAGE_PROPOSE && step >= STEP_PREPARE) {
-    if (!mayLeadLater(s, message)) return drop(s, 'not_leader');
+    if (!canLeadLater(s, message)) return drop(s, 'not_leader');
   }
-  const messages = s.buffer.get(sender) ?? new Map<number, HeardMessage>();
+  const messages = s.buffer.get(sender) ?? new Map<number, ReceivedMessage>();
   s.buffer.set(sender, messages);
-  const earlier = messages.get(placeOf(message));
+  const earlier = messages.get(positionOf(message));
   const newer = !earlier || height > earlier.height || (height === earlier.height && round >= earlier.round);
-  if (newer) messages.set(placeOf(message), message);
+  if (newer) messages.set(positionOf(message), message);
   if (earlier || !newer) drop(s, 'superseded');
 }
 
 /** Jumps to a later round if a QC or a timeout certificate proves that a quorum has entered it. */
-function followCertificate(s: State, message: HeardMessage) {
-  if (!isOpen(s) || message.round <= s.view.round) return;
-  if (message.timeout && isRoundDue(s, message)) return enterView(s, message.round, 'jump');
-  const certified = certifyJustify(s, message);
+function followCertificate(s: State, message: ReceivedMessage) {
+  if (!isViewOpen(s) || message.round <= s.view.round) return;
+  if (message.timeout && isRoundJustified(s, message)) return enterView(s, message.round, 'jump');
+  const certified = verifyJustifyQc(s, message);
   if (!certified || certified.qc.height !== s.height || certified.qc.round <= s.view.round) return;
   enterView(s, certified.qc.round, 'jump');
 }
 
 /** Processes one buffered message of the current view. Returns false if there is none. */
-export function takeWaiting(s: State): boolean {
-  if (!isOpen(s)) return false;
+export function dispatchBuffered(s: State): boolean {
+  if (!isViewOpen(s)) return false;
   for (const messages of s.buffer.values()) {
     for (const [place, message] of messages) {
       if (message.height > s.height) continue;
@@ -142,8 +142,8 @@ export function takeWaiting(s: State): boolean {
       if (!current && message.height === s.height && message.round > s.view.round) continue;
       messages.delete(place);
       // The unsigned parts of the message could not be checked while the node was at an earlier height.
-      if (!current || (isEnlarged(message) && !relay(s, message))) continue;
-      take(s, message);
+      if (!current || (hasUnsignedParts(message) && !forwardMessage(s, message))) continue;
+      dispatchMessage(s, message);
       return true;
     }
   }

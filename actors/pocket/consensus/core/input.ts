@@ -1,6 +1,6 @@
 import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/blocks/sync.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import type { HeardMessage } from './relay-state.ts';
+import type { ReceivedMessage } from './relay-state.ts';
 
 /**
  * - `view`: the round has timed out.
@@ -15,7 +15,7 @@ export type TimerName = 'view' | 'propose' | 'tick';
  */
 export type Input =
   /** A validator's message with a verified format and signature. Its QC and block are not verified yet. */
-  | { kind: 'message'; message: HeardMessage }
+  | { kind: 'message'; message: ReceivedMessage }
   | { kind: 'timer'; timer: TimerName; token: number }
   | { kind: 'mempool'; transactions: number }
   /** Another actor has restarted, so messages sent to it may be lost. */

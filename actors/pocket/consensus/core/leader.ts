@@ -9,21 +9,21 @@ import {
 } from '../../chain/consensus/consensus.ts';
 import { encodeTimeoutCertificate } from '../../chain/consensus/timeout-certificate.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { fullCertificate, isCommitVote } from './attendance.ts';
-import { admitOwn, obtain, preferSource } from './blocks.ts';
-import { certificateOf, certifyJustify, decidesTip, preparesHeight } from './certificates.ts';
+import { buildFullCommitQc, isCommitVote } from './attendance.ts';
+import { addOwnBlock, getOrFetchBlock, preferSource } from './blocks.ts';
+import { buildCertificate, isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { decide } from './decide.ts';
 import { candidatesWait_ms } from './election.ts';
 import { proposalDue_ms } from './pacemaker.ts';
-import { draft, type Speech } from './replica.ts';
-import type { Certified } from './rules.ts';
-import { ask, clock_ms, drop, mayAsk, placeOf, report, type State, setTimer } from './state.ts';
+import { draftMessage, type UnsignedMessage } from './replica.ts';
+import type { VerifiedQc } from './rules.ts';
+import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from './state.ts';
 
 /** Records a NEWROUND. Every validator broadcasts one, and the leader needs a quorum of them. */
 export function receiveNewRound(s: State, message: ConsensusMessage) {
-  const justify = certifyJustify(s, message);
-  const prepareQc = justify && preparesHeight(s, justify, message.round) ? justify : null;
-  const opens = justify ? decidesTip(s, justify) : !message.justify && s.tip.height === 0n;
+  const justify = verifyJustifyQc(s, message);
+  const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;
+  const opens = justify ? isTipCommitQc(s, justify) : !message.justify && s.tip.height === 0n;
   if (!prepareQc && !opens) return drop(s, 'newround_justify');
   const { address, signature } = message;
   // Round 0 has no timeout certificate, so the hash is not needed there.
@@ -42,13 +42,13 @@ export function receiveVote(s: State, message: ConsensusMessage) {
   const votes = s.rules.collect(view.lead.votes.get(step) ?? [], { address, signature });
   view.lead.votes.set(step, votes);
   if (!s.rules.isQuorum(s.validators, votes)) return;
-  const certified = certificateOf(s, { height: s.height, round: view.round, step, blockHash, signatures: votes });
+  const certified = buildCertificate(s, { height: s.height, round: view.round, step, blockHash, signatures: votes });
   view.lead.certificates.set(step, certified);
   if (step === STEP_COMMIT) decide(s, certified);
 }
 
 /** Advances the leader towards a proposal: waits for a quorum, then takes the prepared block or builds a new one. */
-export function leadOn(s: State) {
+export function advanceLeader(s: State) {
   const { lead } = s.view;
   if (!s.view.leads || lead.block) return;
   lead.plan ??= plan(s);
@@ -56,7 +56,7 @@ export function leadOn(s: State) {
   lead.quorum_ms ??= s.now_ms;
   const wait_ms = candidatesWait_ms(s);
   if (wait_ms > 0) waitUntil(s, s.now_ms + wait_ms);
-  else if (lead.plan.kind === 'again') lead.block = obtain(s, lead.plan.prepareQc.qc.blockHash);
+  else if (lead.plan.kind === 'again') lead.block = getOrFetchBlock(s, lead.plan.prepareQc.qc.blockHash);
   else proposeWhenDue(s);
 }
 
@@ -69,7 +69,7 @@ function waitUntil(s: State, due_ms: number) {
 function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
   const { newRounds } = s.view;
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
-  const reported = newRounds.map((one) => one.prepareQc).filter((one): one is Certified => one !== null);
+  const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
   if (s.prepareQc) reported.push(s.prepareQc);
   const prepareQc = s.rules.highest(reported);
   if (!prepareQc) return { kind: 'fresh' };
@@ -80,23 +80,23 @@ function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
 
 function proposeWhenDue(s: State) {
   const { settings, tip } = s;
-  if (!mayAsk(s, 'propose')) return;
+  if (!canRequest(s, 'propose')) return;
   const due_ms = proposalDue_ms(s);
   if (s.now_ms < due_ms) return waitUntil(s, due_ms);
   const next_ms = tip.timestamp_ms + 1n;
-  const present_ms = BigInt(Math.floor(clock_ms(s)));
+  const present_ms = BigInt(Math.floor(wallClockMs(s)));
   ask(s, {
     kind: 'propose',
     parent: tip.blockHash,
     height: s.height,
     timestamp_ms: present_ms > next_ms ? present_ms : next_ms,
     proposer: settings.self,
-    quorumCertificate: fullCertificate(s) ?? new Uint8Array(),
+    quorumCertificate: buildFullCommitQc(s) ?? new Uint8Array(),
   });
 }
 
-export function proposed(s: State, block: Uint8Array) {
-  s.view.lead.block = admitOwn(s, block);
+export function onBlockBuilt(s: State, block: Uint8Array) {
+  s.view.lead.block = addOwnBlock(s, block);
   if (s.view.lead.block) return;
   s.paused.add('propose');
   report(s, {
@@ -108,27 +108,27 @@ export function proposed(s: State, block: Uint8Array) {
 }
 
 /** The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
-export function nextProposal(s: State): Speech | null {
+export function nextProposal(s: State): UnsignedMessage | null {
   const { view } = s;
   if (!view.leads) return null;
   for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
     const certified = view.lead.certificates.get(step - 1);
     if (!certified) continue;
-    if (placeOf({ type: MESSAGE_PROPOSE, step }) <= view.place) return null;
+    if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.place) return null;
     const { bytes: justify, qc } = certified;
-    return { message: draft(s, MESSAGE_PROPOSE, step, { blockHash: qc.blockHash, justify }), justify };
+    return { message: draftMessage(s, MESSAGE_PROPOSE, step, { blockHash: qc.blockHash, justify }), justify };
   }
   return firstProposal(s);
 }
 
-function firstProposal(s: State): Speech | null {
+function firstProposal(s: State): UnsignedMessage | null {
   const { lead, place } = s.view;
-  if (!lead.block || placeOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= place) return null;
+  if (!lead.block || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= place) return null;
   const { hash: blockHash, bytes: block } = lead.block;
   const parentQc = lead.block.block.header.quorumCertificate;
   const justify = lead.plan?.kind === 'again' ? lead.plan.prepareQc.bytes : parentQc.length > 0 ? parentQc : null;
   const parts = { blockHash, block, justify, timeout: timeoutCertificate(s) };
-  return { message: draft(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
+  return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
 }
 
 /** Proves to validators in earlier rounds that a quorum has entered this one. */

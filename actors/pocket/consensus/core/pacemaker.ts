@@ -1,12 +1,21 @@
 import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
-import { exceedsFaults, nextValidatorSet } from '../../chain/consensus/validators.ts';
+import { isAboveFaultThreshold, nextValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import { forgetCommitVotes } from './attendance.ts';
+import { pruneCommitVotes } from './attendance.ts';
 import type { ViewCause } from './effect.ts';
 import { firstLeader } from './election.ts';
-import { forgetStatements } from './evidence.ts';
-import { cancelTimer, forget, forgetHeight, placeOf, report, type State, setTimer, type View } from './state.ts';
+import { pruneStatements } from './evidence.ts';
+import {
+  cancelHeightRequests,
+  cancelRequests,
+  cancelTimer,
+  positionOf,
+  report,
+  type State,
+  setTimer,
+  type View,
+} from './state.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -56,7 +65,7 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   s.rounds.set(s.selfHex, round);
   s.proofs.clear();
   s.relay.passed.clear();
-  forget(s, 'sign', 'prove', 'propose');
+  cancelRequests(s, 'sign', 'prove', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
   report(s, { fact: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
@@ -66,7 +75,7 @@ export function enterView(s: State, round: number, cause: ViewCause) {
 
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
-  s.lastDecide = s.view.said.get(placeOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
+  s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
   s.tip = tip;
   s.height = tip.height + 1n;
   s.voters = nextValidatorSet(s.validators, tip.voters);
@@ -78,9 +87,9 @@ export function enterHeight(s: State, tip: Tip) {
   s.search = null;
   s.blocks.clear();
   s.forgers.clear();
-  forgetHeight(s);
-  forgetCommitVotes(s);
-  forgetStatements(s);
+  cancelHeightRequests(s);
+  pruneCommitVotes(s);
+  pruneStatements(s);
   countRounds(s);
   enterView(s, 0, 'height');
   s.view.started = !s.manual && s.catchup === null;
@@ -96,12 +105,12 @@ function countRounds(s: State) {
     }
     for (const [place, message] of messages) {
       if (message.height < s.height) messages.delete(place);
-      else if (message.height === s.height) noteRound(s, sender, message.round);
+      else if (message.height === s.height) recordRound(s, sender, message.round);
     }
   }
 }
 
-export function noteRound(s: State, sender: string, round: number) {
+export function recordRound(s: State, sender: string, round: number) {
   if (round >= (s.rounds.get(sender) ?? 0)) s.rounds.set(sender, round);
 }
 
@@ -109,7 +118,7 @@ export function noteRound(s: State, sender: string, round: number) {
  * Jumps to the highest round that f + 1 other validators have reached. In manual mode, also starts the current view
  * once f + 1 others have started it.
  */
-export function followOthers(s: State) {
+export function joinHigherRound(s: State) {
   // This runs after every input, so the common case (nobody is ahead) must be cheap.
   if (s.view.started && !isAnyoneAhead(s)) return;
   const reached = roundOfOthers(s);
@@ -129,7 +138,7 @@ function roundOfOthers(s: State): number | null {
   let power = 0n;
   for (const [sender, round] of others) {
     power += s.validators.byAddress(sender)?.power ?? 0n;
-    if (exceedsFaults(s.validators, power)) return round;
+    if (isAboveFaultThreshold(s.validators, power)) return round;
   }
   return null;
 }
@@ -139,7 +148,7 @@ function roundOfOthers(s: State): number | null {
  * running ahead alone, so all validators eventually share a round for a full timeout. If the signer refused a message
  * of this view, such as the NEWROUND, the timer starts at once.
  */
-export function timeView(s: State) {
+export function maybeStartViewTimer(s: State) {
   const { view } = s;
   if (view.timed) return;
   const here = s.validators.list.filter(({ address }) => (s.rounds.get(toHex(address)) ?? -1) >= view.round);
@@ -165,7 +174,7 @@ function roundTime_ms(s: State): number {
  * Otherwise overloaded machines would run through the too-short rounds at every height, which adds more load. One slow
  * height is not enough: it may just have waited for a validator that was offline.
  */
-export function learnPace(s: State) {
+export function adaptTimeout(s: State) {
   const timer = s.timers.get('view');
   if (!timer) return;
   const took_ms = roundTime_ms(s) - (timer.set_ms + timer.delay_ms - s.now_ms);
@@ -187,7 +196,7 @@ export function proposalDue_ms(s: State): number {
   return proposalTime_ms(s, s.mempool > 0 ? blockInterval_ms : emptyBlockInterval_ms);
 }
 
-export function viewTimedOut(s: State) {
+export function onViewTimeout(s: State) {
   const { round } = s.view;
   report(s, { fact: 'timeout', height: s.height, round, timeout_ms: viewTimeout_ms(s) });
   enterView(s, round + 1, 'timeout');

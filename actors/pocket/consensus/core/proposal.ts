@@ -1,15 +1,15 @@
 import type { Header } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { admit } from './blocks.ts';
-import { certifyJustify, decidesTip, isRoundDue, preparesHeight } from './certificates.ts';
-import type { Certified } from './rules.ts';
-import { clock_ms, type Proposal, type State } from './state.ts';
+import { addBlock } from './blocks.ts';
+import { isEarlierPrepareQc, isRoundJustified, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
+import type { VerifiedQc } from './rules.ts';
+import { type Proposal, type State, wallClockMs } from './state.ts';
 
 const NONE = new Uint8Array();
 
 /** Why a PREPARE proposal is rejected. Either the leader broke a rule or the local clock is wrong. */
-export type Refusal =
+export type RejectionReason =
   | 'block_too_large'
   | 'block_malformed'
   | 'wrong_height'
@@ -25,32 +25,37 @@ export type Refusal =
   | 'locked';
 
 /** Validates a PREPARE proposal from the leader of the view. Does not execute the block. */
-export function judgePrepare(s: State, message: ConsensusMessage): Proposal | Refusal {
+export function validatePrepare(s: State, message: ConsensusMessage): Proposal | RejectionReason {
   const { block: bytes, blockHash: hash } = message;
   if (!bytes || !hash) return 'block_malformed';
   if (bytes.length > s.settings.maxBlockBytes) return 'block_too_large';
-  const found = admit(s, bytes, hash, false);
+  const found = addBlock(s, bytes, hash, false);
   if (!found) return 'block_malformed';
   const { header } = found.block;
   if (header.height !== s.height) return 'wrong_height';
   if (header.networkId !== s.settings.networkId) return 'wrong_network';
   if (!equalBytes(header.parentHash, s.tip.blockHash)) return 'wrong_parent';
-  if (!isRoundDue(s, message)) return 'timeout_invalid';
-  const justify = certifyJustify(s, message);
+  if (!isRoundJustified(s, message)) return 'timeout_invalid';
+  const justify = verifyJustifyQc(s, message);
   if (message.justify && !justify) return 'justify_invalid';
-  const prepareQc = justify && preparesHeight(s, justify, s.view.round) ? justify : null;
+  const prepareQc = justify && isEarlierPrepareQc(s, justify, s.view.round) ? justify : null;
   if (prepareQc && !equalBytes(prepareQc.qc.blockHash, hash)) return 'justify_foreign';
-  const refusal = prepareQc ? null : judgeFresh(s, header, message.address, justify);
+  const refusal = prepareQc ? null : validateNewBlock(s, header, message.address, justify);
   if (refusal) return refusal;
   return s.rules.mayPrepare(s.lockedQc, hash, prepareQc) ? { blockHash: hash, justify } : 'locked';
 }
 
 /** Validates a newly proposed block: its proposer, its timestamp and the QC of its parent. */
-function judgeFresh(s: State, header: Header, leader: Uint8Array, justify: Certified | null): Refusal | null {
-  if (justify ? !decidesTip(s, justify) : s.tip.height !== 0n) return 'justify_foreign';
+function validateNewBlock(
+  s: State,
+  header: Header,
+  leader: Uint8Array,
+  justify: VerifiedQc | null,
+): RejectionReason | null {
+  if (justify ? !isTipCommitQc(s, justify) : s.tip.height !== 0n) return 'justify_foreign';
   if (!equalBytes(header.quorumCertificate, justify?.bytes ?? NONE)) return 'parent_qc_differs';
   if (!equalBytes(header.proposerAddress, leader)) return 'wrong_proposer';
   if (header.timestamp_ms <= s.tip.timestamp_ms) return 'time_not_after_parent';
-  if (header.timestamp_ms > BigInt(clock_ms(s) + s.settings.maxClockDrift_ms)) return 'time_ahead';
+  if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDrift_ms)) return 'time_ahead';
   return null;
 }

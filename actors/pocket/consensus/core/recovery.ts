@@ -4,13 +4,13 @@ import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
-import { newRelay } from './relay-state.ts';
-import type { Certified } from './rules.ts';
-import { asking, type KnownBlock, type Start, type State, type View } from './state.ts';
-import { type Begun, initialState, step } from './step.ts';
+import { newForwardingState } from './relay-state.ts';
+import type { VerifiedQc } from './rules.ts';
+import { findPendingRequest, type KnownBlock, type Start, type State, type View } from './state.ts';
+import { initialState, type StartResult, step } from './step.ts';
 
 /** Fields that are not journaled: those rebuilt from the settings and the tip, the caches, and the effect buffer. */
-type Given =
+type DerivedField =
   | 'settings'
   | 'rules'
   | 'selfHex'
@@ -26,7 +26,7 @@ type Given =
 type BareBlock = Omit<KnownBlock, 'block'>;
 
 /** A checkpoint of the state, as plain data. The journal stores its field names, so they must not change. */
-export interface Memory extends Omit<State, Given | 'blocks' | 'view'> {
+export interface Checkpoint extends Omit<State, DerivedField | 'blocks' | 'view'> {
   /** The hash of the parent of the current height. */
   readonly tipHash: Uint8Array;
   readonly blocks: ReadonlyMap<string, BareBlock>;
@@ -34,7 +34,7 @@ export interface Memory extends Omit<State, Given | 'blocks' | 'view'> {
 }
 
 /** A journaled input. */
-export interface Taken {
+export interface JournaledInput {
   readonly now_ms: number;
   /** The state's `nextNumber` before the input. It reveals a replay that diverges. */
   readonly number: number;
@@ -42,9 +42,9 @@ export interface Taken {
 }
 
 /** The contents of a journal: a checkpoint and all later inputs, in order. */
-export interface Past {
-  readonly memory: Memory;
-  readonly inputs: readonly Taken[];
+export interface JournalContents {
+  readonly memory: Checkpoint;
+  readonly inputs: readonly JournaledInput[];
 }
 
 /**
@@ -53,10 +53,10 @@ export interface Past {
  * - `diverged`: the replay failed or produced a different state.
  * - `record_ahead`: the signer has signed something that the journal does not contain.
  */
-export type Unfit = 'other_tip' | 'diverged' | 'record_ahead';
+export type RecoveryFailure = 'other_tip' | 'diverged' | 'record_ahead';
 
 /** Takes a checkpoint. It shares objects with the state, so encode it before the next input. */
-export function memoryOf(s: State): Memory {
+export function takeCheckpoint(s: State): Checkpoint {
   const { settings, rules, selfHex, voters, validators, isValidator, tip, verified, due, out, ...own } = s;
   const { lead, ...view } = s.view;
   const blocks = new Map([...s.blocks].map(([key, block]) => [key, bare(block)]));
@@ -64,7 +64,7 @@ export function memoryOf(s: State): Memory {
   // Validator sets come from the tip, and everything derived from them is rebuilt.
   const sync = { ...s.sync, set: null, setHash: null, snapshot: null };
   // Only the set of authors to forward is kept. The record of already forwarded messages is not needed.
-  const relay = { ...newRelay(), wanted: s.relay.wanted };
+  const relay = { ...newForwardingState(), wanted: s.relay.wanted };
   return { ...own, relay, sync, tipHash: tip.blockHash, blocks, view: { ...view, lead: { ...lead, block: led } } };
 }
 
@@ -76,7 +76,11 @@ export function memoryOf(s: State): Memory {
  * @param start as for `begin`. The journal must match its tip and contain everything that its record shows as signed.
  * @returns the state, or the reason why the journal cannot be used. In that case, call `begin` instead.
  */
-export function recover(start: Start, past: Past, now_ms: number): Begun | { unfit: Unfit; error?: unknown } {
+export function recover(
+  start: Start,
+  past: JournalContents,
+  now_ms: number,
+): StartResult | { unfit: RecoveryFailure; error?: unknown } {
   if (!isOf(start.tip, past.memory.height, past.memory.tipHash)) return { unfit: 'other_tip' };
   try {
     const s = restored(start, past.memory);
@@ -101,7 +105,7 @@ function bare({ hash, bytes, executed }: KnownBlock): BareBlock {
   return { hash, bytes, executed };
 }
 
-function restored(start: Start, memory: Memory): State {
+function restored(start: Start, memory: Checkpoint): State {
   const { tipHash: _, ...own } = memory;
   const revived = (block: BareBlock): KnownBlock => ({ ...block, block: decodeBlock(block.bytes) });
   const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));
@@ -111,7 +115,7 @@ function restored(start: Start, memory: Memory): State {
 }
 
 /** Returns false if the replay diverges from the recorded run or hits a fatal error. */
-function replay(s: State, inputs: readonly Taken[]): boolean {
+function replay(s: State, inputs: readonly JournaledInput[]): boolean {
   return inputs.every(({ now_ms, number, input }) => {
     if (s.nextNumber !== number && input.kind !== 'recovered') return false;
     return step(s, input, now_ms).every(({ kind }) => kind !== 'fatal');
@@ -132,7 +136,7 @@ function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
   if (!holds(s.prepareQc, record.prepareQc) || !holds(s.lockedQc, record.lockedQc)) return 'ahead';
   if (record.round < round) return spoken ? 'behind' : 'equal';
   // The message was signed but the response was lost. A repeated request returns the same signature.
-  if (record.step === asking(s, 'sign')?.request.step) return 'equal';
+  if (record.step === findPendingRequest(s, 'sign')?.request.step) return 'equal';
   const step = spoken?.step ?? 0;
   return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
 }
@@ -142,7 +146,7 @@ function lastSaid(s: State) {
 }
 
 /** True if `own` is the recorded certificate or one of a later round. */
-function holds(own: Certified | null, recorded: Uint8Array | null): boolean {
+function holds(own: VerifiedQc | null, recorded: Uint8Array | null): boolean {
   if (!recorded) return true;
   return own !== null && (equalBytes(own.bytes, recorded) || own.qc.round > decodeQc(recorded).round);
 }

@@ -1,12 +1,12 @@
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 
 /** A received message. `via` is the forwarding peer, if it did not come directly from its author. */
-export interface HeardMessage extends ConsensusMessage {
+export interface ReceivedMessage extends ConsensusMessage {
   readonly via?: Uint8Array;
 }
 
 /** The state of message forwarding. */
-export interface Relay {
+export interface ForwardingState {
   /** The hex addresses of the authors whose messages peers have asked this node to forward. */
   wanted: ReadonlySet<string>;
   /** When each message was processed, by signature, oldest first. */
@@ -15,6 +15,6 @@ export interface Relay {
   readonly passed: Map<string, number>;
 }
 
-export function newRelay(): Relay {
+export function newForwardingState(): ForwardingState {
   return { wanted: new Set(), taken: new Map(), passed: new Map() };
 }

@@ -17,13 +17,13 @@ import {
   vote,
 } from '../testing/four-validators.ts';
 import { isStale } from './inbox.ts';
-import { memoryOf, recover } from './recovery.ts';
-import { isSpare, relay } from './relay.ts';
-import type { HeardMessage } from './relay-state.ts';
+import { recover, takeCheckpoint } from './recovery.ts';
+import { forwardMessage, isRedundant } from './relay.ts';
+import type { ReceivedMessage } from './relay-state.ts';
 import type { State } from './state.ts';
 
 /** `other` brings what somebody else has said. */
-const brought = (said: ConsensusMessage): HeardMessage => ({ ...said, via: other! });
+const brought = (said: ConsensusMessage): ReceivedMessage => ({ ...said, via: other! });
 
 function wantedBy(...authors: Uint8Array[]): Harness {
   const node = new Harness(replica!);
@@ -43,8 +43,8 @@ test('what a peer wants is passed on once, whoever brings it, and again when it 
   const said = prepare(block());
   node.take(said);
   assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
-  assert.ok(isSpare(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
-  assert.ok(!isSpare(node.state, said, NOW_MS + node.state.settings.resend_ms), 'said again');
+  assert.ok(isRedundant(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
+  assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resend_ms), 'said again');
 });
 
 test('who is a round ahead still passes on that another is in the round before, but not what that one has left behind', () => {
@@ -68,9 +68,9 @@ test('a vote counts and a proposal is voted for when others bring them', () => {
 test('what a connected validator says itself is not taken from others', () => {
   const node = wantedBy();
   const said = brought(message({ step: STEP_NEWROUND }));
-  assert.ok(!isSpare(node.state, said, NOW_MS));
+  assert.ok(!isRedundant(node.state, said, NOW_MS));
   node.input({ kind: 'peers', addresses: [leader] });
-  assert.ok(isSpare(node.state, said, NOW_MS));
+  assert.ok(isRedundant(node.state, said, NOW_MS));
 });
 
 const ALTERED: Record<string, (said: ConsensusMessage) => ConsensusMessage> = {
@@ -135,7 +135,7 @@ test('who has altered something cannot make the words of others count as heard',
   const precommit = certified(STEP_PRECOMMIT, known.hash);
   node.take(brought(precommit));
   const copy = { ...precommit, via: next };
-  assert.ok(!isSpare(node.state, copy, NOW_MS));
+  assert.ok(!isRedundant(node.state, copy, NOW_MS));
   node.take(copy);
   assert.equal(node.votes(STEP_PRECOMMIT).length, 1);
 });
@@ -144,8 +144,8 @@ test('where leaders are drawn, a message that has lost its proof on the way is n
   const { state } = wantedBy(leader);
   const drawing: State = { ...state, settings: { ...state.settings, election: 'sortition' } };
   const bare = brought(message({ step: STEP_NEWROUND }));
-  assert.equal(relay(drawing, bare), false);
-  assert.ok(!isSpare(drawing, bare, NOW_MS));
+  assert.equal(forwardMessage(drawing, bare), false);
+  assert.ok(!isRedundant(drawing, bare, NOW_MS));
 });
 
 test('an author who is never silent is passed on in each view', () => {
@@ -162,7 +162,7 @@ test('an author who is never silent is passed on in each view', () => {
 test('a life that replays a journal passes on what the one before it did, and so knows the same blocks', () => {
   const node = wantedBy(other!);
   const { settings, rules, tip, nextNumber: number } = node.state;
-  const memory = structuredClone(memoryOf(node.state));
+  const memory = structuredClone(takeCheckpoint(node.state));
   const record = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
   const { bytes, hash } = block({ proposerAddress: other! });
   const said = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });

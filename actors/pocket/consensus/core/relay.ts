@@ -5,10 +5,10 @@ import {
   STEP_PREPARE,
 } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { admit } from './blocks.ts';
-import { expose, isRoundDue } from './certificates.ts';
-import { proofFits } from './election.ts';
-import type { HeardMessage } from './relay-state.ts';
+import { addBlock } from './blocks.ts';
+import { blameForger, isRoundJustified } from './certificates.ts';
+import { isProofValid } from './election.ts';
+import type { ReceivedMessage } from './relay-state.ts';
 import { drop, emit, type State } from './state.ts';
 
 /**
@@ -24,13 +24,13 @@ import { drop, emit, type State } from './state.ts';
 /** Enough for all messages of a large network over several views. */
 const MAX_TAKEN = 8_192;
 /** The most messages forwarded per author, per tick or view. This keeps the node from amplifying a flood. */
-const MAX_PASSED = 64;
+const MAX_FORWARDED = 64;
 
 /**
  * True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded message
  * from a directly connected author. A real resend arrives after `resend_ms`, and copies arrive sooner.
  */
-export function isSpare(s: State, message: HeardMessage, now_ms: number): boolean {
+export function isRedundant(s: State, message: ReceivedMessage, now_ms: number): boolean {
   const { address, signature, via } = message;
   if (!isConcerned(s, message)) return false;
   if (via && s.sync.connected.some((one) => equalBytes(one, address))) return true;
@@ -39,15 +39,15 @@ export function isSpare(s: State, message: HeardMessage, now_ms: number): boolea
 }
 
 /** Forwards a message to the peers that want it. @returns false if it was altered in transit and must be dropped */
-export function relay(s: State, message: HeardMessage): boolean {
+export function forwardMessage(s: State, message: ReceivedMessage): boolean {
   if (!isConcerned(s, message)) return true;
   const { address, via } = message;
   // After one forgery, a peer's blocks and proofs are not verified again at this height.
-  const verdict = isEnlarged(message) && s.forgers.has(toHex(via ?? address)) ? 'altered' : examine(s, message);
+  const verdict = hasUnsignedParts(message) && s.forgers.has(toHex(via ?? address)) ? 'altered' : examine(s, message);
   if (verdict === 'altered') {
     if (!via) return true;
     drop(s, 'relay_altered');
-    expose(s, via, 'relay_altered');
+    blameForger(s, via, 'relay_altered');
     return false;
   }
   const { taken } = s.relay;
@@ -55,7 +55,7 @@ export function relay(s: State, message: HeardMessage): boolean {
   taken.delete(key);
   taken.set(key, s.now_ms);
   if (taken.size > MAX_TAKEN) taken.delete(taken.keys().next().value!);
-  if (verdict === 'whole') passOn(s, message);
+  if (verdict === 'whole') emitForward(s, message);
   return true;
 }
 
@@ -69,24 +69,24 @@ export function isWantedNewRound(s: State, { address, round, step }: ConsensusMe
 }
 
 /** True if the message carries a block body or a VRF proof, which its signature does not cover. */
-export function isEnlarged({ block, proof }: ConsensusMessage): boolean {
+export function hasUnsignedParts({ block, proof }: ConsensusMessage): boolean {
   return block !== null || proof !== null;
 }
 
-function isConcerned({ relay: { wanted } }: State, { address, via }: HeardMessage): boolean {
+function isConcerned({ relay: { wanted } }: State, { address, via }: ReceivedMessage): boolean {
   return via !== undefined || (wanted.size > 0 && wanted.has(toHex(address)));
 }
 
 /** Checks the unsigned parts of a message. The result is `unknown` for a message of another height. */
-function examine(s: State, message: HeardMessage): 'whole' | 'altered' | 'unknown' {
+function examine(s: State, message: ReceivedMessage): 'whole' | 'altered' | 'unknown' {
   const { height, block, blockHash, proof } = message;
   if (!proof && mustProve(s, message)) return 'altered';
-  if (!isEnlarged(message)) return 'whole';
+  if (!hasUnsignedParts(message)) return 'whole';
   if (height !== s.height) return 'unknown';
-  if (proof && !proofFits(s, message)) return 'altered';
+  if (proof && !isProofValid(s, message)) return 'altered';
   if (!block || !blockHash) return 'whole';
-  const isBlock = block.length <= s.settings.maxBlockBytes && admit(s, block, blockHash, false) !== null;
-  return isBlock && isRoundDue(s, message) ? 'whole' : 'altered';
+  const isBlock = block.length <= s.settings.maxBlockBytes && addBlock(s, block, blockHash, false) !== null;
+  return isBlock && isRoundJustified(s, message) ? 'whole' : 'altered';
 }
 
 /** With sortition, stripping the proof would remove the author from the receiver's candidates. */
@@ -94,12 +94,12 @@ function mustProve({ settings }: State, { type, step }: ConsensusMessage): boole
   return settings.election === 'sortition' && type === MESSAGE_PROPOSE && step <= STEP_PREPARE;
 }
 
-function passOn(s: State, message: HeardMessage) {
+function emitForward(s: State, message: ReceivedMessage) {
   const { passed, wanted } = s.relay;
   const author = toHex(message.address);
   if (!wanted.has(author)) return;
   const count = (passed.get(author) ?? 0) + 1;
   passed.set(author, count);
-  if (count > MAX_PASSED) return drop(s, 'relay_flood');
+  if (count > MAX_FORWARDED) return drop(s, 'relay_flood');
   emit(s, { kind: 'relay', message, from: message.via ?? message.address });
 }

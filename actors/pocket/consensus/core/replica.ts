@@ -9,17 +9,17 @@ import {
   STEP_PREPARE,
 } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { admit, isExecuted, obtain, preferSource } from './blocks.ts';
-import { certifyJustify } from './certificates.ts';
+import { addBlock, ensureExecuted, getOrFetchBlock, preferSource } from './blocks.ts';
+import { verifyJustifyQc } from './certificates.ts';
 import { decide } from './decide.ts';
-import { bindLeader, isDrawn } from './election.ts';
+import { bindLeader, ensureElectionProof } from './election.ts';
 import { enterView } from './pacemaker.ts';
-import { judgePrepare } from './proposal.ts';
-import type { Certified } from './rules.ts';
-import { drop, emit, type Proposal, placeOf, report, type State } from './state.ts';
+import { validatePrepare } from './proposal.ts';
+import type { VerifiedQc } from './rules.ts';
+import { drop, emit, type Proposal, positionOf, report, type State } from './state.ts';
 
 /** A message waiting to be signed, with the QC that the signer requires for it. */
-export interface Speech {
+export interface UnsignedMessage {
   readonly message: ConsensusMessage;
   readonly justify: Uint8Array | null;
 }
@@ -38,7 +38,7 @@ export function receiveProposal(s: State, message: ConsensusMessage) {
 function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
   const { view } = s;
   if (!message.blockHash || !equalBytes(earlier.blockHash, message.blockHash)) return drop(s, 'second_proposal');
-  const vote = view.said.get(placeOf({ type: MESSAGE_VOTE, step: message.step }));
+  const vote = view.said.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
   if (vote && !view.leads) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
   drop(s, 'repeated');
 }
@@ -46,10 +46,10 @@ function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
 function receivePrepare(s: State, message: ConsensusMessage) {
   if (s.view.step > STEP_PREPARE) {
     // A later step has already arrived, so only the block body is still useful.
-    if (message.block && message.blockHash) admit(s, message.block, message.blockHash, false);
+    if (message.block && message.blockHash) addBlock(s, message.block, message.blockHash, false);
     return;
   }
-  const judged = judgePrepare(s, message);
+  const judged = validatePrepare(s, message);
   if (typeof judged === 'string') return reject(s, judged);
   accept(s, message.step, judged);
 }
@@ -65,9 +65,9 @@ function receiveCertified(s: State, message: ConsensusMessage) {
 }
 
 /** The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
-function certificateFor(s: State, message: ConsensusMessage): Certified | null {
+function certificateFor(s: State, message: ConsensusMessage): VerifiedQc | null {
   const { blockHash, height, round, step } = message;
-  const certified = blockHash && certifyJustify(s, message);
+  const certified = blockHash && verifyJustifyQc(s, message);
   if (!certified) return null;
   const { qc } = certified;
   const fits = qc.step === step - 1 && qc.height === height && qc.round === round;
@@ -98,35 +98,36 @@ function reject(s: State, reason: string) {
 }
 
 /** The next vote to sign. Returns null, and requests what is missing, until the block is executed and staged. */
-export function nextVote(s: State): Speech | null {
+export function nextVote(s: State): UnsignedMessage | null {
   const { view } = s;
   for (const step of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
     const proposal = view.proposals.get(step);
     if (!proposal) continue;
-    if (placeOf({ type: MESSAGE_VOTE, step }) <= view.place) return null;
-    const found = obtain(s, proposal.blockHash);
-    if (!found || !isExecuted(s, found)) return null;
+    if (positionOf({ type: MESSAGE_VOTE, step }) <= view.place) return null;
+    const found = getOrFetchBlock(s, proposal.blockHash);
+    if (!found || !ensureExecuted(s, found)) return null;
     const { blockHash, justify } = proposal;
-    return { message: draft(s, MESSAGE_VOTE, step, { blockHash }), justify: justify?.bytes ?? null };
+    return { message: draftMessage(s, MESSAGE_VOTE, step, { blockHash }), justify: justify?.bytes ?? null };
   }
   return null;
 }
 
 /** A COMMIT vote signed after the decision. It proves that this validator did not miss the block. */
-export function lateVote(s: State): Speech | null {
+export function nextLateVote(s: State): UnsignedMessage | null {
   const proposal = s.view.proposals.get(STEP_COMMIT);
   const isDecided = s.decided?.qc.round === s.view.round && proposal !== undefined;
   return isDecided ? nextVote(s) : null;
 }
 
 /** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
-export function nextNewRound(s: State): Speech | null {
-  if (s.view.place >= placeOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }) || !isDrawn(s)) return null;
+export function nextNewRound(s: State): UnsignedMessage | null {
+  if (s.view.place >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }) || !ensureElectionProof(s))
+    return null;
   const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
-  return { message: draft(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };
+  return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };
 }
 
-export function draft(
+export function draftMessage(
   s: State,
   type: number,
   step: number,
@@ -149,7 +150,7 @@ export function draft(
 }
 
 /** Handles a block that failed to execute. If a quorum has certified it, this node is at fault, not the leader. */
-export function executionFailed(s: State, blockHash: Uint8Array, message: string) {
+export function onExecutionFailed(s: State, blockHash: Uint8Array, message: string) {
   const proposal = s.view.proposals.get(STEP_PREPARE);
   const agreed = s.decided ?? s.prepareQc;
   if (agreed && equalBytes(agreed.qc.blockHash, blockHash)) {

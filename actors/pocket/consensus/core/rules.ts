@@ -5,7 +5,7 @@ import { isQuorumOf, type Validator, type ValidatorSet } from '../../chain/conse
 import { equalBytes } from '../../chain/encoding/hex.ts';
 
 /** A certificate with verified signatures, and its canonical encoding. */
-export interface Certified {
+export interface VerifiedQc {
   readonly qc: QuorumCertificate;
   readonly bytes: Uint8Array;
 }
@@ -16,9 +16,9 @@ export interface Certified {
  */
 export interface Rules {
   /** The prepareQC that a leader builds on: the highest that a quorum reports. Null means a new block. */
-  highest(reported: readonly Certified[]): Certified | null;
+  highest(reported: readonly VerifiedQc[]): VerifiedQc | null;
   /** The lock rule: may this block get a PREPARE vote? `justify` is the proposal's prepareQC of this height, if any. */
-  mayPrepare(locked: Certified | null, blockHash: Uint8Array, justify: Certified | null): boolean;
+  mayPrepare(locked: VerifiedQc | null, blockHash: Uint8Array, justify: VerifiedQc | null): boolean;
   /** Adds a vote to the votes for the same step and block, or a NEWROUND to those of the same view. */
   collect<T extends { readonly address: Uint8Array }>(ballots: readonly T[], ballot: T): T[];
   /** True if these validators are enough to enter a view or to certify a step. */
@@ -35,7 +35,7 @@ export interface Rules {
 
 export const hotpokt: Rules = {
   highest: (reported) =>
-    reported.reduce<Certified | null>((best, one) => (best && best.qc.round >= one.qc.round ? best : one), null),
+    reported.reduce<VerifiedQc | null>((best, one) => (best && best.qc.round >= one.qc.round ? best : one), null),
 
   // A prepareQC newer than the lock releases it: a quorum prepared that block after this validator locked, so the
   // locked block was not decided. The QC must be for the proposed block. A QC for another block proves nothing.

@@ -7,46 +7,46 @@ import {
   STEP_PREPARE,
 } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { isCommitVote, showCommitVote } from './attendance.ts';
-import { others } from './blocks.ts';
-import { take } from './inbox.ts';
+import { isCommitVote, sendCommitVote } from './attendance.ts';
+import { otherValidators } from './blocks.ts';
+import { dispatchMessage } from './inbox.ts';
 import { nextProposal } from './leader.ts';
 import { proposalDue_ms } from './pacemaker.ts';
-import { lateVote, nextNewRound, nextVote, type Speech } from './replica.ts';
-import { ask, emit, isOpen, mayAsk, placeOf, report, type State, setTimer } from './state.ts';
+import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from './replica.ts';
+import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from './state.ts';
 
 /** A block of this size takes 0.1 s to send at 10 Mbit/s. */
 const LARGE_BLOCK_BYTES = 131_072;
 
 /** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
-export function speak(s: State) {
-  if (!mayAsk(s, 'sign')) return;
-  const speech = nextSpeech(s);
+export function signNextMessage(s: State) {
+  if (!canRequest(s, 'sign')) return;
+  const speech = nextUnsignedMessage(s);
   if (!speech) return;
   s.draft = speech.message;
   const { type, height, round, step, blockHash } = speech.message;
   ask(s, { kind: 'sign', request: { type, height, round, step, blockHash, justify: speech.justify } });
 }
 
-function nextSpeech(s: State): Speech | null {
-  if (isOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
+function nextUnsignedMessage(s: State): UnsignedMessage | null {
+  if (isViewOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
   // While the decided block is being committed, the leader can still send DECIDE and a replica its late vote.
   const isAnnouncing = s.isValidator && s.view.started && s.decided && !s.catchup;
-  return isAnnouncing ? (nextProposal(s) ?? lateVote(s)) : null;
+  return isAnnouncing ? (nextProposal(s) ?? nextLateVote(s)) : null;
 }
 
 /** Sends the signed message (a vote to the leader, anything else to all validators) and applies it locally. */
-export function signed(s: State, signature: Uint8Array) {
+export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
   s.draft = null;
-  s.view.said.set(placeOf(message), message);
-  s.view.place = placeOf(message);
+  s.view.said.set(positionOf(message), message);
+  s.view.place = positionOf(message);
   const { leader, leads } = s.view;
   if (message.type === MESSAGE_PROPOSE) emit(s, { kind: 'broadcast', message });
   else if (!leads) emit(s, { kind: 'send', to: [leader.address], message });
-  if (message.type === MESSAGE_PROPOSE || leads) take(s, message);
-  if (isCommitVote(message)) showCommitVote(s, message);
+  if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
+  if (isCommitVote(message)) sendCommitVote(s, message);
   s.view.lead.silences = 0;
   setTimer(s, 'tick', s.settings.resend_ms);
 }
@@ -55,7 +55,7 @@ export function signed(s: State, signature: Uint8Array) {
 const STOPPED_SIGNING = 'SIGNER_RECORD_STALE';
 
 /** If a safety rule forbids the message, the validator skips this step. Any other failure is retried. */
-export function signFailed(s: State, code: string) {
+export function onSignFailed(s: State, code: string) {
   const { draft } = s;
   s.draft = null;
   if (!draft || !(code.startsWith('SIGN_') || code === STOPPED_SIGNING)) {
@@ -63,16 +63,16 @@ export function signFailed(s: State, code: string) {
     return;
   }
   const { height, round, step } = draft;
-  s.view.said.set(placeOf(draft), null);
-  s.view.place = placeOf(draft);
+  s.view.said.set(positionOf(draft), null);
+  s.view.place = positionOf(draft);
   report(s, { fact: 'refused', code, step, height, round });
 }
 
 /** Resends this validator's NEWROUND and its last proposal or vote. */
-export function repeat(s: State) {
+export function resendMessages(s: State) {
   const { view } = s;
   if (!s.isValidator || !view.started || s.catchup || isQuietExpected(s)) return;
-  const newRound = view.said.get(placeOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
+  const newRound = view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
   if (newRound && !s.decided) emit(s, { kind: 'broadcast', message: newRound });
   if (view.leads) repeatProposal(s);
   else repeatVote(s);
@@ -92,10 +92,10 @@ function repeatVote(s: State) {
 /** A proposal can carry a block, so it is resent only to validators whose vote is missing. */
 function repeatProposal(s: State) {
   for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
-    const message = s.view.said.get(placeOf({ type: MESSAGE_PROPOSE, step }));
+    const message = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step }));
     if (!message) continue;
     const votes = s.view.lead.votes.get(step) ?? [];
-    const silent = others(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));
+    const silent = otherValidators(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));
     if (silent.length === 0 || !isRepeatDue(s, message)) return;
     return emit(s, { kind: 'send', to: silent.map(({ address }) => address), message });
   }

@@ -8,10 +8,10 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/state/genesis.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import type { Ask, AskKind, Effect, Fact } from './effect.ts';
+import type { CoreEvent, CoreRequest, Effect, RequestKind } from './effect.ts';
 import type { TimerName } from './input.ts';
-import type { HeardMessage, Relay } from './relay-state.ts';
-import type { Certified, Rules } from './rules.ts';
+import type { ForwardingState, ReceivedMessage } from './relay-state.ts';
+import type { Rules, VerifiedQc } from './rules.ts';
 import type { Sync } from './sync-state.ts';
 
 /** Fixed for the lifetime of the actor. */
@@ -53,12 +53,12 @@ export interface KnownBlock {
 /** An accepted proposal of the view. `justify` is null only for a new block at height 1. */
 export interface Proposal {
   readonly blockHash: Uint8Array;
-  readonly justify: Certified | null;
+  readonly justify: VerifiedQc | null;
 }
 
 /** A validator that has entered the view, with the prepareQC that it reports for this height. */
 interface NewRound extends RoundEntry {
-  readonly prepareQc: Certified | null;
+  readonly prepareQc: VerifiedQc | null;
 }
 
 /** A COMMIT vote that the leader of the next height may add to the commit QC. */
@@ -71,7 +71,7 @@ interface CommitVote extends PartialSignature {
 /** The state that only the leader of a view uses. */
 interface Lead {
   /** Whether to propose a new block or a prepared one. Chosen once a quorum has entered the view. */
-  plan: { readonly kind: 'fresh' } | { readonly kind: 'again'; readonly prepareQc: Certified } | null;
+  plan: { readonly kind: 'fresh' } | { readonly kind: 'again'; readonly prepareQc: VerifiedQc } | null;
   /** When a quorum had entered the view. */
   quorum_ms: number | null;
   /** When the propose timer fires, or null if it is not set. */
@@ -80,7 +80,7 @@ interface Lead {
   block: KnownBlock | null;
   /** Votes by step. */
   readonly votes: Map<number, PartialSignature[]>;
-  readonly certificates: Map<number, Certified>;
+  readonly certificates: Map<number, VerifiedQc>;
   /** Ticks since the last message was sent, or since messages may have been lost. */
   silences: number;
 }
@@ -107,7 +107,7 @@ export interface View {
   newRounds: NewRound[];
   /** Accepted proposals by step. */
   readonly proposals: Map<number, Proposal>;
-  /** This validator's messages by position (see `placeOf`). Null where the signer refused. */
+  /** This validator's messages by position (see `positionOf`). Null where the signer refused. */
   readonly said: Map<number, ConsensusMessage | null>;
   /** The highest position in `said`. Nothing is signed at a lower one. */
   place: number;
@@ -143,7 +143,7 @@ export interface State {
   /** The validator set of the current height. */
   validators: ValidatorSet;
   isValidator: boolean;
-  /** Monotonic time, for measuring durations. Use `clock_ms` for the wall-clock time. */
+  /** Monotonic time, for measuring durations. Use `wallClockMs` for the wall-clock time. */
   now_ms: number;
   /** The total amount by which the wall clock has been set back. */
   setBack_ms: number;
@@ -153,19 +153,19 @@ export interface State {
   out: Effect[];
   nextNumber: number;
   /** Pending requests by id. There is at most one of each kind, except for requests to peers and snapshot chunks. */
-  readonly asks: Map<number, Ask>;
+  readonly asks: Map<number, CoreRequest>;
   /** Request kinds that failed. They are retried at the next tick. */
-  readonly paused: Set<AskKind>;
+  readonly paused: Set<RequestKind>;
   /** The message that is waiting for its signature. */
   draft: ConsensusMessage | null;
   readonly timers: Map<TimerName, RunningTimer>;
   tip: Tip;
   height: bigint;
   view: View;
-  prepareQc: Certified | null;
-  lockedQc: Certified | null;
+  prepareQc: VerifiedQc | null;
+  lockedQc: VerifiedQc | null;
   /** The commit QC of the current height, once it is known. */
-  decided: Certified | null;
+  decided: VerifiedQc | null;
   readonly blocks: Map<string, KnownBlock>;
   search: Search | null;
   catchup: Catchup | null;
@@ -181,9 +181,9 @@ export interface State {
   /** Validators to which the last DECIDE was resent since the last tick. */
   readonly reminded: Set<string>;
   /** Messages for a later view, by sender and position. */
-  readonly buffer: Map<string, Map<number, HeardMessage>>;
+  readonly buffer: Map<string, Map<number, ReceivedMessage>>;
   /** A cache of verified certificates, keyed by their hex encoding, oldest first. */
-  readonly verified: Map<string, Certified>;
+  readonly verified: Map<string, VerifiedQc>;
   /** The last timeout certificate that was verified. */
   due: { readonly height: bigint; readonly round: number; readonly bytes: Uint8Array } | null;
   /** The newest COMMIT vote of each validator, for the current height or the tip. */
@@ -196,16 +196,16 @@ export interface State {
   lastDecide: ConsensusMessage | null;
   mempool: number;
   manual: boolean;
-  readonly relay: Relay;
+  readonly relay: ForwardingState;
 }
 
 /** The wall-clock time, for comparison with block timestamps. */
-export function clock_ms(s: State): number {
+export function wallClockMs(s: State): number {
   return s.now_ms - s.setBack_ms;
 }
 
 /** The position of a message within a view. Messages are signed in this order, which the signer also enforces. */
-export function placeOf(message: { type: number; step: number }): number {
+export function positionOf(message: { type: number; step: number }): number {
   return message.step * 2 + message.type;
 }
 
@@ -213,7 +213,7 @@ export function emit(s: State, effect: Effect) {
   s.out.push(effect);
 }
 
-export function report(s: State, fact: Fact) {
+export function report(s: State, fact: CoreEvent) {
   s.out.push({ kind: 'fact', fact });
 }
 
@@ -222,35 +222,39 @@ export function drop(s: State, reason: string) {
 }
 
 /** Sends a request through the shell. @returns the id that the response will carry */
-export function ask(s: State, question: Ask): number {
+export function ask(s: State, question: CoreRequest): number {
   const id = s.nextNumber++;
   s.asks.set(id, question);
   emit(s, { kind: 'ask', id, ask: question });
   return id;
 }
 
-export function asking<K extends AskKind>(s: State, kind: K): Extract<Ask, { kind: K }> | undefined {
-  for (const question of s.asks.values()) if (question.kind === kind) return question as Extract<Ask, { kind: K }>;
+export function findPendingRequest<K extends RequestKind>(
+  s: State,
+  kind: K,
+): Extract<CoreRequest, { kind: K }> | undefined {
+  for (const question of s.asks.values())
+    if (question.kind === kind) return question as Extract<CoreRequest, { kind: K }>;
   return undefined;
 }
 
-export function mayAsk(s: State, kind: AskKind): boolean {
-  return !s.paused.has(kind) && asking(s, kind) === undefined;
+export function canRequest(s: State, kind: RequestKind): boolean {
+  return !s.paused.has(kind) && findPendingRequest(s, kind) === undefined;
 }
 
 /** Cancels pending requests of these kinds. Their responses will be ignored. */
-export function forget(s: State, ...kinds: AskKind[]) {
+export function cancelRequests(s: State, ...kinds: RequestKind[]) {
   for (const [id, question] of s.asks) if (kinds.includes(question.kind)) s.asks.delete(id);
 }
 
 /** Cancels the requests that belong to the height just left. */
-export function forgetHeight(s: State) {
+export function cancelHeightRequests(s: State) {
   for (const [id, question] of s.asks) if (!outlivesHeight(s, question)) s.asks.delete(id);
   s.paused.clear();
 }
 
 /** Sync requests, snapshot restores and the early execution of fetched blocks continue across heights. */
-function outlivesHeight(s: State, question: Ask): boolean {
+function outlivesHeight(s: State, question: CoreRequest): boolean {
   if (question.kind === 'execute') {
     return [...s.sync.window.values()].some(({ hash }) => equalBytes(hash, question.blockHash));
   }
@@ -269,11 +273,11 @@ export function cancelTimer(s: State, timer: TimerName) {
 }
 
 /** Returns the block of this height with the given hash, if it is in memory. */
-export function known(s: State, blockHash: Uint8Array): KnownBlock | undefined {
+export function getKnownBlock(s: State, blockHash: Uint8Array): KnownBlock | undefined {
   return s.blocks.get(toHex(blockHash));
 }
 
 /** True if this validator takes part in the view: the view has started and its height is undecided. */
-export function isOpen(s: State): boolean {
+export function isViewOpen(s: State): boolean {
   return s.isValidator && s.view.started && s.decided === null && s.catchup === null;
 }

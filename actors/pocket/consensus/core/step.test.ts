@@ -37,7 +37,7 @@ import {
   timeoutFor,
   vote,
 } from '../testing/four-validators.ts';
-import type { HeardMessage } from './relay-state.ts';
+import type { ReceivedMessage } from './relay-state.ts';
 
 test('a replica votes step by step, once each, and commits on DECIDE', () => {
   const node = new Harness(replica!);
@@ -362,7 +362,7 @@ test('who has missed the last decision is told it once between two ticks', () =>
   node.take(...late);
   assert.equal(told(), 4);
   node.tick();
-  node.take({ ...late[0]!, via: other! } as HeardMessage);
+  node.take({ ...late[0]!, via: other! } as ReceivedMessage);
   assert.equal(told(), 4, 'nobody who is not connected');
 });
 

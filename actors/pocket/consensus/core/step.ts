@@ -2,38 +2,50 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { executeAhead, triedAhead } from './ahead.ts';
-import { nextSource, others, searched } from './blocks.ts';
-import { certify } from './certificates.ts';
-import { commitDecided, commitFailed, committed, tipRead } from './decide.ts';
-import type { Ask, Effect } from './effect.ts';
-import { receive, takeWaiting } from './inbox.ts';
+import { executeAhead, onExecutedAhead } from './ahead.ts';
+import { nextSource, onSearchResponse, otherValidators } from './blocks.ts';
+import { verifyCertificate } from './certificates.ts';
+import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './decide.ts';
+import type { CoreRequest, Effect } from './effect.ts';
+import { dispatchBuffered, receive } from './inbox.ts';
 import type { Input, TimerName } from './input.ts';
-import { leadOn, proposed } from './leader.ts';
-import { enterView, followOthers, newView, timeView, trigger, viewTimedOut } from './pacemaker.ts';
-import { newRelay } from './relay-state.ts';
-import { executionFailed } from './replica.ts';
-import type { Certified } from './rules.ts';
-import { repeat, signed, signFailed, speak } from './speech.ts';
-import { ask, clock_ms, drop, emit, isOpen, known, mayAsk, report, type Start, type State, setTimer } from './state.ts';
-import { isSyncAsk, measureProgress, syncAnswered, synchronize } from './sync.ts';
-import { peersConnected } from './sync-peers.ts';
+import { advanceLeader, onBlockBuilt } from './leader.ts';
+import { enterView, joinHigherRound, maybeStartViewTimer, newView, onViewTimeout, trigger } from './pacemaker.ts';
+import { newForwardingState } from './relay-state.ts';
+import { onExecutionFailed } from './replica.ts';
+import type { VerifiedQc } from './rules.ts';
+import { onSigned, onSignFailed, resendMessages, signNextMessage } from './speech.ts';
+import {
+  ask,
+  canRequest,
+  drop,
+  emit,
+  getKnownBlock,
+  isViewOpen,
+  report,
+  type Start,
+  type State,
+  setTimer,
+  wallClockMs,
+} from './state.ts';
+import { isSyncRequest, measureProgress, onSyncResponse, synchronize } from './sync.ts';
+import { onPeersConnected } from './sync-peers.ts';
 import { newSync } from './sync-state.ts';
 
 /** A new state and its initial effects. */
-export interface Begun {
+export interface StartResult {
   state: State;
   effects: Effect[];
 }
 
 /** Creates the state at startup, or after a restart without a usable journal. */
-export function begin(start: Start, now_ms: number): Begun {
+export function begin(start: Start, now_ms: number): StartResult {
   const s = initialState(start, now_ms);
   const { record } = start;
   let round = 0;
   if (record.height === s.height) {
-    s.prepareQc = restored(s, record.prepareQc);
-    s.lockedQc = restored(s, record.lockedQc);
+    s.prepareQc = restoreQc(s, record.prepareQc);
+    s.lockedQc = restoreQc(s, record.lockedQc);
     // The other messages of that round are lost, and the signer would refuse to contradict them: skip the round.
     round = record.step > STEP_NEWROUND ? record.round + 1 : record.round;
   }
@@ -46,7 +58,7 @@ export function begin(start: Start, now_ms: number): Begun {
 /** Processes one input. Mutates `s` and returns the effects that the shell must perform. */
 export function step(s: State, input: Input, now_ms: number): Effect[] {
   // Setting the clock back must not extend any timeout, so the lost time is added to all later readings.
-  s.setBack_ms += Math.max(0, clock_ms(s) - now_ms);
+  s.setBack_ms += Math.max(0, wallClockMs(s) - now_ms);
   s.now_ms = now_ms + s.setBack_ms;
   s.out = [];
   handle(s, input);
@@ -54,7 +66,7 @@ export function step(s: State, input: Input, now_ms: number): Effect[] {
 }
 
 /** True while the core is still waiting for the response to this request. */
-export function isWanted(s: State, id: number): boolean {
+export function isRequestPending(s: State, id: number): boolean {
   return s.asks.has(id);
 }
 
@@ -105,14 +117,14 @@ export function initialState(start: Start, now_ms: number): State {
     lastDecide: null,
     mempool,
     manual,
-    relay: newRelay(),
+    relay: newForwardingState(),
   };
 }
 
 /** Verifies a certificate from the signer's record. An invalid one is fatal, because a lock must never be dropped. */
-function restored(s: State, bytes: Uint8Array | null): Certified | null {
+function restoreQc(s: State, bytes: Uint8Array | null): VerifiedQc | null {
   if (!bytes) return null;
-  const certified = certify(s, bytes);
+  const certified = verifyCertificate(s, bytes);
   if (certified && certified.qc.height === s.height) return certified;
   throw new CodedError(
     'CONSENSUS_LOCK_INVALID',
@@ -126,18 +138,18 @@ function handle(s: State, input: Input) {
     case 'message':
       return receive(s, input.message);
     case 'timer':
-      return timerFired(s, input.timer, input.token);
+      return onTimer(s, input.timer, input.token);
     case 'mempool':
       s.mempool = input.transactions;
       return;
     case 'rebound':
       s.paused.clear();
       s.view.lead.silences = 0;
-      return repeat(s);
+      return resendMessages(s);
     case 'recovered':
-      return recovered(s);
+      return onRecovered(s);
     case 'peers':
-      return peersConnected(s, input.addresses);
+      return onPeersConnected(s, input.addresses);
     case 'wanted':
       s.relay.wanted = new Set(input.addresses.map(toHex));
       return;
@@ -148,50 +160,50 @@ function handle(s: State, input: Input) {
       if (!s.manual && !s.catchup) s.view.started = true;
       return;
     default:
-      return answered(s, input);
+      return onResponse(s, input);
   }
 }
 
 type Answer = Extract<Input, { id: number }>;
 
-function answered(s: State, input: Answer) {
+function onResponse(s: State, input: Answer) {
   const question = s.asks.get(input.id);
   if (!question) return drop(s, 'late_answer');
   s.asks.delete(input.id);
-  if (isSyncAsk(question)) return syncAnswered(s, question, input);
-  if (input.kind === 'failed') return failed(s, question, input.code, input.message);
+  if (isSyncRequest(question)) return onSyncResponse(s, question, input);
+  if (input.kind === 'failed') return onRequestFailed(s, question, input.code, input.message);
   switch (input.kind) {
     case 'signed':
-      return signed(s, input.signature);
+      return onSigned(s, input.signature);
     case 'proved':
       s.view.proof = input.proof;
       return;
     case 'proposed':
-      return proposed(s, input.block);
+      return onBlockBuilt(s, input.block);
     case 'executed':
-      return executed(s, question);
+      return onExecuted(s, question);
     case 'committed':
-      if (question.kind === 'commit') committed(s, question.after, input.validators);
+      if (question.kind === 'commit') onCommitted(s, question.after, input.validators);
       return;
     case 'block':
-      if (question.kind === 'load' || question.kind === 'fetchBlock') searched(s, question, input.block);
+      if (question.kind === 'load' || question.kind === 'fetchBlock') onSearchResponse(s, question, input.block);
       return;
     case 'tip':
-      return tipRead(s, input.tip);
+      return onTipRead(s, input.tip);
     default:
   }
 }
 
-function executed(s: State, question: Ask) {
+function onExecuted(s: State, question: CoreRequest) {
   if (question.kind !== 'execute') return;
-  const found = known(s, question.blockHash);
+  const found = getKnownBlock(s, question.blockHash);
   if (found) found.executed = true;
-  else triedAhead(s, question.blockHash, 'executed');
+  else onExecutedAhead(s, question.blockHash, 'executed');
 }
 
-function failed(s: State, question: Ask, code: string, message: string) {
-  if (question.kind === 'execute' && !known(s, question.blockHash)) {
-    triedAhead(s, question.blockHash, 'failed');
+function onRequestFailed(s: State, question: CoreRequest, code: string, message: string) {
+  if (question.kind === 'execute' && !getKnownBlock(s, question.blockHash)) {
+    onExecutedAhead(s, question.blockHash, 'failed');
     return drop(s, 'ahead_failed');
   }
   if (question.kind !== 'fetchBlock' || code !== 'PEER_UNREACHABLE') {
@@ -199,31 +211,31 @@ function failed(s: State, question: Ask, code: string, message: string) {
   }
   switch (question.kind) {
     case 'sign':
-      return signFailed(s, code);
+      return onSignFailed(s, code);
     case 'commit':
-      return commitFailed(s, code);
+      return onCommitFailed(s, code);
     case 'fetchBlock':
       if (s.search) s.search.asked += 1;
       return nextSource(s);
     case 'execute':
-      if (code === 'BLOCK_INVALID') return executionFailed(s, question.blockHash, message);
+      if (code === 'BLOCK_INVALID') return onExecutionFailed(s, question.blockHash, message);
       break;
     default:
   }
   s.paused.add(question.kind);
-  if (code === 'PARENT_UNKNOWN' && mayAsk(s, 'tip')) ask(s, { kind: 'tip' });
+  if (code === 'PARENT_UNKNOWN' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
 }
 
-function timerFired(s: State, timer: TimerName, token: number) {
+function onTimer(s: State, timer: TimerName, token: number) {
   if (s.timers.get(timer)?.token !== token) return;
   s.timers.delete(timer);
   if (timer === 'propose') s.view.lead.due_ms = null;
   if (timer === 'tick') tick(s);
-  else if (timer === 'view' && isOpen(s)) viewTimedOut(s);
+  else if (timer === 'view' && isViewOpen(s)) onViewTimeout(s);
 }
 
 /** After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
-function recovered(s: State) {
+function onRecovered(s: State) {
   const { view, height, now_ms } = s;
   report(s, { fact: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
   report(s, { fact: 'step', step: view.step });
@@ -233,7 +245,7 @@ function recovered(s: State) {
   }
   s.paused.clear();
   s.view.lead.silences = 0;
-  repeat(s);
+  resendMessages(s);
 }
 
 /** Nothing was sent for `resend_ms`: resends the last messages and retries failed requests. */
@@ -242,10 +254,10 @@ function tick(s: State) {
   s.proofs.clear();
   s.reminded.clear();
   s.relay.passed.clear();
-  if (s.search && s.search.asked >= others(s).length) s.search = null;
+  if (s.search && s.search.asked >= otherValidators(s).length) s.search = null;
   measureProgress(s);
   s.view.lead.silences++;
-  repeat(s);
+  resendMessages(s);
   setTimer(s, 'tick', s.settings.resend_ms);
 }
 
@@ -253,17 +265,17 @@ function tick(s: State) {
 function settle(s: State): Effect[] {
   synchronize(s);
   do {
-    if (isFollowing(s)) followOthers(s);
-  } while (takeWaiting(s));
+    if (isFollowing(s)) joinHigherRound(s);
+  } while (dispatchBuffered(s));
   if (s.sync.snapshot?.stage !== 'closing') {
     commitDecided(s);
     executeAhead(s);
   }
-  if (isOpen(s)) {
-    timeView(s);
-    leadOn(s);
+  if (isViewOpen(s)) {
+    maybeStartViewTimer(s);
+    advanceLeader(s);
   }
-  speak(s);
+  signNextMessage(s);
   return s.out;
 }
 

@@ -4,7 +4,7 @@ import type { SyncedHeader } from '../../chain/blocks/sync.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { emit, type State } from './state.ts';
-import { liedPeer } from './sync-peers.ts';
+import { penalizePeer } from './sync-peers.ts';
 import type { Anchor, SyncPeer } from './sync-state.ts';
 
 /** The local tip is trusted: it is either the genesis block or was verified by certificates. */
@@ -28,18 +28,18 @@ export function nextProbe({ trusted, changed }: Anchor, goal: bigint): bigint {
 }
 
 /** Verifies a probed header and advances the anchor. A peer that sends a provably false header is penalized. */
-export function judgeProbe(s: State, anchor: Anchor, probe: bigint, shown: SyncedHeader, peer: SyncPeer) {
+export function verifyProbe(s: State, anchor: Anchor, probe: bigint, shown: SyncedHeader, peer: SyncPeer) {
   const header = headerOf(shown.header);
-  if (!header || header.height !== probe) return liedPeer(s, peer, 'header_malformed');
+  if (!header || header.height !== probe) return penalizePeer(s, peer, 'header_malformed');
   const { trusted, validators } = anchor;
   if (!equalBytes(header.valSetHash, trusted.header.nextValSetHash)) {
     // The trusted header names the set of the next height, so a different set there is a lie.
-    if (probe === trusted.header.height + 1n) return liedPeer(s, peer, 'header_validators');
+    if (probe === trusted.header.height + 1n) return penalizePeer(s, peer, 'header_validators');
     anchor.changed = { height: probe, peer };
     return;
   }
   const next = nextSet(header, shown.validators, validators);
-  if (!next || !isProven(s, anchor, header, shown.commitQc)) return liedPeer(s, peer, 'header_forged');
+  if (!next || !isProven(s, anchor, header, shown.commitQc)) return penalizePeer(s, peer, 'header_forged');
   anchor.trusted = { header, hash: blockHash(header) };
   const { changed } = anchor;
   if (next !== validators) {
@@ -48,7 +48,7 @@ export function judgeProbe(s: State, anchor: Anchor, probe: bigint, shown: Synce
     emit(s, { kind: 'setChanged', shown: { ...shown, validators: [...next.list] } });
   } else if (changed && changed.height === header.height + 1n) {
     anchor.changed = null;
-    liedPeer(s, changed.peer, 'header_validators');
+    penalizePeer(s, changed.peer, 'header_validators');
   }
 }
 

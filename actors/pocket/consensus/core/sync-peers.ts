@@ -1,16 +1,16 @@
 import type { SyncMetadata } from '../../chain/blocks/sync.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { others } from './blocks.ts';
-import type { FetchOutcome, SyncFetch } from './effect.ts';
+import { otherValidators } from './blocks.ts';
+import type { FetchOutcome, SyncPeerRequest } from './effect.ts';
 import { ask, emit, report, type State } from './state.ts';
-import { type Flight, type SyncPeer, smoothed } from './sync-state.ts';
+import { type PendingRequest, type SyncPeer, smoothed } from './sync-state.ts';
 
 /** Concurrent requests per peer. With two, one response arrives while the next is being prepared. */
-const FLIGHTS_PER_PEER = 2;
+const MAX_REQUESTS_PER_PEER = 2;
 /** Concurrent requests in total. The p2p actor allows eight. */
-const FLIGHTS = 6;
+const MAX_REQUESTS = 6;
 /** Concurrent metadata requests. */
-const QUESTIONS = 4;
+const MAX_METADATA_REQUESTS = 4;
 /** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
 const POLL_ms = 1_000;
 /** The poll interval of a voting validator, which learns of blocks through consensus. */
@@ -24,14 +24,14 @@ const TIMEOUT_FACTOR = 4;
 const MIN_TIMEOUT_ms = 1_000;
 const MAX_TIMEOUT_ms = 10_000;
 /** The backoff after a failure. It doubles with each consecutive failure. */
-const REST_ms: Record<Exclude<FetchOutcome, 'ok' | 'lie'>, { first: number; last: number }> = {
+const BACKOFF_MS: Record<Exclude<FetchOutcome, 'ok' | 'lie'>, { first: number; last: number }> = {
   unreachable: { first: 500, last: 4_000 },
   empty: { first: 1_000, last: 60_000 },
   stalled: { first: 2_000, last: 60_000 },
 };
 /** The backoff after provably false data. It doubles with each further offence. */
-const LIE_REST_ms = 30_000;
-const MAX_LIE_REST_ms = 600_000;
+const PENALTY_BACKOFF_MS = 30_000;
+const MAX_PENALTY_BACKOFF_MS = 600_000;
 /** Each offence multiplies the peer's cost in `choosePeer` by this factor. */
 const LIE_FACTOR = 4;
 const MAX_EXPONENT = 6;
@@ -41,7 +41,7 @@ export function refreshPeers(s: State) {
   const { sync } = s;
   if (sync.set === s.validators) return;
   sync.set = s.validators;
-  const wanted = new Map(others(s).map(({ address }) => [toHex(address), address]));
+  const wanted = new Map(otherValidators(s).map(({ address }) => [toHex(address), address]));
   for (const address of sync.connected) wanted.set(toHex(address), address);
   wanted.delete(s.selfHex);
   const before = new Map(sync.peers);
@@ -69,7 +69,7 @@ function newPeer(address: Uint8Array, hex: string): SyncPeer {
 }
 
 /** A newly connected peer is polled at once and its backoff is cleared, unless it has served false data. */
-export function peersConnected(s: State, addresses: readonly Uint8Array[]) {
+export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   const { sync } = s;
   const before = new Set(sync.connected.map(toHex));
   sync.connected = addresses;
@@ -94,7 +94,7 @@ export function pollPeers(s: State) {
   if (s.now_ms < s.sync.pollAt_ms) return;
   s.sync.pollAt_ms = s.now_ms + POLL_PAUSE_ms;
   const interval_ms = s.isValidator && !s.catchup && s.sync.heard && !isSilent(s) ? POLL_IN_ROUNDS_ms : POLL_ms;
-  let free = QUESTIONS;
+  let free = MAX_METADATA_REQUESTS;
   const waiting = new Set<SyncPeer>();
   for (const { peer, ask } of flights.values()) {
     if (ask.kind !== 'fetchMetadata') continue;
@@ -103,7 +103,7 @@ export function pollPeers(s: State) {
   }
   if (free <= 0) return;
   const due = [...peers.values()].filter(
-    (peer) => rested(s, peer) && !waiting.has(peer) && s.now_ms - peer.asked_ms >= interval_ms,
+    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.now_ms - peer.asked_ms >= interval_ms,
   );
   due.sort((a, b) => a.asked_ms - b.asked_ms || (a.hex < b.hex ? -1 : 1));
   for (const peer of due.slice(0, free)) {
@@ -124,7 +124,7 @@ export function suspectAhead(s: State, address: Uint8Array) {
   if (peer && s.now_ms - peer.asked_ms >= POLL_ms) askSoon(s, peer);
 }
 
-export function heardOf(s: State, peer: SyncPeer, metadata: SyncMetadata) {
+export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
   s.sync.heard = true;
   peer.known = true;
   peer.min = metadata.minHeight;
@@ -134,14 +134,14 @@ export function heardOf(s: State, peer: SyncPeer, metadata: SyncMetadata) {
 
 /** Picks the eligible peer with a free slot that should respond soonest. Ties go to the preferred source. */
 export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncPeer | null {
-  if (inFlight(s) >= FLIGHTS) return null;
+  if (inFlight(s) >= MAX_REQUESTS) return null;
   const list = [...s.sync.peers.values()];
   const fastest = Math.max(...list.map(({ rate }) => rate ?? 0)) || 1;
   let best: SyncPeer | null = null;
   let bestCost = Number.POSITIVE_INFINITY;
   for (let at = 0; at < list.length; at++) {
     const peer = list[(at + s.source) % list.length]!;
-    if (!rested(s, peer) || peer.inFlight >= FLIGHTS_PER_PEER || !serves(peer)) continue;
+    if (!isAvailable(s, peer) || peer.inFlight >= MAX_REQUESTS_PER_PEER || !serves(peer)) continue;
     // An unmeasured peer is assumed to be fast, so that it gets tried.
     const lies = LIE_FACTOR ** Math.min(peer.lies, MAX_EXPONENT);
     const cost = ((peer.inFlight + 1) * lies) / (peer.rate ?? fastest);
@@ -152,7 +152,7 @@ export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncP
   return best;
 }
 
-export function rested(s: State, peer: SyncPeer): boolean {
+export function isAvailable(s: State, peer: SyncPeer): boolean {
   return peer.restUntil_ms <= s.now_ms;
 }
 
@@ -163,7 +163,7 @@ function inFlight(s: State): number {
   return count;
 }
 
-export function send(s: State, peer: SyncPeer, question: SyncFetch) {
+export function send(s: State, peer: SyncPeer, question: SyncPeerRequest) {
   const id = ask(s, question);
   s.sync.flights.set(id, { peer, ask: question, sent_ms: s.now_ms });
   if (question.kind !== 'fetchMetadata') peer.inFlight++;
@@ -177,7 +177,7 @@ export function timeoutFor(peer: SyncPeer, bytes: number): number {
 }
 
 /** Removes and returns a pending request, or undefined if it is no longer tracked. */
-export function landed(s: State, id: number): Flight | undefined {
+export function completeRequest(s: State, id: number): PendingRequest | undefined {
   const flight = s.sync.flights.get(id);
   if (!flight) return undefined;
   s.sync.flights.delete(id);
@@ -186,14 +186,14 @@ export function landed(s: State, id: number): Flight | undefined {
 }
 
 /** Updates the peer's rate from a response. */
-export function measure(s: State, { peer, sent_ms }: Flight, bytes: number) {
+export function measureRate(s: State, { peer, sent_ms }: PendingRequest, bytes: number) {
   const rate = bytes / Math.max(1, s.now_ms - sent_ms);
   peer.rate = smoothed(peer.rate, rate);
 }
 
 /** Backs off from a peer that sent no response or a useless one. */
-export function failPeer(s: State, peer: SyncPeer, outcome: keyof typeof REST_ms) {
-  const { first, last } = REST_ms[outcome];
+export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
+  const { first, last } = BACKOFF_MS[outcome];
   const rest_ms = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
   peer.failures++;
   peer.restUntil_ms = Math.max(peer.restUntil_ms, s.now_ms + rest_ms);
@@ -201,8 +201,8 @@ export function failPeer(s: State, peer: SyncPeer, outcome: keyof typeof REST_ms
 }
 
 /** Penalizes a peer that served provably false data, and discards its claims. */
-export function liedPeer(s: State, peer: SyncPeer, reason: string) {
-  const rest_ms = Math.min(MAX_LIE_REST_ms, LIE_REST_ms * 2 ** Math.min(peer.lies, MAX_EXPONENT));
+export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
+  const rest_ms = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
   peer.lies++;
   peer.known = false;
   peer.max = 0n;

@@ -4,13 +4,13 @@ import type { SyncedHeader } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import { fallBehind } from './catchup.ts';
-import type { Restore, SnapshotStage } from './effect.ts';
+import { startCatchup } from './catchup.ts';
+import type { RestoreRequest, SnapshotStage } from './effect.ts';
 import { enterHeight } from './pacemaker.ts';
-import { ask, asking, forget, mayAsk, report, type State } from './state.ts';
-import { anchorAtTip, judgeProbe, nextProbe } from './sync-anchor.ts';
-import { choosePeer, failPeer, liedPeer, measure, rested, send, timeoutFor } from './sync-peers.ts';
-import type { Flight, Offer, SnapshotSync, SyncPeer } from './sync-state.ts';
+import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from './state.ts';
+import { anchorAtTip, nextProbe, verifyProbe } from './sync-anchor.ts';
+import { backOffPeer, choosePeer, isAvailable, measureRate, penalizePeer, send, timeoutFor } from './sync-peers.ts';
+import type { Offer, PendingRequest, SnapshotSync, SyncPeer } from './sync-state.ts';
 import { highestOffer } from './sync-window.ts';
 
 /** The most chunks that persistence writes concurrently. */
@@ -21,9 +21,9 @@ const GIVE_UP_FAILURES = 6;
 const RETRY_ms = 5_000;
 const MAX_RETRY_EXPONENT = 5;
 /** After this time, blocks are fetched in parallel, because a malicious peer may be trickling the snapshot. */
-const PATIENCE_ms = 60_000;
+const EXCLUSIVE_MS = 60_000;
 /** A snapshot with an unverified header is only a claim, so it delays block sync only briefly. */
-const CLAIM_PATIENCE_ms = 1_000;
+const UNVERIFIED_EXCLUSIVE_MS = 1_000;
 /** The assumed size of a chunk or manifest, if the real size is unknown. */
 const CHUNK_BYTES = 1_000_000;
 /** The assumed size of a header with its certificates. */
@@ -55,10 +55,10 @@ export function syncSnapshot(s: State) {
 }
 
 /** True while a snapshot is being fetched instead of the blocks up to it. */
-export function isInsteadOfBlocks(s: State): boolean {
+export function isSnapshotExclusive(s: State): boolean {
   const { snapshot } = s.sync;
   if (!snapshot) return false;
-  return s.now_ms - snapshot.begun_ms < (snapshot.stage === 'headers' ? CLAIM_PATIENCE_ms : PATIENCE_ms);
+  return s.now_ms - snapshot.begun_ms < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
 }
 
 /** A snapshot is not needed for the block after the tip, which is fetched as a block. */
@@ -80,7 +80,7 @@ function begin(s: State): SnapshotSync | null {
     missing: [],
     storing: 0,
   };
-  say(s, snapshot);
+  reportStage(s, snapshot);
   return snapshot;
 }
 
@@ -101,7 +101,7 @@ function worthwhile(s: State): bigint | null {
 function bestOffer(s: State): { height: bigint; letDowns: number } | null {
   let best = null;
   for (const peer of s.sync.peers.values()) {
-    if (!peer.known || !rested(s, peer)) continue;
+    if (!peer.known || !isAvailable(s, peer)) continue;
     const { letDowns } = peer;
     for (const height of peer.snapshots) {
       if (isReached(s, height)) continue;
@@ -115,30 +115,30 @@ function bestOffer(s: State): { height: bigint; letDowns: number } | null {
 /** True if an available peer serves the block of this height. */
 function isServed(s: State, height: bigint): boolean {
   for (const peer of s.sync.peers.values()) {
-    if (peer.known && rested(s, peer) && peer.min <= height && height <= peer.max) return true;
+    if (peer.known && isAvailable(s, peer) && peer.min <= height && height <= peer.max) return true;
   }
   return false;
 }
 
 function askHeader(s: State, snapshot: SnapshotSync) {
-  if (isFlying(s, 'fetchHeader')) return;
+  if (isPending(s, 'fetchHeader')) return;
   const height = nextProbe(snapshot.anchor, snapshot.height);
   const has = (peer: SyncPeer) => peer.known && peer.min <= height && height <= peer.max && offers(peer, snapshot);
   const peer = choosePeer(s, has);
-  if (!peer && ![...s.sync.peers.values()].some((one) => rested(s, one) && has(one))) return abandon(s, snapshot);
+  if (!peer && ![...s.sync.peers.values()].some((one) => isAvailable(s, one) && has(one))) return abandon(s, snapshot);
   if (!peer) return;
   send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeout_ms: timeoutFor(peer, HEADER_BYTES) });
 }
 
 /** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
-export function headerCame(s: State, { peer, ask: question }: Flight, headers: readonly SyncedHeader[]) {
+export function onHeader(s: State, { peer, ask: question }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
   const [shown] = headers;
-  if (!shown) return failPeer(s, peer, 'empty');
-  judgeProbe(s, snapshot.anchor, question.height, shown, peer);
+  if (!shown) return backOffPeer(s, peer, 'empty');
+  verifyProbe(s, snapshot.anchor, question.height, shown, peer);
   if (snapshot.anchor.trusted.header.height !== snapshot.height) return;
-  fallBehind(s, snapshot.height);
+  startCatchup(s, snapshot.height);
   enter(s, snapshot, 'manifests');
 }
 
@@ -151,21 +151,21 @@ function askManifests(s: State, snapshot: SnapshotSync) {
     const timeout_ms = timeoutFor(peer, CHUNK_BYTES);
     send(s, peer, { kind: 'fetchManifest', from: peer.address, height, timeout_ms });
   }
-  const isLeft = [...s.sync.peers.values()].some((one) => rested(s, one) && isDue(one));
-  if (isLeft || isFlying(s, 'fetchManifest')) return;
+  const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
+  if (isLeft || isPending(s, 'fetchManifest')) return;
   const [best] = [...snapshot.offers.values()].sort((a, b) => b.peers.length - a.peers.length);
   if (!best) return abandon(s, snapshot);
   snapshot.chosen = best;
   enter(s, snapshot, 'opening');
 }
 
-export function manifestCame(s: State, { peer }: Flight, bytes: Uint8Array | null) {
+export function onManifest(s: State, { peer }: PendingRequest, bytes: Uint8Array | null) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'manifests') return;
   if (!bytes) return withdraw(s, snapshot, peer);
   const manifest = manifestOf(s, bytes);
   const isOfHeader = manifest && equalBytes(blockHash(manifest.header), snapshot.anchor.trusted.hash);
-  if (!isOfHeader) return liedPeer(s, peer, 'manifest_forged');
+  if (!isOfHeader) return penalizePeer(s, peer, 'manifest_forged');
   const key = toHex(sha256(bytes));
   const offer: Offer = snapshot.offers.get(key) ?? { bytes, manifest, peers: [] };
   offer.peers.push(peer);
@@ -184,11 +184,11 @@ function manifestOf(s: State, bytes: Uint8Array): SnapshotManifest | null {
 }
 
 function open(s: State, { chosen }: SnapshotSync) {
-  if (chosen && mayAsk(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
+  if (chosen && canRequest(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
 }
 
 /** Chunks that persistence stored before a restart are not fetched again. */
-export function restoreBegun(s: State, missing: readonly number[]) {
+export function onRestoreBegun(s: State, missing: readonly number[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'opening' || !snapshot.chosen) return;
   snapshot.missing.splice(0, snapshot.missing.length, ...missing);
@@ -206,40 +206,46 @@ function askChunks(s: State, snapshot: SnapshotSync) {
     const timeout_ms = timeoutFor(peer, bytes);
     send(s, peer, { kind: 'fetchChunk', from: peer.address, height, index, timeout_ms });
   }
-  if (isFlying(s, 'fetchChunk') || snapshot.storing > 0) return;
+  if (isPending(s, 'fetchChunk') || snapshot.storing > 0) return;
   if (missing.length === 0) enter(s, snapshot, 'closing');
   else if (!chosen?.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
 }
 
-export function chunkCame(s: State, flight: Flight, chunk: Uint8Array | null) {
+export function onChunk(s: State, flight: PendingRequest, chunk: Uint8Array | null) {
   const { snapshot } = s.sync;
   const { peer, ask: question } = flight;
   if (snapshot?.stage !== 'chunks' || question.kind !== 'fetchChunk' || question.height !== snapshot.height) return;
   const info = snapshot.chosen?.manifest.chunks[question.index];
   if (chunk && info && isSnapshotChunk(info, chunk)) {
-    measure(s, flight, chunk.length);
+    measureRate(s, flight, chunk.length);
     peer.failures = 0;
     snapshot.storing++;
     ask(s, { kind: 'restoreChunk', index: question.index, chunk });
     return;
   }
   snapshot.missing.push(question.index);
-  if (chunk) liedPeer(s, peer, 'chunk_forged');
+  if (chunk) penalizePeer(s, peer, 'chunk_forged');
   else withdraw(s, snapshot, peer);
 }
 
-export function chunkStored(s: State) {
+export function onChunkStored(s: State) {
   if (s.sync.snapshot) s.sync.snapshot.storing--;
 }
 
 /** Finishes the restore. No other ledger request may be pending while the state is replaced. */
 function close(s: State) {
-  if (asking(s, 'commit') || asking(s, 'execute') || asking(s, 'propose') || !mayAsk(s, 'restoreEnd')) return;
+  if (
+    findPendingRequest(s, 'commit') ||
+    findPendingRequest(s, 'execute') ||
+    findPendingRequest(s, 'propose') ||
+    !canRequest(s, 'restoreEnd')
+  )
+    return;
   ask(s, { kind: 'restoreEnd' });
 }
 
 /** The snapshot has replaced the local state. */
-export function restored(s: State, tip: Tip) {
+export function onRestored(s: State, tip: Tip) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
   enter(s, snapshot, 'restored');
@@ -248,7 +254,7 @@ export function restored(s: State, tip: Tip) {
 }
 
 /** Handles a restore request that persistence rejected or could not complete. */
-export function restoreFailed(s: State, question: Restore, code: string) {
+export function onRestoreFailed(s: State, question: RestoreRequest, code: string) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
   s.paused.add(question.kind);
@@ -260,22 +266,22 @@ export function restoreFailed(s: State, question: Restore, code: string) {
   }
   // If the data does not produce the verified state hash, every peer that served this manifest has lied.
   const isFalse = code === 'STATE_HASH_MISMATCH' || code === 'SNAPSHOT_INVALID';
-  if (isFalse) for (const peer of snapshot.chosen?.peers ?? []) liedPeer(s, peer, 'snapshot_false');
+  if (isFalse) for (const peer of snapshot.chosen?.peers ?? []) penalizePeer(s, peer, 'snapshot_false');
   abandon(s, snapshot);
   // If only the response was lost, the restore may have succeeded.
-  if (mayAsk(s, 'tip')) ask(s, { kind: 'tip' });
+  if (canRequest(s, 'tip')) ask(s, { kind: 'tip' });
 }
 
 /** Persistence restarted. It still has the chunks but needs the manifest again. */
 function openAgain(s: State, snapshot: SnapshotSync) {
   if (snapshot.stage !== 'chunks') return;
-  forget(s, 'restoreChunk');
+  cancelRequests(s, 'restoreChunk');
   snapshot.storing = 0;
   enter(s, snapshot, 'opening');
 }
 
 /** Requeues the chunk of a failed request. */
-export function snapshotRequestFailed(s: State, { ask: question }: Flight) {
+export function onSnapshotRequestFailed(s: State, { ask: question }: PendingRequest) {
   const { snapshot } = s.sync;
   if (question.kind === 'fetchChunk' && question.height === snapshot?.height) snapshot.missing.push(question.index);
 }
@@ -285,13 +291,13 @@ function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
   peer.snapshots = peer.snapshots.filter((height) => height !== snapshot.height);
   const at = snapshot.chosen?.peers.indexOf(peer) ?? -1;
   if (at >= 0) snapshot.chosen?.peers.splice(at, 1);
-  failPeer(s, peer, 'empty');
+  backOffPeer(s, peer, 'empty');
 }
 
 /** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
 function abandon(s: State, snapshot: SnapshotSync) {
   enter(s, snapshot, 'abandoned');
-  forget(s, 'restoreBegin', 'restoreChunk');
+  cancelRequests(s, 'restoreBegin', 'restoreChunk');
   s.sync.snapshot = null;
   for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
   const exponent = Math.min(bestOffer(s)?.letDowns ?? 0, MAX_RETRY_EXPONENT);
@@ -300,10 +306,10 @@ function abandon(s: State, snapshot: SnapshotSync) {
 
 function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {
   snapshot.stage = stage;
-  say(s, snapshot);
+  reportStage(s, snapshot);
 }
 
-function say(s: State, { stage, height, chosen, missing }: SnapshotSync) {
+function reportStage(s: State, { stage, height, chosen, missing }: SnapshotSync) {
   const chunks = chosen?.manifest.chunks.length ?? 0;
   report(s, { fact: 'snapshot', stage, height, chunks, missing: missing.length });
 }
@@ -312,7 +318,7 @@ function offers(peer: SyncPeer, { height }: SnapshotSync): boolean {
   return peer.snapshots.includes(height);
 }
 
-function isFlying(s: State, kind: Flight['ask']['kind']): boolean {
+function isPending(s: State, kind: PendingRequest['ask']['kind']): boolean {
   for (const { ask: question } of s.sync.flights.values()) if (question.kind === kind) return true;
   return false;
 }

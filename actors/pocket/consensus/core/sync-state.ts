@@ -2,8 +2,8 @@ import type { Header } from '../../chain/blocks/block.ts';
 import type { TrustedHeader } from '../../chain/blocks/light-client.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import type { SnapshotManifest } from '../../chain/state/snapshot.ts';
-import type { SnapshotStage, SyncFetch, SyncPhase } from './effect.ts';
-import type { Certified } from './rules.ts';
+import type { SnapshotStage, SyncPeerRequest, SyncPhase } from './effect.ts';
+import type { VerifiedQc } from './rules.ts';
 
 /** A peer to sync from: what it claims to have, and how reliable it has been. */
 export interface SyncPeer {
@@ -34,21 +34,21 @@ export interface SyncPeer {
 }
 
 /** A pending request to a peer. */
-export interface Flight {
+export interface PendingRequest {
   readonly peer: SyncPeer;
-  readonly ask: SyncFetch;
+  readonly ask: SyncPeerRequest;
   readonly sent_ms: number;
 }
 
 /** A fetched block that is waiting for its height to be reached. */
-export interface Arrival {
+export interface FetchedBlock {
   readonly block: Uint8Array;
   readonly commitQc: Uint8Array;
   readonly header: Header;
   readonly hash: Uint8Array;
   readonly peer: SyncPeer;
   /** Its certificate, if that could be verified early against the set that `header.valSetHash` names. */
-  readonly certified: Certified | null;
+  readonly certified: VerifiedQc | null;
   /** The result of executing it early, on top of its staged parent. */
   ahead: 'waiting' | 'executed' | 'failed';
 }
@@ -102,9 +102,9 @@ export interface Sync {
   /** Connected peers with an authenticated address. */
   connected: readonly Uint8Array[];
   /** Pending requests by id. */
-  readonly flights: Map<number, Flight>;
+  readonly flights: Map<number, PendingRequest>;
   /** Fetched blocks, from the current height upwards. */
-  readonly window: Map<bigint, Arrival>;
+  readonly window: Map<bigint, FetchedBlock>;
   windowBytes: number;
   /** The smoothed block size, or null before the first block. */
   blockBytes: number | null;

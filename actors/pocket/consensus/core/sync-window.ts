@@ -3,10 +3,19 @@ import type { SyncedBlock } from '../../chain/blocks/sync.ts';
 import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import type { Certified } from './rules.ts';
-import { known, report, type State } from './state.ts';
-import { choosePeer, failPeer, isSilent, liedPeer, measure, rested, send, timeoutFor } from './sync-peers.ts';
-import { type Arrival, type Flight, type SyncPeer, smoothed } from './sync-state.ts';
+import type { VerifiedQc } from './rules.ts';
+import { getKnownBlock, report, type State } from './state.ts';
+import {
+  backOffPeer,
+  choosePeer,
+  isAvailable,
+  isSilent,
+  measureRate,
+  penalizePeer,
+  send,
+  timeoutFor,
+} from './sync-peers.ts';
+import { type FetchedBlock, type PendingRequest, type SyncPeer, smoothed } from './sync-state.ts';
 
 /** The most blocks fetched ahead of execution, which is one or two seconds of work. */
 const WINDOW_BLOCKS = 128;
@@ -39,7 +48,7 @@ export function fetchBlocks(s: State) {
 /** The highest height that is proven to be decided, or that a peer claims to serve. */
 export function highestOffer(s: State): bigint {
   let top = s.catchup?.target ?? 0n;
-  for (const peer of s.sync.peers.values()) if (rested(s, peer) && peer.max > top) top = peer.max;
+  for (const peer of s.sync.peers.values()) if (isAvailable(s, peer) && peer.max > top) top = peer.max;
   return top;
 }
 
@@ -59,7 +68,7 @@ function serves(s: State, peer: SyncPeer, height: bigint): boolean {
 /** The first height in the window that is neither fetched nor requested. */
 function firstGap(s: State): bigint | null {
   const { window } = s.sync;
-  const first = s.decided && known(s, s.decided.qc.blockHash) ? s.height + 1n : s.height;
+  const first = s.decided && getKnownBlock(s, s.decided.qc.blockHash) ? s.height + 1n : s.height;
   const end = s.height + BigInt(WINDOW_BLOCKS);
   for (let height = first; height < end; height++) {
     if (!window.has(height) && !isAskedFor(s, height)) return height;
@@ -99,12 +108,12 @@ function rangeLength(s: State, from: bigint, last: bigint): number {
 }
 
 /** Adds the blocks of a response to the window. Stops at the first block that is provably invalid. */
-export function arrived(s: State, flight: Flight, blocks: readonly SyncedBlock[]) {
+export function onBlocks(s: State, flight: PendingRequest, blocks: readonly SyncedBlock[]) {
   const { peer, ask } = flight;
   if (ask.kind !== 'fetchBlocks') return;
   if (blocks.length === 0) return served(s, peer, ask.height);
   const bytes = blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, 0);
-  measure(s, flight, bytes);
+  measureRate(s, flight, bytes);
   s.sync.arrived_ms = s.now_ms;
   const each = bytes / blocks.length;
   s.sync.blockBytes = smoothed(s.sync.blockBytes, each);
@@ -112,7 +121,7 @@ export function arrived(s: State, flight: Flight, blocks: readonly SyncedBlock[]
     const height = ask.height + BigInt(index);
     if (height < s.height || s.sync.window.has(height)) continue;
     const arrival = examine(s, peer, height, one);
-    if (typeof arrival === 'string') return distrust(s, peer, arrival);
+    if (typeof arrival === 'string') return discardPeerBlocks(s, peer, arrival);
     keep(s, height, arrival);
   }
   report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
@@ -122,23 +131,23 @@ export function arrived(s: State, flight: Flight, blocks: readonly SyncedBlock[]
 function served(s: State, peer: SyncPeer, height: bigint) {
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
-  failPeer(s, peer, 'empty');
+  backOffPeer(s, peer, 'empty');
 }
 
-function keep(s: State, height: bigint, arrival: Arrival) {
+function keep(s: State, height: bigint, arrival: FetchedBlock) {
   s.sync.window.set(height, arrival);
   s.sync.windowBytes += arrival.block.length;
-  if (arrival.certified) prove(arrival.peer);
+  if (arrival.certified) markReliable(arrival.peer);
 }
 
 /** Records that the peer has served a valid certificate. */
-export function prove(peer: SyncPeer) {
+export function markReliable(peer: SyncPeer) {
   peer.delivered = true;
   peer.failures = 0;
 }
 
 /** Validates a fetched block. Returns its window entry, or the reason why it is invalid. */
-function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): Arrival | string {
+function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): FetchedBlock | string {
   if (block.length > s.settings.maxBlockBytes) return 'block_too_large';
   const header = headerOf(block);
   if (!header) return 'block_malformed';
@@ -161,7 +170,7 @@ function headerOf(block: Uint8Array): Header | null {
  * Verifies a certificate early, while other blocks are executing. Returns null if the block has a different validator
  * set and must wait for its height, or a reason if the certificate is invalid.
  */
-function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint8Array): Certified | string | null {
+function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint8Array): VerifiedQc | string | null {
   try {
     const qc = decodeQc(commitQc);
     if (qc.step !== STEP_COMMIT || qc.height !== header.height || !equalBytes(qc.blockHash, hash)) return 'qc_foreign';
@@ -182,7 +191,7 @@ export function currentSetHash(s: State): Uint8Array {
 }
 
 /** Removes and returns the block of the current height, and drops all lower ones. */
-export function takeFromWindow(s: State): Arrival | undefined {
+export function takeFromWindow(s: State): FetchedBlock | undefined {
   const { sync } = s;
   for (const [height, { block }] of sync.window) {
     if (height >= s.height) continue;
@@ -198,12 +207,12 @@ export function takeFromWindow(s: State): Arrival | undefined {
 }
 
 /** Penalizes a peer that served false data. Its other blocks are discarded and fetched from other peers. */
-export function distrust(s: State, peer: SyncPeer, reason: string) {
+export function discardPeerBlocks(s: State, peer: SyncPeer, reason: string) {
   const { sync } = s;
   for (const [height, arrival] of sync.window) {
     if (arrival.peer !== peer) continue;
     sync.window.delete(height);
     sync.windowBytes -= arrival.block.length;
   }
-  liedPeer(s, peer, reason);
+  penalizePeer(s, peer, reason);
 }

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { Chain, member } from '../testing/chain.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../testing/sync-world.ts';
-import { syncView } from './sync.ts';
+import { getSyncStatus } from './sync.ts';
 
 /** A key that is no validator's. */
 const FOLLOWER = member(99).address;
@@ -40,7 +40,7 @@ describe('catching up with blocks', () => {
     const chain = new Chain(600);
     const one = world({ chain });
     one.run(2_100);
-    const { state, target, rate_blocks_per_s, eta_s, peers } = syncView(one.state);
+    const { state, target, rate_blocks_per_s, eta_s, peers } = getSyncStatus(one.state);
     assert.equal(state, 'sync_mode');
     assert.equal(target, 600n);
     assert.ok(rate_blocks_per_s > 10 && eta_s !== null && eta_s > 0 && eta_s < 100);
@@ -56,7 +56,7 @@ describe('catching up with blocks', () => {
     );
     assert.deepEqual(one.phases(), ['sync_mode', 'synced']);
     one.run(2_000);
-    assert.equal(syncView(one.state).eta_s, 0);
+    assert.equal(getSyncStatus(one.state).eta_s, 0);
   });
 
   it('goes on asking when the clock is put back', () => {
@@ -169,8 +169,8 @@ describe('claims', () => {
     one.run(120_000);
     assert.equal(one.state.catchup, null);
     assert.ok(one.state.view.started);
-    assert.equal(syncView(one.state).state, 'pacemaker');
-    assert.equal(syncView(one.state).target, 20n, 'what nobody serves does not count');
+    assert.equal(getSyncStatus(one.state).state, 'pacemaker');
+    assert.equal(getSyncStatus(one.state).target, 20n, 'what nobody serves does not count');
     const requests = [...one.requests.values()].reduce((sum, count) => sum + count, 0);
     assert.ok(requests < 3 * 120 * 2, `${requests} requests in two minutes`);
   });
@@ -237,7 +237,7 @@ describe('a node that is no validator', () => {
     const chain = new Chain(10);
     const one = world({ chain, peers: peersOf('away', 'away') });
     one.run(30_000);
-    const { state, peers, eta_s } = syncView(one.state);
+    const { state, peers, eta_s } = getSyncStatus(one.state);
     assert.deepEqual({ state, peers, eta_s }, { state: 'unsynced', peers: 0, eta_s: null });
   });
 });

@@ -1,23 +1,23 @@
 import type { SyncStatus } from '../protocol.ts';
-import { endCatchup, takeFetched } from './catchup.ts';
-import type { FetchOutcome, Restore, SyncFetch, SyncPhase } from './effect.ts';
+import { decideFetchedBlock, endCatchup } from './catchup.ts';
+import type { FetchOutcome, RestoreRequest, SyncPeerRequest, SyncPhase } from './effect.ts';
 import type { Input } from './input.ts';
-import { asking, report, type State } from './state.ts';
-import { failPeer, heardOf, landed, measure, pollPeers, refreshPeers } from './sync-peers.ts';
+import { findPendingRequest, report, type State } from './state.ts';
+import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './sync-peers.ts';
 import {
-  chunkCame,
-  chunkStored,
-  headerCame,
-  isInsteadOfBlocks,
-  manifestCame,
-  restoreBegun,
-  restored,
-  restoreFailed,
-  snapshotRequestFailed,
+  isSnapshotExclusive,
+  onChunk,
+  onChunkStored,
+  onHeader,
+  onManifest,
+  onRestoreBegun,
+  onRestored,
+  onRestoreFailed,
+  onSnapshotRequestFailed,
   syncSnapshot,
 } from './sync-snapshot.ts';
-import { type Flight, type SnapshotSync, smoothed } from './sync-state.ts';
-import { arrived, fetchBlocks } from './sync-window.ts';
+import { type PendingRequest, type SnapshotSync, smoothed } from './sync-state.ts';
+import { fetchBlocks, onBlocks } from './sync-window.ts';
 
 /** How often progress is logged. */
 const REPORT_ms = 10_000;
@@ -38,10 +38,10 @@ export function synchronize(s: State) {
   const { sync } = s;
   if (sync.height !== s.height) heightEntered(s);
   refreshPeers(s);
-  takeFetched(s);
+  decideFetchedBlock(s);
   pollPeers(s);
   // Blocks go first. Otherwise chunk requests would use up every peer's request slots.
-  if (sync.snapshot && !isInsteadOfBlocks(s)) fetchBlocks(s);
+  if (sync.snapshot && !isSnapshotExclusive(s)) fetchBlocks(s);
   syncSnapshot(s);
   if (!sync.snapshot) fetchBlocks(s);
   endCatchup(s);
@@ -57,46 +57,50 @@ function heightEntered(s: State) {
 }
 
 /** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */
-export function syncAnswered(s: State, question: SyncFetch | Restore, input: Extract<Input, { id: number }>) {
-  const flight = landed(s, input.id);
+export function onSyncResponse(
+  s: State,
+  question: SyncPeerRequest | RestoreRequest,
+  input: Extract<Input, { id: number }>,
+) {
+  const flight = completeRequest(s, input.id);
   if (input.kind === 'failed') {
     if (flight) requestFailed(s, flight, input.code);
-    else restoreFailed(s, question as Restore, input.code);
+    else onRestoreFailed(s, question as RestoreRequest, input.code);
     return;
   }
   if (!flight) return restoreAnswered(s, input);
   switch (input.kind) {
     case 'metadata':
-      return heardOf(s, flight.peer, input.metadata);
+      return onMetadata(s, flight.peer, input.metadata);
     case 'blocks':
-      return arrived(s, flight, input.blocks);
+      return onBlocks(s, flight, input.blocks);
     case 'headers':
-      return headerCame(s, flight, input.headers);
+      return onHeader(s, flight, input.headers);
     case 'manifest':
-      return manifestCame(s, flight, input.manifest);
+      return onManifest(s, flight, input.manifest);
     case 'chunk':
-      return chunkCame(s, flight, input.chunk);
+      return onChunk(s, flight, input.chunk);
     default:
   }
 }
 
 function restoreAnswered(s: State, input: Extract<Input, { id: number }>) {
-  if (input.kind === 'missing') restoreBegun(s, input.missing);
-  else if (input.kind === 'stored') chunkStored(s);
-  else if (input.kind === 'tip') restored(s, input.tip);
+  if (input.kind === 'missing') onRestoreBegun(s, input.missing);
+  else if (input.kind === 'stored') onChunkStored(s);
+  else if (input.kind === 'tip') onRestored(s, input.tip);
 }
 
-function requestFailed(s: State, flight: Flight, code: string) {
+function requestFailed(s: State, flight: PendingRequest, code: string) {
   const { peer, ask } = flight;
   const outcome = OUTCOMES[code] ?? 'stalled';
   if (ask.kind === 'fetchBlocks') report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome });
-  failPeer(s, peer, outcome);
+  backOffPeer(s, peer, outcome);
   // A stall lowers the peer's estimated rate.
-  if (outcome === 'stalled' && peer.rate !== null) measure(s, flight, 0);
-  snapshotRequestFailed(s, flight);
+  if (outcome === 'stalled' && peer.rate !== null) measureRate(s, flight, 0);
+  onSnapshotRequestFailed(s, flight);
 }
 
-export function isSyncAsk(question: { kind: string }): question is SyncFetch | Restore {
+export function isSyncRequest(question: { kind: string }): question is SyncPeerRequest | RestoreRequest {
   if (question.kind === 'fetchBlock') return false;
   return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
 }
@@ -112,12 +116,12 @@ export function measureProgress(s: State) {
   progress.blocks = 0;
   if (s.sync.phase !== 'sync_mode' || s.now_ms - progress.reported_ms < REPORT_ms) return;
   progress.reported_ms = s.now_ms;
-  const { target, rate_blocks_per_s, eta_s } = syncView(s);
+  const { target, rate_blocks_per_s, eta_s } = getSyncStatus(s);
   report(s, { fact: 'progress', height: s.tip.height, target, rate_blocks_per_s, eta_s });
 }
 
 /** The sync status shown to operators. */
-export function syncView(s: State): SyncStatus {
+export function getSyncStatus(s: State): SyncStatus {
   const { phase, peers, progress, snapshot } = s.sync;
   const target = targetOf(s);
   const missing = Number(target - s.tip.height);
@@ -177,7 +181,7 @@ function isFarBehind(s: State, target: bigint): boolean {
 
 function isMoving(s: State): boolean {
   const { window, flights, arrived_ms } = s.sync;
-  if (window.size > 0 || asking(s, 'execute') || asking(s, 'commit')) return true;
+  if (window.size > 0 || findPendingRequest(s, 'execute') || findPendingRequest(s, 'commit')) return true;
   if (s.now_ms - arrived_ms < MOVING_ms) return true;
   return [...flights.values()].some(({ ask }) => ask.kind === 'fetchBlocks');
 }

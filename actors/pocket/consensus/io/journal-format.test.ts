@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Input } from '../core/input.ts';
-import type { Taken } from '../core/recovery.ts';
-import { decodeHead, decodeTaken, encodeHead, encodeTaken, type Head, scan } from './journal-format.ts';
+import type { JournaledInput } from '../core/recovery.ts';
+import { decodeHead, decodeInput, encodeHead, encodeInput, type Head, scanRecords } from './journal-format.ts';
 
 /** A record as code writes it; fast-check makes some without a prototype. */
 function record<T>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> {
@@ -57,7 +57,7 @@ const input: fc.Arbitrary<Input> = fc.oneof(
   }),
   record({ kind: fc.constant('failed' as const), id, code: fc.string(), message: fc.string() }),
 );
-const taken: fc.Arbitrary<Taken> = record({
+const taken: fc.Arbitrary<JournaledInput> = record({
   now_ms: fc.double({ min: 0, max: 1e14, noNaN: true }).map((ms) => ms + 0),
   number: fc.nat(),
   input,
@@ -77,16 +77,16 @@ const tree = fc.letrec((tie) => ({
 const head = record({ circumstances: fc.string(), memory: tree }) as unknown as fc.Arbitrary<Head>;
 const journal = record({ head, inputs: fc.array(taken, { maxLength: 5 }) });
 
-function encode(one: { head: Head; inputs: readonly Taken[] }): Buffer {
-  return Buffer.concat([encodeHead(one.head), ...one.inputs.map((each, index) => encodeTaken(index + 1, each))]);
+function encode(one: { head: Head; inputs: readonly JournaledInput[] }): Buffer {
+  return Buffer.concat([encodeHead(one.head), ...one.inputs.map((each, index) => encodeInput(index + 1, each))]);
 }
 
 /** What is read of a journal must be what was written, from its beginning on. */
-function assertPrefix(read: Uint8Array, written: { head: Head; inputs: readonly Taken[] }): number {
-  const { payloads, whole } = scan(read);
+function assertPrefix(read: Uint8Array, written: { head: Head; inputs: readonly JournaledInput[] }): number {
+  const { payloads, whole } = scanRecords(read);
   const [first, ...others] = payloads;
   if (first) assert.deepEqual(decodeHead(first), written.head);
-  assert.deepEqual(others.map(decodeTaken), written.inputs.slice(0, others.length));
+  assert.deepEqual(others.map(decodeInput), written.inputs.slice(0, others.length));
   assert.ok(whole <= read.length);
   return payloads.length;
 }
@@ -96,7 +96,7 @@ test('what is written is read again: bigints, bytes, maps and sets are what they
     fc.property(journal, (one) => {
       const written = encode(one);
       assert.equal(assertPrefix(written, one), one.inputs.length + 1);
-      assert.equal(scan(written).whole, written.length);
+      assert.equal(scanRecords(written).whole, written.length);
     }),
   );
 });
@@ -108,7 +108,7 @@ test('a journal that ends anywhere gives the records before its end, and says wh
       const length = at % (written.length + 1);
       const cut = written.subarray(0, length);
       const count = assertPrefix(cut, one);
-      const { whole } = scan(cut);
+      const { whole } = scanRecords(cut);
       assert.equal(assertPrefix(cut.subarray(0, whole), one), count, 'what is left after the cut is whole');
       // Whatever lies behind it: zeros of a file that was made longer before it was written, or anything else.
       assert.equal(assertPrefix(Buffer.concat([cut.subarray(0, whole), new Uint8Array(64)]), one), count);
@@ -125,16 +125,18 @@ test('a bit that flips anywhere ends the journal before its record', () => {
       written[place]! ^= 1 << bit;
       const count = assertPrefix(written, one);
       assert.ok(count <= one.inputs.length, 'the record that was hit is gone');
-      assert.ok(scan(written).whole <= place);
+      assert.ok(scanRecords(written).whole <= place);
     }),
   );
 });
 
 test('records of another place do not count: a repeated, a missing or an exchanged one ends the journal', () => {
-  const inputs = [1, 2, 3].map((number): Taken => ({ now_ms: 5, number, input: { kind: 'executed', id: number } }));
+  const inputs = [1, 2, 3].map(
+    (number): JournaledInput => ({ now_ms: 5, number, input: { kind: 'executed', id: number } }),
+  );
   const start = encodeHead({ circumstances: '', memory: {} as Head['memory'] });
-  const [one, two, three] = inputs.map((each, index) => encodeTaken(index + 1, each));
-  const count = (...records: Uint8Array[]) => scan(Buffer.concat([start, ...records])).payloads.length;
+  const [one, two, three] = inputs.map((each, index) => encodeInput(index + 1, each));
+  const count = (...records: Uint8Array[]) => scanRecords(Buffer.concat([start, ...records])).payloads.length;
   assert.deepEqual(
     [count(one!, two!, three!), count(one!, one!), count(one!, three!), count(two!, one!)],
     [4, 2, 2, 1],
@@ -142,5 +144,5 @@ test('records of another place do not count: a repeated, a missing or an exchang
 });
 
 test('any bytes at all are read without an error', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => scan(any).whole <= any.length));
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => scanRecords(any).whole <= any.length));
 });

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { Packr } from 'msgpackr/pack';
-import type { Memory, Taken } from '../core/recovery.ts';
+import type { Checkpoint, JournaledInput } from '../core/recovery.ts';
 
 /**
  * A journal starts with a magic string and a version (8 bytes), followed by records. Each record has three big-endian
@@ -18,7 +18,7 @@ const SEQUENCE_AT = 8;
 export interface Head {
   /** A digest of the software version and the settings. A replay is valid only with the same digest. */
   readonly circumstances: string;
-  readonly memory: Memory;
+  readonly memory: Checkpoint;
 }
 
 /** Structured cloning preserves maps and writes a shared object only once. */
@@ -30,7 +30,7 @@ export function encodeHead(head: Head): Uint8Array {
 }
 
 /** Encodes an input record. The first input has sequence 1. */
-export function encodeTaken(sequence: number, taken: Taken): Uint8Array {
+export function encodeInput(sequence: number, taken: JournaledInput): Uint8Array {
   return record(sequence, packr.pack(taken));
 }
 
@@ -40,20 +40,20 @@ export function decodeHead(payload: Uint8Array): Head {
 }
 
 /** Like `decodeHead`, for an input record. */
-export function decodeTaken(payload: Uint8Array): Taken {
-  return packr.unpack(payload) as Taken;
+export function decodeInput(payload: Uint8Array): JournaledInput {
+  return packr.unpack(payload) as JournaledInput;
 }
 
 /**
  * Checks the first NAME_BYTES of a file. Returns false if it is not a journal and must not be truncated. A journal can
  * be cut off at any byte, be written by another version, or start with zeros after a power failure.
  */
-export function beginsAsJournal(first: Uint8Array): boolean {
+export function hasJournalMagic(first: Uint8Array): boolean {
   return first.every((byte, at) => byte === MAGIC[at] || byte === 0);
 }
 
 /** Returns the payloads of all intact records and their total length. The rest of the file is torn. Never throws. */
-export function scan(bytes: Uint8Array): { payloads: Uint8Array[]; whole: number } {
+export function scanRecords(bytes: Uint8Array): { payloads: Uint8Array[]; whole: number } {
   const payloads: Uint8Array[] = [];
   if (!MAGIC.every((byte, at) => bytes[at] === byte)) return { payloads, whole: 0 };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -6,8 +6,8 @@ import type { Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { Settings, State } from '../core/state.ts';
-import { type Begun, begin, step } from '../core/step.ts';
-import { circumstancesOf, Journal } from '../journal.ts';
+import { begin, type StartResult, step } from '../core/step.ts';
+import { digestSettings, Journal } from '../journal.ts';
 import type { Reporter } from '../reporter.ts';
 import type { ConsensusContext } from './context.ts';
 
@@ -56,7 +56,7 @@ export class Driver {
   }
 
   /** Starts the core, from the journal if possible. Replaces any previous state. */
-  start({ self, tip, record, mempool }: StartingPoint): Begun {
+  start({ self, tip, record, mempool }: StartingPoint): StartResult {
     const { clock, config } = this.#context;
     this.#reset();
     const settings = toSettings(config, self);
@@ -98,7 +98,7 @@ export class Driver {
     const { journal_file, journal_max_mb, manual } = config.consensus;
     if (journal_file === '') return null;
     const { journal: metrics } = this.#reporter.metrics;
-    const circumstances = circumstancesOf(config.version, manual, settings);
+    const circumstances = digestSettings(config.version, manual, settings);
     try {
       return Journal.open({ path: journal_file, maxBytes: journal_max_mb << 20, circumstances, metrics, log });
     } catch (error) {

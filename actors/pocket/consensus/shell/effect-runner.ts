@@ -1,19 +1,19 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
-import { accuse } from '../accuse.ts';
-import { failure, heightTrace, type Peers, persist, put } from '../asking.ts';
-import type { Ask, Effect } from '../core/effect.ts';
+import { submitEvidence } from '../accuse.ts';
+import { heightTraceId, type Peers, retryWhileWanted, sendRequest, toFailureInput } from '../asking.ts';
+import type { CoreRequest, Effect } from '../core/effect.ts';
 import type { Input, TimerName } from '../core/input.ts';
-import { known } from '../core/state.ts';
-import { isWanted } from '../core/step.ts';
+import { getKnownBlock } from '../core/state.ts';
+import { isRequestPending } from '../core/step.ts';
 import type { Reporter } from '../reporter.ts';
-import type { SignerNews } from '../signer-news.ts';
+import type { SignerUpdates } from '../signer-news.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
 import type { EventPublisher } from './events.ts';
 
 /** The requests on the critical path of a block, with their `phase` label in the metrics. */
-const TIMED_PHASES: Partial<Record<Ask['kind'], string>> = {
+const TIMED_PHASES: Partial<Record<CoreRequest['kind'], string>> = {
   sign: 'sign',
   propose: 'propose',
   execute: 'execute',
@@ -26,7 +26,7 @@ interface Dependencies {
   readonly driver: Driver;
   readonly reporter: Reporter;
   readonly events: EventPublisher;
-  readonly signerUpdates: SignerNews;
+  readonly signerUpdates: SignerUpdates;
   /** Feeds a response or an expired timer back into the core. */
   input(input: Input): void;
 }
@@ -81,7 +81,7 @@ export class EffectRunner {
         this.#timers.get(effect.timer)?.();
         return;
       case 'evidence':
-        accuse(effect.evidence, {
+        submitEvidence(effect.evidence, {
           genesis: context.config.genesis,
           utility: peers.utility,
           clock: context.clock,
@@ -104,23 +104,23 @@ export class EffectRunner {
     }
   }
 
-  async #request(id: number, ask: Ask): Promise<void> {
+  async #request(id: number, ask: CoreRequest): Promise<void> {
     const { context, peers, driver, reporter, signerUpdates } = this.#deps;
     const state = driver.requireState();
     const startNs = context.clock.monotonic_ns();
-    const isPending = () => driver.state === state && isWanted(state, id);
-    const trace = heightTrace(state.settings.networkId, state.height);
-    const send = () => reporter.watchSigner(put(peers, id, ask, trace));
-    const response = await persist(context.clock, isPending, send).catch((error) => failure(id, error));
+    const isPending = () => driver.state === state && isRequestPending(state, id);
+    const trace = heightTraceId(state.settings.networkId, state.height);
+    const send = () => reporter.watchSigner(sendRequest(peers, id, ask, trace));
+    const response = await retryWhileWanted(context.clock, isPending, send).catch((error) => toFailureInput(id, error));
     if (response?.kind === 'committed' && ask.kind === 'commit') {
-      const first = state.decided && known(state, state.decided.qc.blockHash);
+      const first = state.decided && getKnownBlock(state, state.decided.qc.blockHash);
       const headers = [...(first ? [first.block.header] : []), ...ask.after.map(({ header }) => header)];
       await signerUpdates.onCommitted(headers, ask.commitQc);
     }
-    if (response?.kind === 'signed') reporter.signs();
+    if (response?.kind === 'signed') reporter.clearSignerError();
     if (!response || driver.state !== state) return;
     const phase = TIMED_PHASES[ask.kind];
-    if (phase && response.kind !== 'failed') reporter.timed(phase, startNs);
+    if (phase && response.kind !== 'failed') reporter.observePhase(phase, startNs);
     this.#deps.input(response);
   }
 

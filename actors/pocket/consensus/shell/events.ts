@@ -1,7 +1,7 @@
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { Fact } from '../core/effect.ts';
+import type { CoreEvent } from '../core/effect.ts';
 import { HeightSpans } from '../height-spans.ts';
-import { STEPS_TOLD_ms } from '../protocol.ts';
+import { STEP_SUBSCRIPTION_MS } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
 
@@ -21,16 +21,16 @@ export class EventPublisher {
 
   /** Starts or renews the subscription to `step` events. */
   subscribeToSteps(): void {
-    this.#subscribedUntilMs = this.#context.clock.monotonic_ms() + STEPS_TOLD_ms;
+    this.#subscribedUntilMs = this.#context.clock.monotonic_ms() + STEP_SUBSCRIPTION_MS;
   }
 
-  publish(fact: Fact): void {
+  publish(fact: CoreEvent): void {
     if (fact.fact === 'step') this.#publishStep(fact.step);
     if (fact.fact === 'view' || fact.fact === 'elected') {
       const { height, round, leader } = fact;
       this.#context.emit('view', { height, round, leader });
     }
-    this.#spans?.heard(fact);
+    this.#spans?.record(fact);
   }
 
   #publishStep(step: number): void {

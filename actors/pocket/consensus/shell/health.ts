@@ -1,7 +1,7 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { State } from '../core/state.ts';
-import { isSyncing, syncView } from '../core/sync.ts';
-import type { Earshot } from '../earshot.ts';
+import { getSyncStatus, isSyncing } from '../core/sync.ts';
+import type { Reachability } from '../earshot.ts';
 import type { ConsensusState } from '../protocol.ts';
 import type { Reporter } from '../reporter.ts';
 import type { ConsensusContext } from './context.ts';
@@ -13,10 +13,10 @@ const STALL_CHECK_MS = 60_000;
 export class HealthMonitor {
   readonly #context: ConsensusContext;
   readonly #reporter: Reporter;
-  readonly #reachability: Earshot;
+  readonly #reachability: Reachability;
   #cancelStallCheck = (): void => undefined;
 
-  constructor(context: ConsensusContext, reporter: Reporter, reachability: Earshot) {
+  constructor(context: ConsensusContext, reporter: Reporter, reachability: Reachability) {
     this.#context = context;
     this.#reporter = reporter;
     this.#reachability = reachability;
@@ -26,7 +26,7 @@ export class HealthMonitor {
   start(): void {
     const { clock, config } = this.#context;
     this.#cancelStallCheck = clock.after(STALL_CHECK_MS, () => {
-      if (!config.consensus.manual) this.#reporter.standstill(config.genesis.emptyBlockInterval_ms);
+      if (!config.consensus.manual) this.#reporter.reportStall(config.genesis.emptyBlockInterval_ms);
       this.start();
     });
   }
@@ -55,7 +55,7 @@ export class HealthMonitor {
       syncing: isSyncing(state),
       // A full node needs only one peer that has the blocks.
       quorum: !isValidator || this.#reachability.hasQuorum(validators, settings.self),
-      sync: syncView(state),
+      sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: isValidator ? this.#reporter.refusal : '',
       // In manual mode, blocks are produced on demand.

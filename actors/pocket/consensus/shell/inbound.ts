@@ -3,12 +3,12 @@ import { decodeConsensusMessage, verifyConsensusMessage } from '../../chain/cons
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { votersAt } from '../core/certificates.ts';
 import { isStale } from '../core/inbox.ts';
-import { isSpare } from '../core/relay.ts';
-import type { HeardMessage } from '../core/relay-state.ts';
+import { isRedundant } from '../core/relay.ts';
+import type { ReceivedMessage } from '../core/relay-state.ts';
 import type { State } from '../core/state.ts';
 
 type Verdict =
-  | { kind: 'valid'; message: HeardMessage }
+  | { kind: 'valid'; message: ReceivedMessage }
   /** Dropped before its signature was checked. */
   | { kind: 'ignored'; reason: string }
   /** Malformed or wrongly signed. The reason is an error code. */
@@ -22,7 +22,7 @@ export function validateMessage(state: State | null, from: Uint8Array, bytes: Ui
     if (!state) return { kind: 'ignored', reason: 'starting' };
     if (message.networkId !== state.settings.networkId) return { kind: 'ignored', reason: 'other_network' };
     if (isStale(state, message)) return { kind: 'ignored', reason: 'stale' };
-    if (isSpare(state, message, nowMs)) return { kind: 'ignored', reason: 'copy' };
+    if (isRedundant(state, message, nowMs)) return { kind: 'ignored', reason: 'copy' };
     verifyConsensusMessage(message, votersAt(state, message.height));
     return { kind: 'valid', message };
   } catch (error) {

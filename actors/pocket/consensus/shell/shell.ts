@@ -4,14 +4,14 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
 import { utilityProtocol } from '../../utility/protocol.ts';
-import { type Peers, persist } from '../asking.ts';
+import { type Peers, retryWhileWanted } from '../asking.ts';
 import type { Input } from '../core/input.ts';
-import { syncView } from '../core/sync.ts';
-import { Earshot } from '../earshot.ts';
+import { getSyncStatus } from '../core/sync.ts';
+import { Reachability } from '../earshot.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { ConsensusState } from '../protocol.ts';
 import { Reporter } from '../reporter.ts';
-import { SignerNews } from '../signer-news.ts';
+import { SignerUpdates } from '../signer-news.ts';
 import type { ConsensusContext } from './context.ts';
 import { Driver } from './driver.ts';
 import { EffectRunner } from './effect-runner.ts';
@@ -28,8 +28,8 @@ export class Shell {
   readonly #driver: Driver;
   readonly #effects: EffectRunner;
   readonly #health: HealthMonitor;
-  readonly #reachability: Earshot;
-  readonly #signerUpdates: SignerNews;
+  readonly #reachability: Reachability;
+  readonly #signerUpdates: SignerUpdates;
   /** The last reported mempool size, kept for a core that starts later. */
   #mempoolSize: number | null = null;
   /** The validators whose messages peers have asked this node to forward. */
@@ -43,11 +43,11 @@ export class Shell {
       utility: context.peer(utilityProtocol),
       p2p: context.peer(p2pProtocol),
     };
-    const metrics = consensusMetrics(context.metrics, () => this.#driver.state && syncView(this.#driver.state));
+    const metrics = consensusMetrics(context.metrics, () => this.#driver.state && getSyncStatus(this.#driver.state));
     const reporter = new Reporter(metrics, log, clock);
     const driver = new Driver(context, reporter);
     const events = new EventPublisher(context, driver);
-    const signerUpdates = new SignerNews({ ...peers, clock, log, isWanted: () => !driver.isStopped });
+    const signerUpdates = new SignerUpdates({ ...peers, clock, log, isWanted: () => !driver.isStopped });
     const input = (input: Input) => this.input(input);
     this.events = events;
     this.#context = context;
@@ -56,7 +56,7 @@ export class Shell {
     this.#driver = driver;
     this.#signerUpdates = signerUpdates;
     this.#effects = new EffectRunner({ context, peers, driver, reporter, events, signerUpdates, input });
-    this.#reachability = new Earshot(clock, config.genesis.emptyBlockInterval_ms);
+    this.#reachability = new Reachability(clock, config.genesis.emptyBlockInterval_ms);
     this.#health = new HealthMonitor(context, reporter, this.#reachability);
   }
 
@@ -85,7 +85,7 @@ export class Shell {
   input(input: Input): void {
     const { state } = this.#driver;
     if (!state) return;
-    if (!state.isValidator) this.#reachability.follows();
+    if (!state.isValidator) this.#reachability.markFullNode();
     this.#effects.run(this.#driver.apply(input));
   }
 
@@ -94,7 +94,7 @@ export class Shell {
     const verdict = validateMessage(this.#driver.state, from, bytes, this.#context.clock.now());
     if (verdict.kind === 'valid') {
       const { message } = verdict;
-      if (message.via) this.#reachability.heard(message.address);
+      if (message.via) this.#reachability.onForwardedMessage(message.address);
       this.input({ kind: 'message', message });
       return;
     }
@@ -113,7 +113,7 @@ export class Shell {
 
   onPeersChanged(validators: number, addresses: readonly Uint8Array[]): void {
     this.#reachability.connected = addresses;
-    this.#reporter.connected(addresses.length);
+    this.#reporter.setPeerCount(addresses.length);
     this.#reporter.metrics.validators.set(validators);
     this.input({ kind: 'peers', addresses });
     this.#health.checkQuorum(this.#driver.state);
@@ -149,7 +149,7 @@ export class Shell {
     const identity = await this.#retry(() => this.#reporter.watchSigner(signer.ask('identity', {})));
     const record = await this.#retry(() => this.#reporter.watchSigner(signer.ask('record', {})));
     if (!identity || !record) return;
-    this.#reporter.signs();
+    this.#reporter.clearSignerError();
     const { state } = this.#driver;
     if (!state || state.height === record.height) await this.#startCore(identity.address, record);
   }
@@ -174,7 +174,7 @@ export class Shell {
   }
 
   #retry<T>(request: () => Promise<T>): Promise<T | null> {
-    return persist(this.#context.clock, () => !this.#driver.isStopped, request);
+    return retryWhileWanted(this.#context.clock, () => !this.#driver.isStopped, request);
   }
 }
 

@@ -15,7 +15,7 @@ import { encodeTimeoutCertificate } from '../../chain/consensus/timeout-certific
 import { leaderOf, type Validator, validatorSet } from '../../chain/consensus/validators.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { Ask, Effect, Fact } from '../core/effect.ts';
+import type { CoreEvent, CoreRequest, Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { Settings, State } from '../core/state.ts';
@@ -120,8 +120,8 @@ export function block(
 export class Harness {
   readonly state: State;
   readonly sent: ConsensusMessage[] = [];
-  readonly facts: Fact[] = [];
-  readonly asks: Ask[] = [];
+  readonly facts: CoreEvent[] = [];
+  readonly asks: CoreRequest[] = [];
   readonly accused: Uint8Array[] = [];
   readonly relayed: { message: ConsensusMessage; from: Uint8Array }[] = [];
   /** What its ledger builds when it leads. */
@@ -188,7 +188,7 @@ export class Harness {
     }
   }
 
-  #answer(id: number, ask: Ask) {
+  #answer(id: number, ask: CoreRequest) {
     this.asks.push(ask);
     if (ask.kind === 'sign') {
       const code = this.refuse(ask.request);

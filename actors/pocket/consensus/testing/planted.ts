@@ -6,7 +6,7 @@ import { decodeQc, encodeQc } from '../../chain/consensus/consensus.ts';
  * Blocks of heights to come that a liar makes up, in the form of a real one. Nobody can refute them before it is their turn:
  * their validators may be known by then.
  */
-export function plantedBlocks(like: SyncedBlock, from: bigint, count: number): SyncedBlock[] {
+export function forgeBlocks(like: SyncedBlock, from: bigint, count: number): SyncedBlock[] {
   const { header, transactions } = decodeBlock(like.block);
   const qc = decodeQc(like.commitQc);
   return Array.from({ length: count }, (_, index) => {

@@ -2,13 +2,13 @@ import { sha256 } from '../../../../wasm/hash.ts';
 import { blockHash, decodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';
-import type { Ask, Effect, Fact, Fetch } from '../core/effect.ts';
+import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
-import { begin, isWanted, step } from '../core/step.ts';
+import { begin, isRequestPending, step } from '../core/step.ts';
 import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
-import { plantedBlocks } from './planted.ts';
+import { forgeBlocks } from './planted.ts';
 import { TEST_SETTINGS } from './settings.ts';
 
 const UNSIGNED = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
@@ -100,7 +100,7 @@ export class SyncWorld {
   /** How far the core's clock was put forward. */
   ahead_ms = 0;
   readonly state: State;
-  readonly facts: Fact[] = [];
+  readonly facts: CoreEvent[] = [];
   readonly accused = new Set<string>();
   readonly requests = new Map<string, number>();
   /** Commits that are not the chain's, and whatever else must not happen. */
@@ -221,10 +221,10 @@ export class SyncWorld {
     }
   }
 
-  #ask(id: number, ask: Ask) {
+  #ask(id: number, ask: CoreRequest) {
     const answer = (delay_ms: number, input: () => Input) =>
       this.after(delay_ms, () => {
-        if (isWanted(this.state, id)) this.input(input());
+        if (isRequestPending(this.state, id)) this.input(input());
         else input();
       });
     switch (ask.kind) {
@@ -277,7 +277,7 @@ export class SyncWorld {
     return { kind: 'committed', id, validators: this.#options.chain.tip(height).validators };
   }
 
-  #restore(id: number, ask: Extract<Ask, { kind: `restore${string}` }>): Input {
+  #restore(id: number, ask: Extract<CoreRequest, { kind: `restore${string}` }>): Input {
     const failed = (code: string): Input => ({ kind: 'failed', id, code, message: '' });
     if (ask.kind === 'restoreBegin') {
       const manifest = decodeSnapshotManifest(ask.manifest);
@@ -305,7 +305,7 @@ export class SyncWorld {
     return { kind: 'tip', id, tip: this.#options.chain.tip(this.height) };
   }
 
-  #fetch(id: number, ask: Fetch) {
+  #fetch(id: number, ask: PeerRequest) {
     const peer = this.#peers.find(({ address }) => equalBytes(address, ask.from));
     const timeout_ms = 'timeout_ms' in ask ? ask.timeout_ms : 5_000;
     const fail = (delay_ms: number, code: string) =>
@@ -325,7 +325,7 @@ export class SyncWorld {
     else this.after(delay_ms, () => this.input(answer));
   }
 
-  #answer(id: number, ask: Fetch, behaviour: Behaviour): Input | null {
+  #answer(id: number, ask: PeerRequest, behaviour: Behaviour): Input | null {
     const { chain } = this.#options;
     if (behaviour === 'drips headers') {
       // It is busy rather than without what it claims, and before its last header, too: so it is never caught.
@@ -373,7 +373,7 @@ export class SyncWorld {
     if (behaviour === 'pruned' && from < snapshotAt) return [];
     if (behaviour === 'plants') {
       const { bytes: block, commitQc } = chain.at(chain.height)!;
-      return from > chain.height + 1n ? plantedBlocks({ block, commitQc }, from, count) : [];
+      return from > chain.height + 1n ? forgeBlocks({ block, commitQc }, from, count) : [];
     }
     const found = [];
     for (let height = from; height < from + BigInt(count); height++) {

@@ -12,14 +12,14 @@ const OPEN_BRACE = 0x7b;
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /** What the gateway needs to know about a request to retry it and to validate the response. */
-export interface CallKind {
+export interface RequestKind {
   /** True if running the request twice does no harm. */
   readonly isRepeatable: boolean;
   /** The ids of its JSON-RPC calls as JSON text; null if it is not JSON-RPC. Notifications have no id. */
   readonly ids: readonly string[] | null;
 }
 
-export function kindOf({ method, body }: HttpRequest): CallKind {
+export function classifyRequest({ method, body }: HttpRequest): RequestKind {
   const calls = method === 'POST' && !hasTooManyValues(body) ? parseCalls(body) : null;
   if (calls === null) return { isRepeatable: SAFE_HTTP_METHODS.has(method), ids: null };
   const isRepeatable = calls.every((call) => typeof call.method === 'string' && !WRITE_METHODS.test(call.method));
@@ -27,7 +27,7 @@ export function kindOf({ method, body }: HttpRequest): CallKind {
 }
 
 /** Returns what is wrong with a response, or null if it answers the request. Never throws. */
-export function faultOf({ ids }: CallKind, { status, headers, body }: HttpResponse): string | null {
+export function findResponseFault({ ids }: RequestKind, { status, headers, body }: HttpResponse): string | null {
   if (status >= 500) return `status ${status}`;
   // A service that rejects a request with 4xx may do so in any format.
   if (ids === null || ids.length === 0 || status >= 400) return null;

@@ -1,12 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { ApplicationConfig } from '../config.ts';
 import { GATEWAY_ERRORS } from '../errors.ts';
-import { Rate } from './rate.ts';
+import { TokenBucket } from './rate.ts';
 
 interface Client {
   /** 40 hex digits. */
   readonly application: string;
-  readonly rate: Rate;
+  readonly rate: TokenBucket;
 }
 
 /** Maps API keys to the applications that pay, and enforces each key's rate limit. */
@@ -16,10 +16,10 @@ export class Clients {
 
   constructor(applications: readonly ApplicationConfig[]) {
     for (const { address, api_keys, requests_per_s } of applications) {
-      for (const key of api_keys) this.#byKey.set(key, { application: address, rate: new Rate(requests_per_s) });
+      for (const key of api_keys) this.#byKey.set(key, { application: address, rate: new TokenBucket(requests_per_s) });
     }
     const open = applications.find(({ api_keys }) => api_keys.length === 0);
-    this.#keyless = open && { application: open.address, rate: new Rate(open.requests_per_s) };
+    this.#keyless = open && { application: open.address, rate: new TokenBucket(open.requests_per_s) };
   }
 
   /**

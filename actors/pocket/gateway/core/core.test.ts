@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { faultOf, kindOf } from './calls.ts';
+import { classifyRequest, findResponseFault } from './calls.ts';
 import { Clients } from './clients.ts';
-import { Standing } from './standing.ts';
+import { ServicerBackoff } from './standing.ts';
 
 const request = (method: string, body: unknown = '') => ({
   ...{ method, path: '/', headers: [] },
@@ -29,54 +29,58 @@ test('calls that write are known by their method', () => {
     ],
   ];
   for (const [expected, method, body] of repeatable) {
-    assert.equal(kindOf(request(method, body)).isRepeatable, expected, `${method} ${JSON.stringify(body)}`);
+    assert.equal(classifyRequest(request(method, body)).isRepeatable, expected, `${method} ${JSON.stringify(body)}`);
   }
 });
 
 test('an answer must be one to the calls that were made', () => {
   const call = (id: unknown) => ({ id, method: 'a' });
-  const one = kindOf(request('POST', call(1)));
-  const many = kindOf(request('POST', [call(1), call('x'), { method: 'notified' }]));
-  assert.equal(faultOf(one, response(200, { id: 1, result: 0 })), null);
-  assert.equal(faultOf(one, response(404, 'whatever')), null);
-  assert.equal(faultOf(one, response(200, { id: null, error: {} })), null);
-  assert.equal(faultOf(many, response(200, [{ id: 'x' }, { id: 1 }])), null, 'in any order');
-  assert.match(faultOf(one, response(200, { id: 2, result: 0 }))!, /other calls/);
-  assert.match(faultOf(one, response(200, 'text'))!, /not JSON-RPC/);
-  assert.match(faultOf(many, response(200, [{ id: 1 }]))!, /other calls/);
-  assert.match(faultOf(kindOf(request('GET')), response(503, ''))!, /503/);
+  const one = classifyRequest(request('POST', call(1)));
+  const many = classifyRequest(request('POST', [call(1), call('x'), { method: 'notified' }]));
+  assert.equal(findResponseFault(one, response(200, { id: 1, result: 0 })), null);
+  assert.equal(findResponseFault(one, response(404, 'whatever')), null);
+  assert.equal(findResponseFault(one, response(200, { id: null, error: {} })), null);
+  assert.equal(findResponseFault(many, response(200, [{ id: 'x' }, { id: 1 }])), null, 'in any order');
+  assert.match(findResponseFault(one, response(200, { id: 2, result: 0 }))!, /other calls/);
+  assert.match(findResponseFault(one, response(200, 'text'))!, /not JSON-RPC/);
+  assert.match(findResponseFault(many, response(200, [{ id: 1 }]))!, /other calls/);
+  assert.match(findResponseFault(classifyRequest(request('GET')), response(503, ''))!, /503/);
 });
 
 test('no JSON from a client or a servicer makes the validation throw', () => {
-  const kind = kindOf(request('POST', { id: 1, method: 'a' }));
+  const kind = classifyRequest(request('POST', { id: 1, method: 'a' }));
   const raw = (text: string) => ({ status: 200, headers: [], body: Buffer.from(text) });
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
   const wrong = ['[null]', 'null', '[]', '[[{"id":1}]]', '[{"id":1},null]', '[1]', '', `{"id":${deep}}`];
   for (const text of [...wrong, '{"id":2,"error":null}'])
-    assert.notEqual(faultOf(kind, raw(text)), null, text.slice(0, 30));
-  assert.notEqual(faultOf(kind, { ...raw(''), status: 204 }), null);
+    assert.notEqual(findResponseFault(kind, raw(text)), null, text.slice(0, 30));
+  assert.notEqual(findResponseFault(kind, { ...raw(''), status: 204 }), null);
   assert.match(
-    faultOf(kind, { ...raw('{"id":1}'), headers: [{ name: 'Content-Encoding', value: 'br' }] })!,
+    findResponseFault(kind, { ...raw('{"id":1}'), headers: [{ name: 'Content-Encoding', value: 'br' }] })!,
     /compressed/,
   );
-  assert.equal(kindOf(request('POST', '{"id":1,"method":{"toString":1}}')).isRepeatable, false);
-  assert.equal(kindOf(request('POST', `{"id":${deep},"method":"a"}`)).ids?.length, 1);
-  assert.equal(kindOf(request('POST', '[null]')).ids, null);
-  assert.equal(faultOf(kind, raw(`[${'{},'.repeat(1_100_000)}{}]`)), null, 'too many values: forwarded unparsed');
+  assert.equal(classifyRequest(request('POST', '{"id":1,"method":{"toString":1}}')).isRepeatable, false);
+  assert.equal(classifyRequest(request('POST', `{"id":${deep},"method":"a"}`)).ids?.length, 1);
+  assert.equal(classifyRequest(request('POST', '[null]')).ids, null);
+  assert.equal(
+    findResponseFault(kind, raw(`[${'{},'.repeat(1_100_000)}{}]`)),
+    null,
+    'too many values: forwarded unparsed',
+  );
 });
 
 test('who fails rests, longer each time, and is asked when nobody else is left', () => {
-  const standing = new Standing();
+  const standing = new ServicerBackoff();
   const choose = (now_ms: number, chance = 0) => standing.choose(['a', 'b'], (one) => one, now_ms, chance);
   assert.deepEqual([choose(0), choose(0, 0.9)], ['a', 'b']);
-  standing.failed('a', 0);
+  standing.recordFailure('a', 0);
   assert.deepEqual([choose(999), choose(1_000)], ['b', 'a']);
-  standing.failed('a', 1_000);
+  standing.recordFailure('a', 1_000);
   assert.deepEqual([choose(2_999), choose(3_000)], ['b', 'a']);
-  standing.failed('b', 3_000);
-  standing.failed('a', 3_000);
+  standing.recordFailure('b', 3_000);
+  standing.recordFailure('a', 3_000);
   assert.equal(choose(3_100), 'b', 'the first that is done with its rest');
-  standing.served('a');
+  standing.recordSuccess('a');
   assert.equal(choose(3_100), 'a');
 });
 

@@ -2,7 +2,7 @@
 const BURST_s = 1;
 
 /** The token bucket of one API key. */
-export class Rate {
+export class TokenBucket {
   readonly #perSecond: number;
   #left: number;
   #at_ms = 0;

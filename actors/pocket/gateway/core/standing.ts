@@ -10,10 +10,10 @@ interface Failures {
 }
 
 /** Tracks recent failures for each servicer and service. */
-export class Standing {
+export class ServicerBackoff {
   readonly #failures = new Map<string, Failures>();
 
-  failed(name: string, now_ms: number): void {
+  recordFailure(name: string, now_ms: number): void {
     const count = (this.#failures.get(name)?.count ?? 0) + 1;
     this.#failures.delete(name);
     const [oldest] = this.#failures.keys();
@@ -22,7 +22,7 @@ export class Standing {
     this.#failures.set(name, { count, until_ms: now_ms + backoffMs });
   }
 
-  served(name: string): void {
+  recordSuccess(name: string): void {
     this.#failures.delete(name);
   }
 

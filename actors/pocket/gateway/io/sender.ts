@@ -1,5 +1,5 @@
 import type { AddressGuard } from '../../../../http/guarded-connector.ts';
-import { HttpOrigin } from '../../../../http/origin.ts';
+import { HttpClient } from '../../../../http/origin.ts';
 import type { Session, SessionServicer } from '../../../../http/session-api.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
@@ -29,7 +29,7 @@ const CONNECTIONS = 64;
 const MAX_BATCH_BYTES = 4 * 2 ** 20;
 
 /** The result of one relay. */
-export type Outcome =
+export type RelayOutcome =
   | { readonly response: HttpResponse }
   | {
       /** The servicer's error code, or the gateway's own. */
@@ -49,7 +49,7 @@ export interface Route {
 interface Waiting {
   readonly payload: Uint8Array;
   readonly units: bigint;
-  readonly done: (outcome: Outcome) => void;
+  readonly done: (outcome: RelayOutcome) => void;
 }
 interface Batch {
   readonly route: Route;
@@ -64,15 +64,15 @@ const NOT_DONE: ReadonlySet<number> = new Set([
 ]);
 /** Failures that happen before the batch is sent. */
 const NOT_SENT: ReadonlySet<string> = new Set(['HTTP_UNREACHABLE', 'HTTP_ADDRESS_BLOCKED']);
-const INVALID_RESPONSE: Outcome = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
+const INVALID_RESPONSE: RelayOutcome = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
 const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
 
 /** Batches and signs relays for each servicer, sends them, and verifies the responses. */
-export class Sender {
+export class BatchSender {
   readonly #config: GatewayConfig;
   readonly #random: Random;
   readonly #guard: AddressGuard;
-  readonly #origins = new Map<string, HttpOrigin>();
+  readonly #origins = new Map<string, HttpClient>();
   readonly #batches = new Map<string, Batch>();
   #id = 0n;
 
@@ -83,7 +83,7 @@ export class Sender {
   }
 
   /** Never rejects: failures are returned as outcomes. @param payload an encoded HttpRequest */
-  send(route: Route, payload: Uint8Array, units: bigint): Promise<Outcome> {
+  send(route: Route, payload: Uint8Array, units: bigint): Promise<RelayOutcome> {
     const { session, servicer } = route;
     const name = Buffer.concat([session.session_id, servicer.address]).toString('latin1');
     return new Promise((done) => {
@@ -121,7 +121,7 @@ export class Sender {
     );
   }
 
-  async #exchange({ route, relays }: Batch): Promise<Outcome[]> {
+  async #exchange({ route, relays }: Batch): Promise<RelayOutcome[]> {
     const { session, service, servicer, signer } = route;
     const id = ++this.#id;
     const nonces = relays.map(() => this.#random.bytes(NONCE_BYTES));
@@ -148,7 +148,7 @@ export class Sender {
     return outcomesOf(answer.body, { id, metas, servicer });
   }
 
-  #origin(serviceUrl: string): HttpOrigin {
+  #origin(serviceUrl: string): HttpClient {
     const origin = this.#origins.get(serviceUrl) ?? this.#createOrigin(serviceUrl);
     this.#origins.delete(serviceUrl);
     this.#origins.set(serviceUrl, origin);
@@ -160,10 +160,10 @@ export class Sender {
     return origin;
   }
 
-  #createOrigin(serviceUrl: string): HttpOrigin {
+  #createOrigin(serviceUrl: string): HttpClient {
     const url = parseServiceUrl(serviceUrl);
     if (url === null) throw new CodedError('HTTP_UNREACHABLE', 'The staked service URL is not a valid URL.');
-    return new HttpOrigin(url.href, {
+    return new HttpClient(url.href, {
       connections: CONNECTIONS,
       maxBytes: this.#config.max_answer_bytes,
       guard: this.#guard,
@@ -175,7 +175,7 @@ export class Sender {
 function outcomesOf(
   body: Uint8Array,
   { id, metas, servicer }: { id: bigint; metas: readonly Uint8Array[]; servicer: SessionServicer },
-): Outcome[] {
+): RelayOutcome[] {
   const { answers, signature, error, id: answered } = decodeRelayAnswers(body);
   if (error !== '') throw refused(error);
   const places = new Set(answers.map(({ index }) => index));
@@ -191,7 +191,7 @@ function outcomesOf(
     encodeRelayResult({ requestHash: digestAt(requests, index), code, payloadHash: digestAt(payloads, i) }),
   );
   if (!verifyBatch('response', servicer.public_key, results, signature)) throw invalid('its signature is invalid');
-  const outcomes: Outcome[] = [];
+  const outcomes: RelayOutcome[] = [];
   for (const { index, code, payload } of answers) {
     outcomes[index] =
       code === ANSWER.SERVED
@@ -202,7 +202,7 @@ function outcomesOf(
 }
 
 /** An invalid response fails its own relay only, not the rest of the batch. */
-function responseIn(payload: Uint8Array): Outcome {
+function responseIn(payload: Uint8Array): RelayOutcome {
   try {
     const response = toClientResponse(decodeHttpResponse(payload));
     return response === null ? INVALID_RESPONSE : { response };

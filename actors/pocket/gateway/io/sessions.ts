@@ -19,7 +19,7 @@ interface CachedSession {
 }
 
 /** Caches the current session of each application and service. The next session is fetched while the old one still serves. */
-export class Sessions {
+export class SessionCache {
   readonly #api: NodeApi;
   readonly #chain: ChainView;
   readonly #clock: Clock;
@@ -52,7 +52,7 @@ export class Sessions {
   }
 
   /** Drops a session that a servicer has rejected, so that the next request fetches the current one. */
-  over(application: string, { session_id }: Session, service: string): void {
+  invalidate(application: string, { session_id }: Session, service: string): void {
     const key = `${service} ${application}`;
     if (this.#cached.get(key)?.session.session_id === session_id) this.#cached.delete(key);
   }

@@ -1,15 +1,15 @@
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import type { LogPlace } from '../protocol.ts';
+import type { RelayLogId } from '../protocol.ts';
 
 const NAME = /^(\d{1,20})-([0-9A-Za-z]{4})-([0-9a-f]{40})-([0-9a-f]{40})\.relays$/;
 
 /** The file name of a log. It encodes everything that a claim needs except the relays. */
-export function logName({ sessionHeight, service, application, servicer }: LogPlace): string {
+export function logName({ sessionHeight, service, application, servicer }: RelayLogId): string {
   return `${sessionHeight}-${service}-${toHex(application)}-${toHex(servicer)}.relays`;
 }
 
 /** Null if the file is not a relay log. */
-export function parseLogName(name: string): LogPlace | null {
+export function parseLogName(name: string): RelayLogId | null {
   const [, height, service, application, servicer] = NAME.exec(name) ?? [];
   if (height === undefined) return null;
   return {

@@ -10,7 +10,7 @@ import { SparseMerkleTrie } from '../../../../wasm/trie.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { verifyRecord } from '../../chain/relays/counted-relay.ts';
-import { CLAIM_TRIE, showsRelay } from '../../chain/relays/relay-path.ts';
+import { CLAIM_TRIE, verifyRelayPath } from '../../chain/relays/relay-path.ts';
 import { ClaimTrie } from './claim-trie.ts';
 import { RelayLog } from './relay-log.ts';
 
@@ -42,7 +42,7 @@ test('whatever unit is drawn, its relay is shown, and the chain believes it', as
       { ...path, nonMembershipLeafData: null, siblingData: null },
       CLAIM_TRIE,
     );
-    assert.ok(showsRelay(trie.root, relay, sha256(record), sideNodes, position), `unit ${position}`);
+    assert.ok(verifyRelayPath(trie.root, relay, sha256(record), sideNodes, position), `unit ${position}`);
     shown.add(toHex(relay.digest));
   }
   assert.equal(shown.size, 40);

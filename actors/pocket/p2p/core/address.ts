@@ -12,7 +12,7 @@ const HOSTS = new Set(['ip4', 'ip6', 'dns', 'dns4', 'dns6']);
  * Returns why the address cannot be listened on or dialled, or undefined if it can. Only TCP is supported.
  * @param use port 0 picks a free port, so it is valid only for listening
  */
-export function faultOf(text: string, use: 'listen' | 'dial'): string | undefined {
+export function findAddressProblem(text: string, use: 'listen' | 'dial'): string | undefined {
   // Peers choose their own addresses, which end up in logs, API responses and terminals.
   if (text.length > MAX_LENGTH) return `it is longer than ${MAX_LENGTH} characters`;
   if (/\p{C}/u.test(text)) return 'it contains a control character';

@@ -3,15 +3,15 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { FRAME_HEADER_BYTES, FrameReader } from '../../../../net/frame.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
-import { faultOf } from './address.ts';
+import { findAddressProblem } from './address.ts';
 import { BATCH_BYTES, BATCH_DELAY_ms, Batcher, batchLimits } from './batcher.ts';
-import { connectionToKeep, type KnownConnection } from './duplicates.ts';
+import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { FRAME_MESSAGES, FRAME_PART } from './frame-kinds.ts';
 import { decodeHello, decodeVerdict, encodeHello, encodeVerdict, P2P_VERSION } from './handshake.ts';
 import { decodeList, encodeList } from './list.ts';
-import { MessageParts } from './message-parts.ts';
-import { FRAME_FILL_BYTES, Outbox } from './outbox.ts';
-import { Scores } from './score.ts';
+import { MessageReassembler } from './message-parts.ts';
+import { FRAME_FILL_BYTES, SendQueue } from './outbox.ts';
+import { PeerScores } from './score.ts';
 
 const LIMITS = { maxItems: 1_000, maxItemBytes: 100_000 };
 const item = fc.uint8Array({ minLength: 1, maxLength: 300 });
@@ -48,7 +48,7 @@ describe('lists', () => {
 });
 
 describe('the outbox', () => {
-  const unpack = (outbox: Outbox): Uint8Array[] => {
+  const unpack = (outbox: SendQueue): Uint8Array[] => {
     const all: Uint8Array[] = [];
     for (let frame = outbox.nextFrame(); frame.length > 0; frame = outbox.nextFrame()) {
       new FrameReader(10_000_000).push(Buffer.concat(frame), ({ kind, payload }) => {
@@ -66,7 +66,7 @@ describe('the outbox', () => {
         fc.integer({ min: 1, max: 20 }),
         fc.integer({ min: 1, max: 3_000 }),
         (list, maxMessages, maxBytes) => {
-          const outbox = new Outbox({ maxMessages, maxBytes });
+          const outbox = new SendQueue({ maxMessages, maxBytes });
           const dropped = list.reduce((sum, one) => sum + outbox.push(one), 0);
           assert.ok(outbox.size === 1 || (outbox.size <= maxMessages && outbox.bytes <= maxBytes));
           assert.equal(outbox.size + dropped, list.length);
@@ -78,7 +78,7 @@ describe('the outbox', () => {
   });
 
   it('fills frames, and sends what is larger alone', () => {
-    const outbox = new Outbox({ maxMessages: 10_000, maxBytes: 100_000_000 });
+    const outbox = new SendQueue({ maxMessages: 10_000, maxBytes: 100_000_000 });
     for (let n = 0; n < 1_000; n++) outbox.push(new Uint8Array(300).fill(n));
     outbox.push(new Uint8Array(4_000_000));
     outbox.push(new Uint8Array(300));
@@ -96,14 +96,14 @@ describe('a block in the outbox', () => {
   const limits = { maxMessages: 4_096, maxBytes: 10_000_000 };
 
   it('is not copied: it waits for many peers', () => {
-    const outbox = new Outbox(limits);
+    const outbox = new SendQueue(limits);
     outbox.push(block);
     const [, message] = outbox.nextFrame();
     assert.equal(message, block);
   });
 
   it('that waits or is on the line is not sent once more before what comes after it, until the line breaks', () => {
-    const outbox = new Outbox(limits);
+    const outbox = new SendQueue(limits);
     for (let repeat = 0; repeat < 3; repeat++) outbox.push(block);
     assert.equal(outbox.size, 1);
     outbox.nextFrame();
@@ -119,10 +119,10 @@ describe('a block in the outbox', () => {
 
 describe('a block in parts', () => {
   it('lets small messages between them, and comes back whole', () => {
-    const outbox = new Outbox({ maxMessages: 10, maxBytes: 10_000_000 });
+    const outbox = new SendQueue({ maxMessages: 10, maxBytes: 10_000_000 });
     const block = Uint8Array.from({ length: 300_000 }, (_, at) => at % 251);
     for (const message of [block, Uint8Array.of(1), Uint8Array.of(2)]) outbox.push(message);
-    const parts = new MessageParts(300_000);
+    const parts = new MessageReassembler(300_000);
     const kinds: number[] = [];
     let whole: Uint8Array | undefined;
     const reader = new FrameReader(100_000);
@@ -137,7 +137,7 @@ describe('a block in parts', () => {
   });
 
   it('is refused where it is larger than any message may be', () => {
-    const parts = new MessageParts(FRAME_FILL_BYTES);
+    const parts = new MessageReassembler(FRAME_FILL_BYTES);
     const full = new Uint8Array(FRAME_FILL_BYTES - FRAME_HEADER_BYTES).fill(1);
     assert.equal(parts.add(full), undefined);
     assert.throws(() => parts.add(full), { code: 'FRAME_TOO_LARGE' });
@@ -145,7 +145,7 @@ describe('a block in parts', () => {
 
   it('is refused in parts of another kind or size: many small ones would take more memory than any message', () => {
     for (const payload of [Uint8Array.of(7, 1), Uint8Array.of(1, 1), Uint8Array.of(0)]) {
-      assert.throws(() => new MessageParts(10).add(payload), { code: 'FRAME_MALFORMED' });
+      assert.throws(() => new MessageReassembler(10).add(payload), { code: 'FRAME_MALFORMED' });
     }
   });
 });
@@ -195,12 +195,12 @@ describe('duplicate connections', () => {
         const times = dials.map(({ gap_ms }) => (now += gap_ms));
         const view = (outbound: (byA: boolean) => boolean): KnownConnection[] =>
           dials.map(({ byA }, n) => ({ id: `c${n}`, outbound: outbound(byA), opened_ms: times[n]! }));
-        const ofA = connectionToKeep(
+        const ofA = chooseConnection(
           a!,
           b!,
           view((byA) => byA),
         );
-        const ofB = connectionToKeep(b!, a!, view((byA) => !byA).reverse());
+        const ofB = chooseConnection(b!, a!, view((byA) => !byA).reverse());
         assert.equal(ofA, ofB);
       }),
     );
@@ -209,40 +209,40 @@ describe('duplicate connections', () => {
   it('keep the dial of the smaller id when both dialled at once, else the newer', () => {
     const out = { id: 'out', outbound: true, opened_ms: 0 };
     const soon = { id: 'in', outbound: false, opened_ms: 500 };
-    assert.equal(connectionToKeep('a', 'b', [out, soon]), 'out');
-    assert.equal(connectionToKeep('b', 'a', [out, soon]), 'in');
-    assert.equal(connectionToKeep('a', 'b', [out, { ...soon, opened_ms: 60_000 }]), 'in');
+    assert.equal(chooseConnection('a', 'b', [out, soon]), 'out');
+    assert.equal(chooseConnection('b', 'a', [out, soon]), 'in');
+    assert.equal(chooseConnection('a', 'b', [out, { ...soon, opened_ms: 60_000 }]), 'in');
   });
 });
 
 describe('scores', () => {
   it('ban after repeated offences, for a while', () => {
-    const scores = new Scores(10);
-    assert.ok(!scores.offend('peer', 'frame_malformed', -1));
-    assert.ok(scores.offend('peer', 'frame_malformed', 0));
-    assert.ok(scores.banned('peer', 59_999));
-    assert.ok(!scores.banned('peer', 60_000));
-    assert.ok(!scores.banned('other', 0));
+    const scores = new PeerScores(10);
+    assert.ok(!scores.penalize('peer', 'frame_malformed', -1));
+    assert.ok(scores.penalize('peer', 'frame_malformed', 0));
+    assert.ok(scores.isBanned('peer', 59_999));
+    assert.ok(!scores.isBanned('peer', 60_000));
+    assert.ok(!scores.isBanned('other', 0));
   });
 
   it('ban for a lie that is repeated within a minute, and forgive one now and then', () => {
     for (const between_ms of [0, 1, 30_000, 60_000]) {
-      const scores = new Scores(10);
-      assert.ok(!scores.offend('liar', 'sync_lie', 1_000));
-      assert.ok(scores.offend('liar', 'sync_lie', 1_000 + between_ms), `${between_ms} ms later`);
+      const scores = new PeerScores(10);
+      assert.ok(!scores.penalize('liar', 'sync_lie', 1_000));
+      assert.ok(scores.penalize('liar', 'sync_lie', 1_000 + between_ms), `${between_ms} ms later`);
     }
-    const scores = new Scores(10);
-    for (let minute = 0; minute < 100; minute += 2) assert.ok(!scores.offend('other', 'sync_lie', minute * 60_000));
+    const scores = new PeerScores(10);
+    for (let minute = 0; minute < 100; minute += 2) assert.ok(!scores.penalize('other', 'sync_lie', minute * 60_000));
   });
 
   it('forget with time, never ban for what is no malice, and stay bounded', () => {
-    const scores = new Scores(2);
-    for (let minute = 0; minute < 100; minute++) assert.ok(!scores.offend('slow', 'frame_timeout', minute * 60_000));
-    for (let n = 0; n < 1_000; n++) assert.ok(!scores.offend('other', 'wrong_network', 0));
-    scores.offend('a', 'frame_malformed', 0);
-    scores.offend('b', 'frame_malformed', 0);
-    scores.offend('c', 'frame_malformed', 0);
-    assert.ok(!scores.offend('a', 'frame_malformed', 0), 'a was forgotten');
+    const scores = new PeerScores(2);
+    for (let minute = 0; minute < 100; minute++) assert.ok(!scores.penalize('slow', 'frame_timeout', minute * 60_000));
+    for (let n = 0; n < 1_000; n++) assert.ok(!scores.penalize('other', 'wrong_network', 0));
+    scores.penalize('a', 'frame_malformed', 0);
+    scores.penalize('b', 'frame_malformed', 0);
+    scores.penalize('c', 'frame_malformed', 0);
+    assert.ok(!scores.penalize('a', 'frame_malformed', 0), 'a was forgotten');
   });
 });
 
@@ -289,11 +289,11 @@ describe('an address of the configuration', () => {
       '/dns/node.example.org/tcp/42069',
       `/dnsaddr/example.org/p2p/${key}`,
     ]) {
-      assert.equal(faultOf(address, 'dial'), undefined, address);
+      assert.equal(findAddressProblem(address, 'dial'), undefined, address);
     }
-    assert.equal(faultOf('/ip4/127.0.0.1/tcp/0', 'listen'), undefined);
-    assert.match(faultOf('/dns4/a\u001b[2J.example.org/tcp/1', 'dial') ?? '', /control character/);
-    assert.match(faultOf(`/dns4/${'a'.repeat(600)}/tcp/1`, 'dial') ?? '', /longer than 512/);
+    assert.equal(findAddressProblem('/ip4/127.0.0.1/tcp/0', 'listen'), undefined);
+    assert.match(findAddressProblem('/dns4/a\u001b[2J.example.org/tcp/1', 'dial') ?? '', /control character/);
+    assert.match(findAddressProblem(`/dns4/${'a'.repeat(600)}/tcp/1`, 'dial') ?? '', /longer than 512/);
   });
 
   it('that never can is refused with its fault', () => {
@@ -308,7 +308,7 @@ describe('an address of the configuration', () => {
       [`/ip4/203.0.113.7/tcp/42069/p2p/${key.slice(0, 20)}`, /truncated/],
       ['/ip4/203.0.113.7/tcp/42069/p2p/12D3KooWxxxx', /truncated/],
     ] as const) {
-      assert.match(faultOf(address, 'dial') ?? '', fault, address);
+      assert.match(findAddressProblem(address, 'dial') ?? '', fault, address);
     }
   });
 });

@@ -15,7 +15,7 @@ const SIMULTANEOUS_ms = 10_000;
  * Chooses which connection to a peer to keep, so that both ends agree: after a simultaneous dial, the one dialled by the
  * smaller peer id; otherwise the newer one.
  */
-export function connectionToKeep(self: string, peer: string, connections: readonly KnownConnection[]): string {
+export function chooseConnection(self: string, peer: string, connections: readonly KnownConnection[]): string {
   const byAge = [...connections].sort((a, b) => a.opened_ms - b.opened_ms);
   return byAge.reduce((kept, next) => (prefers(self < peer, kept, next) ? kept : next)).id;
 }

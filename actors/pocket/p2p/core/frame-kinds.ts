@@ -7,7 +7,7 @@ export const FRAME_MESSAGES = 3;
 /** The single frame in each direction of a sync stream. */
 export const FRAME_SYNC = 4;
 /** Addresses of the validators whose messages the sender wants forwarded. Each list replaces the previous one. */
-export const FRAME_WANTS = 5;
+export const FRAME_FORWARD_REQUEST = 5;
 /** The single frame in each direction of a peer exchange stream. */
 export const FRAME_PEERS = 6;
 /** A fragment of a large consensus message. Small messages are interleaved. Not sent to version 1.0 peers. */

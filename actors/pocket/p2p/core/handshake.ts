@@ -1,7 +1,7 @@
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeCertificate, verifyCertificate } from '../../chain/consensus/certificate.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { Offence } from './score.ts';
+import type { Violation } from './score.ts';
 
 /** Version of the p2p protocols. Nodes with different versions refuse each other. */
 export const P2P_VERSION = 1;
@@ -79,7 +79,7 @@ export function decodeVerdict(bytes: Uint8Array): Verdict {
 }
 
 /** The context in which a hello is validated. */
-export interface Judge {
+export interface HelloContext {
   readonly networkId: string;
   /** The peer id that libp2p authenticated, as text. */
   readonly peerId: string;
@@ -92,7 +92,7 @@ export interface Judge {
   readonly roomForObserver: boolean;
 }
 
-export type Judgement =
+export type HelloResult =
   | {
       readonly accepted: true;
       /** Address of the certificate's key, hex. Empty without a certificate. */
@@ -100,10 +100,10 @@ export type Judgement =
       readonly certificate: Uint8Array;
       readonly expires_ms: number;
     }
-  | { readonly accepted: false; readonly offence: Offence; readonly code: string; readonly reason: string };
+  | { readonly accepted: false; readonly offence: Violation; readonly code: string; readonly reason: string };
 
 /** Decides whether to admit the peer, and under which address. Never throws. */
-export function judgeHello(payload: Uint8Array, judge: Judge): Judgement {
+export function validateHello(payload: Uint8Array, judge: HelloContext): HelloResult {
   try {
     return judgeDecoded(decodeHello(payload), judge);
   } catch (error) {
@@ -112,7 +112,7 @@ export function judgeHello(payload: Uint8Array, judge: Judge): Judgement {
   }
 }
 
-function judgeDecoded({ networkId, certificate }: Hello, judge: Judge): Judgement {
+function judgeDecoded({ networkId, certificate }: Hello, judge: HelloContext): HelloResult {
   if (networkId !== judge.networkId) {
     throw new CodedError(
       'HELLO_WRONG_NETWORK',
@@ -132,7 +132,7 @@ function judgeDecoded({ networkId, certificate }: Hello, judge: Judge): Judgemen
   return { accepted: true, address, certificate, expires_ms };
 }
 
-function offenceOf(error: unknown): Offence {
+function offenceOf(error: unknown): Violation {
   if (hasCode(error, 'HELLO_WRONG_VERSION')) return 'wrong_version';
   if (hasCode(error, 'HELLO_WRONG_NETWORK') || hasCode(error, 'CERTIFICATE_WRONG_NETWORK')) return 'wrong_network';
   if (hasCode(error, 'HELLO_OBSERVERS_FULL')) return 'observers_full';

@@ -9,7 +9,7 @@ const MORE = 1;
 const LAST = 0;
 
 /** Encodes the fragment of `message` that starts at `offset`. `next` is the offset of the following fragment. */
-export function partOf(message: Uint8Array, offset: number): { frame: Uint8Array; next: number } {
+export function encodeFragment(message: Uint8Array, offset: number): { frame: Uint8Array; next: number } {
   const next = Math.min(offset + PART_BYTES, message.length);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + 1 + next - offset);
   writeFrameHeader(frame, FRAME_PART, 1 + next - offset);
@@ -19,7 +19,7 @@ export function partOf(message: Uint8Array, offset: number): { frame: Uint8Array
 }
 
 /** Reassembles fragmented messages, one at a time. */
-export class MessageParts {
+export class MessageReassembler {
   readonly #maxBytes: number;
   #parts: Uint8Array[] = [];
   #bytes = 0;

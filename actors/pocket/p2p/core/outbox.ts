@@ -1,7 +1,7 @@
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../net/frame.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
 import { LENGTH_BYTES, listBytes, writeList } from './list.ts';
-import { partOf } from './message-parts.ts';
+import { encodeFragment } from './message-parts.ts';
 
 /**
  * Target payload size of a frame. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so many messages share a
@@ -17,7 +17,7 @@ export function isLarge(message: Uint8Array): boolean {
 /** Messages per frame. Real messages have over 100 bytes each, so only an attacker reaches this limit. */
 export const MAX_FRAME_MESSAGES = 1_024;
 
-export interface OutboxLimits {
+export interface SendQueueLimits {
   readonly maxMessages: number;
   readonly maxBytes: number;
 }
@@ -26,8 +26,8 @@ export interface OutboxLimits {
  * The queue of consensus messages for one peer. When it is full the oldest are dropped: a validator's newer messages
  * supersede its older ones, and the pacemaker resends what still matters.
  */
-export class Outbox {
-  readonly #limits: OutboxLimits;
+export class SendQueue {
+  readonly #limits: SendQueueLimits;
   #messages: Uint8Array[] = [];
   /** The last large message. It counts as in flight until the next frame is taken. */
   #leaving: Uint8Array | undefined;
@@ -37,7 +37,7 @@ export class Outbox {
   #first = 0;
   #bytes = 0;
 
-  constructor(limits: OutboxLimits) {
+  constructor(limits: SendQueueLimits) {
     this.#limits = limits;
   }
 
@@ -98,7 +98,7 @@ export class Outbox {
   }
 
   #nextPart(): Uint8Array[] {
-    const { frame, next } = partOf(this.#leaving!, this.#taken);
+    const { frame, next } = encodeFragment(this.#leaving!, this.#taken);
     this.#taken = next;
     this.#wasPart = true;
     return [frame];

@@ -69,7 +69,7 @@ describe('the book of peers', () => {
       peers.learn(heard(entry(`decoy ${expires_ms}`, { address: 'validator 2', expires_ms }), 'liar'), 0);
     }
     assert.deepEqual(
-      peers.told(6).map(({ entry }) => [entry.peerId, entry.address]),
+      peers.listShareable(6).map(({ entry }) => [entry.peerId, entry.address]),
       [['node', 'validator 1']],
     );
   });
@@ -86,15 +86,15 @@ describe('the book of peers', () => {
     peers.learn(heard(entry('met'), 'met', 1_000), 0);
     peers.learn(heard(entry('rumour'), 'met'), 0);
     assert.deepEqual(
-      peers.told(2_000).map(({ entry }) => entry.peerId),
+      peers.listShareable(2_000).map(({ entry }) => entry.peerId),
       ['met'],
     );
-    assert.deepEqual(peers.told(2 * 86_400_000), []);
+    assert.deepEqual(peers.listShareable(2 * 86_400_000), []);
     const fail = (peerId: string, isAlone: boolean): void => {
       for (let n = 0; n < 40; n++) {
         const peer = peers.get(peerId);
         if (peer !== undefined) peer.failures++;
-        peers.failed(peerId, isAlone);
+        peers.onDialFailed(peerId, isAlone);
       }
     };
     fail('rumour', true);

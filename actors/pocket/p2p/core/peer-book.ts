@@ -111,7 +111,7 @@ export class PeerBook {
    * Records a failed dial.
    * @param isAlone this node has no peers at all, so the fault may be its own
    */
-  failed(peerId: string, isAlone: boolean): void {
+  onDialFailed(peerId: string, isAlone: boolean): void {
     if (isAlone) return;
     for (const peer of this.entriesOf(peerId)) {
       // A confirmed validator is kept for as long as it is a validator.
@@ -121,7 +121,7 @@ export class PeerBook {
   }
 
   /** Entries that may be shared: recently confirmed ones only, so a false entry never travels more than one hop. */
-  told(now_ms: number): KnownPeer[] {
+  listShareable(now_ms: number): KnownPeer[] {
     return this.all.filter(({ met_ms }) => met_ms > 0 && now_ms - met_ms < SHARE_MS);
   }
 

@@ -1,7 +1,7 @@
 import '../../../../net/promise-with-resolvers.ts';
 import { isLoopback, isPrivate } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
-import { faultOf } from './address.ts';
+import { findAddressProblem } from './address.ts';
 
 /** From where an address can be dialled: 0 this machine only, 1 the same private network, 2 anywhere. */
 export type Reach = 0 | 1 | 2;
@@ -30,7 +30,9 @@ export function dialableFrom(reach: Reach, addresses: readonly Multiaddr[]): Mul
 function isDialable(address: Multiaddr): boolean {
   const [host] = address.getComponents();
   return (
-    host?.name !== 'dnsaddr' && !ANY_HOST.has(host?.value ?? '') && faultOf(address.toString(), 'dial') === undefined
+    host?.name !== 'dnsaddr' &&
+    !ANY_HOST.has(host?.value ?? '') &&
+    findAddressProblem(address.toString(), 'dial') === undefined
   );
 }
 

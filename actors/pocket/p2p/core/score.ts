@@ -50,7 +50,7 @@ const OFFENCES = {
   /** A block, certificate, header or snapshot that is provably false. */
   sync_lie: TWICE,
 } as const;
-export type Offence = keyof typeof OFFENCES;
+export type Violation = keyof typeof OFFENCES;
 
 const BAN_SCORE = 100;
 const BAN_ms = 60_000;
@@ -63,7 +63,7 @@ interface Entry {
 }
 
 /** Scores of at most `maxPeers` peers. The peer with the oldest last violation is evicted first. */
-export class Scores {
+export class PeerScores {
   readonly #maxPeers: number;
   readonly #entries = new Map<string, Entry>();
 
@@ -72,7 +72,7 @@ export class Scores {
   }
 
   /** Records a violation. Returns true if it caused a ban. */
-  offend(peer: string, offence: Offence, now_ms: number): boolean {
+  penalize(peer: string, offence: Violation, now_ms: number): boolean {
     const weight = OFFENCES[offence];
     if (weight === 0) return false;
     const entry = this.#decayed(peer, now_ms);
@@ -86,7 +86,7 @@ export class Scores {
     return true;
   }
 
-  banned(peer: string, now_ms: number): boolean {
+  isBanned(peer: string, now_ms: number): boolean {
     const entry = this.#entries.get(peer);
     return entry !== undefined && entry.bannedUntil_ms > now_ms;
   }

@@ -12,7 +12,7 @@ export const MAX_SERVED_BYTES = 4 * 1024 * 1024;
 /** A request has about 50 bytes. */
 export const MAX_REQUEST_BYTES = 256;
 
-export function encodeAnswer(response: Uint8Array | undefined): Uint8Array {
+export function encodeSyncReply(response: Uint8Array | undefined): Uint8Array {
   if (response === undefined) return Uint8Array.of(ANSWER_BUSY);
   const bytes = new Uint8Array(1 + response.length);
   bytes[0] = ANSWER_OK;
@@ -24,7 +24,7 @@ export function encodeAnswer(response: Uint8Array | undefined): Uint8Array {
  * Returns the response in a reply, after checking that it matches the request.
  * @throws PEER_UNREACHABLE (busy), PEER_PROTOCOL
  */
-export function decodeAnswer(request: Uint8Array, answer: Uint8Array): Uint8Array {
+export function decodeSyncReply(request: Uint8Array, answer: Uint8Array): Uint8Array {
   if (answer[0] === ANSWER_BUSY && answer.length === 1) {
     throw new CodedError('PEER_UNREACHABLE', 'the peer has too many requests in flight; try another peer', {
       busy: true,

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { waysTo } from './ways.ts';
+import { selectForwarders } from './ways.ts';
 
 const near = { wants: new Set<string>() };
 const far = { wants: new Set(['leader']) };
 
 test('a vote takes the long ways, too: the short ones may be those of liars and of nodes that pass nothing on', () => {
   const peers = [near, near, near, far];
-  assert.deepEqual(waysTo(peers, 'leader', false), peers);
+  assert.deepEqual(selectForwarders(peers, 'leader', false), peers);
 });
 
 test('a large proposal goes to a few peers that are connected with who needs it', () => {
-  assert.deepEqual(waysTo([far, near, near, near, near], 'leader', true), [near, near, near]);
-  assert.deepEqual(waysTo([far], 'leader', true), []);
+  assert.deepEqual(selectForwarders([far, near, near, near, near], 'leader', true), [near, near, near]);
+  assert.deepEqual(selectForwarders([far], 'leader', true), []);
 });

@@ -1,5 +1,5 @@
 /** A peer that can forward messages. */
-export interface Way {
+export interface Forwarder {
   /** Addresses of the validators that it is not connected to. */
   readonly wants: ReadonlySet<string>;
 }
@@ -12,6 +12,10 @@ const MAX_WAYS = 3;
  * because any one may lie about its connections or drop it. A large one was already broadcast, and goes to a few peers that
  * are connected to the validator.
  */
-export function waysTo<W extends Way>(peers: readonly W[], address: string, isLarge: boolean): readonly W[] {
+export function selectForwarders<W extends Forwarder>(
+  peers: readonly W[],
+  address: string,
+  isLarge: boolean,
+): readonly W[] {
   return isLarge ? peers.filter(({ wants }) => !wants.has(address)).slice(0, MAX_WAYS) : peers;
 }

@@ -5,9 +5,9 @@ import { type Identify, identify } from '@libp2p/identify';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
-import { encrypter } from '../../../../net/encrypter.ts';
+import { createEncrypter } from '../../../../net/encrypter.ts';
 import { listenError } from '../../../../net/listen-error.ts';
-import { muxer } from '../../../../net/muxer.ts';
+import { createMuxer } from '../../../../net/muxer.ts';
 import type { P2pConfig } from '../config.ts';
 import { dialableFrom } from '../core/reach.ts';
 import { MAX_PENDING } from './connections/gate.ts';
@@ -68,8 +68,8 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
       announceFilter: (addresses) => dialableFrom(0, addresses),
     },
     transports: [tcp({ maxConnections: config.max_connections + SPARE_CONNECTIONS })],
-    connectionEncrypters: [encrypter()],
-    streamMuxers: [muxer(MAX_STREAMS)],
+    connectionEncrypters: [createEncrypter()],
+    streamMuxers: [createMuxer(MAX_STREAMS)],
     connectionGater: gate,
     // A ping queues behind data already in flight, such as blocks that a peer is fetching.
     connectionMonitor: { pingInterval: PING_ms, pingTimeout: { minTimeout: PATIENCE_ms, maxTimeout: PATIENCE_ms } },

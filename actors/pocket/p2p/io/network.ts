@@ -13,24 +13,24 @@ import { type Genesis, genesisValidators } from '../../chain/state/genesis.ts';
 import { MAX_TRANSACTION_BYTES } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { P2pConfig } from '../config.ts';
-import type { Offence } from '../core/score.ts';
+import type { Violation } from '../core/score.ts';
 import type { PeerInfo } from '../protocol.ts';
-import { Connections } from './connections/connections.ts';
+import { ConnectionManager } from './connections/connections.ts';
 import { Dialer } from './connections/dialer.ts';
-import { connectionGate } from './connections/gate.ts';
+import { createConnectionGater } from './connections/gate.ts';
 import type { Session } from './connections/session.ts';
 import { Sessions } from './connections/sessions.ts';
-import { Certificates } from './consensus/certificates.ts';
+import { CertificateManager } from './consensus/certificates.ts';
 import { CONSENSUS_PROTOCOLS } from './consensus/outbound-link.ts';
 import { ConsensusStreams } from './consensus/streams.ts';
-import { ValidatorWatch } from './consensus/validator-watch.ts';
+import { ValidatorTracker } from './consensus/validator-watch.ts';
 import { Discovery } from './discovery/discovery.ts';
 import { PEERS_PROTOCOL } from './discovery/exchange.ts';
 import { Gossip, gossipTopic } from './gossip/gossip.ts';
 import { GossipStarter } from './gossip/gossip-starter.ts';
 import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
-import { Offences } from './offences.ts';
+import { ViolationTracker } from './offences.ts';
 import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
 import { SyncServer } from './sync/server.ts';
 
@@ -71,12 +71,12 @@ export class Network {
   readonly #events: NetworkEvents;
   readonly #sessions = new Sessions();
   readonly #metrics: P2pMetrics;
-  readonly #offences: Offences;
-  readonly #validators: ValidatorWatch;
+  readonly #offences: ViolationTracker;
+  readonly #validators: ValidatorTracker;
   #host!: Host;
-  #certificates!: Certificates;
+  #certificates!: CertificateManager;
   #consensus!: ConsensusStreams;
-  #connections!: Connections;
+  #connections!: ConnectionManager;
   #dialer!: Dialer;
   #discovery!: Discovery;
   #gossip!: Gossip;
@@ -95,14 +95,16 @@ export class Network {
       validators: () => this.provenValidators,
       queued: () => this.#sessions.all.reduce((sum, { link }) => sum + (link?.queued ?? 0), 0),
     });
-    this.#offences = new Offences(clock, log, this.#metrics, (peer) => this.#sessions.get(peer)?.abort('banned'));
-    this.#validators = new ValidatorWatch({
+    this.#offences = new ViolationTracker(clock, log, this.#metrics, (peer) =>
+      this.#sessions.get(peer)?.abort('banned'),
+    );
+    this.#validators = new ValidatorTracker({
       persistence,
       genesis: genesisValidators(genesis),
       clock,
       random,
       log,
-      changed: () => this.#consensus.rejudge(),
+      changed: () => this.#consensus.onValidatorSetChanged(),
     });
   }
 
@@ -119,7 +121,7 @@ export class Network {
   /** Requests this node's certificate and the validator set, and starts dialling. */
   start(): void {
     // Listeners still hold the peer list of the previous instance of this actor.
-    this.#consensus.sayConnected(true);
+    this.#consensus.emitConnected(true);
     this.#validators.start();
     this.#certificates.start();
     this.#dialer.start();
@@ -209,7 +211,7 @@ export class Network {
     const { address } = this.#certificates;
     const { addresses } = this;
     const multiaddr = addresses[0] ?? '';
-    const unreached = this.#dialer.unreached().map(({ address, peerId }) => ({
+    const unreached = this.#dialer.listUnconnected().map(({ address, peerId }) => ({
       peerId,
       address: '',
       multiaddr: address,
@@ -225,13 +227,13 @@ export class Network {
 
   /** Another actor restarted. It needs the peer list again, and this one may have missed commits. */
   rebound(): void {
-    this.#consensus.sayConnected(true);
+    this.#consensus.emitConnected(true);
     this.#validators.start();
   }
 
   async #listen(): Promise<void> {
     const { config, genesis, key, log } = this.#options;
-    const gate = connectionGate({
+    const gate = createConnectionGater({
       banned: (peerId) => this.#offences.isBanned(peerId),
       upgradeFailed: (host) => this.#offences.count(host, 'upgrade_failed'),
       tooManyPending: (host) => this.#offences.count(host, 'too_many_pending'),
@@ -247,12 +249,12 @@ export class Network {
   #makeConnections(): void {
     const { config, genesis, signer, clock, random, log } = this.#options;
     const parts = { sessions: this.#sessions, offences: this.#offences, metrics: this.#metrics, clock, random, log };
-    this.#certificates = new Certificates({
+    this.#certificates = new CertificateManager({
       ...parts,
       signer,
       peerId: this.peerId,
       ttl_ms: config.certificate_ttl_ms,
-      renewed: () => this.#consensus.present(),
+      renewed: () => this.#consensus.presentCertificate(),
     });
     this.#dialer = new Dialer(this.#host, config.peers, parts, {
       connected: (peerId) => this.#sessions.get(peerId) !== undefined,
@@ -271,15 +273,15 @@ export class Network {
         message: (from, message) => this.#events.consensusMessage(from, message),
         connected: (validators, addresses) => this.#events.connected(validators, addresses),
         wanted: (addresses) => this.#events.wanted(addresses),
-        certified: (session, connection) => this.#discovery.certified(session, connection),
+        certified: (session, connection) => this.#discovery.onCertified(session, connection),
         welcomed: (session, connection) => {
-          this.#dialer.welcome(session.peerId);
-          this.#discovery.welcomed(session, connection);
+          this.#dialer.onAccepted(session.peerId);
+          this.#discovery.onAccepted(session, connection);
           this.#gossipStarter.start(session, connection);
         },
         refused: ({ peerId }, connection, reason) => {
-          this.#dialer.hopeless(peerId);
-          this.#discovery.refused(peerId);
+          this.#dialer.onRefused(peerId);
+          this.#discovery.onRefused(peerId);
           clock.after(REFUSAL_LINGER_ms, () => connection.abort(new Error(reason)));
         },
       },
@@ -293,15 +295,15 @@ export class Network {
       configured: config.peers,
       file: config.peers_file,
     });
-    this.#connections = new Connections(
+    this.#connections = new ConnectionManager(
       { ...parts, host: this.#host, maxConnections: config.max_connections },
       {
         isExpected: (peerId) => this.#dialer.isConfigured(peerId) || this.#discovery.isValidator(peerId),
         connected: (session, connection) => this.#consensus.open(session, connection),
         disconnected: (session) => {
           this.#consensus.close(session);
-          this.#dialer.lost(session.peerId);
-          this.#discovery.lost(session.peerId);
+          this.#dialer.onDisconnected(session.peerId);
+          this.#discovery.onDisconnected(session.peerId);
         },
       },
     );
@@ -328,7 +330,8 @@ export class Network {
   #makeSync(): void {
     const { persistence, clock, log } = this.#options;
     const metrics = this.#metrics;
-    const offence = (peerId: string, what: Offence, error?: unknown): void => this.#offences.count(peerId, what, error);
+    const offence = (peerId: string, what: Violation, error?: unknown): void =>
+      this.#offences.count(peerId, what, error);
     this.#syncClient = new SyncClient({
       clock,
       metrics,

@@ -1,18 +1,18 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { type Offence, Scores } from '../core/score.ts';
+import { PeerScores, type Violation } from '../core/score.ts';
 import type { P2pMetrics } from './metrics.ts';
 
 /** Maximum number of peers whose violations and refusals are tracked. */
 const MAX_REMEMBERED = 1_024;
 
 /** Counts protocol violations and bans peers that repeat them. */
-export class Offences {
+export class ViolationTracker {
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #metrics: P2pMetrics;
   readonly #banned: (peer: string) => void;
-  readonly #scores = new Scores(MAX_REMEMBERED);
+  readonly #scores = new PeerScores(MAX_REMEMBERED);
   /** Refusals that were already logged. */
   readonly #logged = new Set<string>();
 
@@ -25,17 +25,17 @@ export class Offences {
   }
 
   /** @param peer a peer id, or a host whose peer id is not known yet */
-  count(peer: string, offence: Offence, error?: unknown): void {
+  count(peer: string, offence: Violation, error?: unknown): void {
     this.#metrics.violations.inc({ reason: offence });
     this.#log.debug({ peer, offence, reason: (error as Error | undefined)?.message }, 'protocol violation');
-    if (!this.#scores.offend(peer, offence, this.#clock.monotonic_ms())) return;
+    if (!this.#scores.penalize(peer, offence, this.#clock.monotonic_ms())) return;
     this.#metrics.bans.inc();
     this.#log.warn({ peer, offence }, 'banned peer for one minute after repeated protocol violations');
     this.#banned(peer);
   }
 
   isBanned(peer: string): boolean {
-    return this.#scores.banned(peer, this.#clock.monotonic_ms());
+    return this.#scores.isBanned(peer, this.#clock.monotonic_ms());
   }
 
   /** Logs a refusal only once, because a refused peer keeps reconnecting. */

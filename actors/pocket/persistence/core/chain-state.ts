@@ -8,7 +8,7 @@ import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { accountEntries, actorEntries, valueEntries } from './entries.ts';
 import { completeHeader } from './header.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
-import { layerOf } from './relays/layer.ts';
+import { buildRelayLayer } from './relays/layer.ts';
 import { RelayState } from './relays/relay-state.ts';
 import { RelayView } from './relays/relay-view.ts';
 import { valueRows } from './relays/value-rows.ts';
@@ -144,7 +144,7 @@ export class ChainState {
       ...valueEntries(changes.values),
     });
     try {
-      const relays = layerOf(changes);
+      const relays = buildRelayLayer(changes);
       const offsets = this.#relays.rules?.offsets;
       const values = offsets === undefined ? [] : valueRows(changes.values, offsets);
       const validators = parent.validators.after(changes);

@@ -39,7 +39,7 @@ export function completeHeader(header: Header, facts: HeaderFacts): Header {
 }
 
 function requireState(header: Header, facts: HeaderFacts): void {
-  const differing = differingTrees(facts.stateTreeHashes, header.stateTreeHashes);
+  const differing = findDifferingTrees(facts.stateTreeHashes, header.stateTreeHashes);
   if (equalBytes(header.stateHash, facts.stateHash) && differing.length === 0) return;
   throw new CodedError(
     'STATE_HASH_MISMATCH',
@@ -49,7 +49,7 @@ function requireState(header: Header, facts: HeaderFacts): void {
 }
 
 /** Names of the trees whose roots are not the same in both. */
-export function differingTrees(
+export function findDifferingTrees(
   ours: readonly { name: string; root: Uint8Array }[],
   theirs: readonly { name: string; root: Uint8Array }[],
 ): string[] {

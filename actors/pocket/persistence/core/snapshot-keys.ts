@@ -8,7 +8,7 @@ import type { SnapshotTree } from '../../chain/state/snapshot.ts';
 import { decodeTransaction, replayKey } from '../../chain/transactions/transaction.ts';
 
 /** The key under which a state trie holds a value: each value tells its own. @throws what the value's format raises */
-export function keyOf(tree: SnapshotTree, value: Uint8Array): Uint8Array {
+export function snapshotValueKey(tree: SnapshotTree, value: Uint8Array): Uint8Array {
   switch (tree) {
     case 'account':
     case 'pool':

@@ -13,7 +13,7 @@ import { type ValueRow, valueRow } from './relays/value-rows.ts';
 import { isInWindow, type WindowEntry } from './window.ts';
 
 /** A transaction of the replay window without the block that it was in. */
-export interface RememberedRow extends WindowEntry {
+export interface ReplayWindowRow extends WindowEntry {
   /** SHA3-256 of its bytes. */
   readonly hash: Uint8Array;
 }
@@ -23,7 +23,7 @@ export type SnapshotRows =
   | { readonly table: 'account' | 'pool'; readonly rows: AccountRow[] }
   | { readonly table: 'actor'; readonly rows: Actor[] }
   | { readonly table: 'param'; readonly rows: ParamRow[] }
-  | { readonly table: 'remembered'; readonly rows: RememberedRow[] }
+  | { readonly table: 'remembered'; readonly rows: ReplayWindowRow[] }
   | { readonly table: 'state_value'; readonly rows: ValueRow[] };
 
 /** Rows in one slice of work: some 20 ms of the thread, which must go on answering. */
@@ -134,7 +134,7 @@ function readActor(tree: string, value: Uint8Array): Actor {
   return actor;
 }
 
-function readRemembered(bytes: Uint8Array, height: bigint): RememberedRow {
+function readRemembered(bytes: Uint8Array, height: bigint): ReplayWindowRow {
   const { hash, replayKey, validUntilHeight } = indexEntry(bytes);
   requireHeights(validUntilHeight);
   const row = { hash, replayKey, validUntilHeight, bytes };

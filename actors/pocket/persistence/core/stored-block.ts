@@ -42,12 +42,12 @@ export interface StoredHeader {
  * What a block's row and the transactions beside it say that its header does not, or its parent's.
  * @param parent null where it is not here, or cannot be read
  */
-export function* faultsOfBlock(
+export function* findBlockFaults(
   row: BlockRow,
   body: readonly IndexRow[],
   parent: StoredHeader | null,
 ): Generator<string> {
-  const stored = readable(row);
+  const stored = tryDecode(row);
   if (stored === null) {
     yield 'its header cannot be read';
     return;
@@ -73,7 +73,7 @@ export function* faultsOfBlock(
 }
 
 /** The header of a row with the hash that it has; null where it is none. */
-export function readable({ header: bytes }: BlockRow): StoredHeader | null {
+export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
   return orNull(() => {
     const header = decodeHeader(bytes);
     return { header, hash: blockHash(header) };

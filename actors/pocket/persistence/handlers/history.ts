@@ -1,6 +1,6 @@
 import type { Envelope } from '../../../../runtime/actor.ts';
 import { encodeBlock } from '../../chain/blocks/block.ts';
-import { readBlock, readBlocks, readHeaders, readSetChanges } from '../io/read-chain.ts';
+import { readBlock, readBlocks, readHeaders, readValidatorSetChanges } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export async function getBlock(
@@ -34,5 +34,5 @@ export function getValidatorSetChanges(
   { from }: Request<'changes'>,
   { deadline_ms }: Envelope,
 ): Promise<Reply<'changes'>> {
-  return database.run(deadline_ms, (sql) => readSetChanges(sql, from, rules));
+  return database.run(deadline_ms, (sql) => readValidatorSetChanges(sql, from, rules));
 }

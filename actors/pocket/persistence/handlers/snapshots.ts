@@ -1,5 +1,5 @@
 import type { Envelope } from '../../../../runtime/actor.ts';
-import { chainOf } from '../io/open-chain.ts';
+import { buildChainState } from '../io/open-chain.ts';
 import { readExtent } from '../io/read-chain.ts';
 import type { Tip } from '../protocol.ts';
 import { type Reply, type Store, updateGauges } from '../store.ts';
@@ -16,7 +16,7 @@ export async function listSnapshots(
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
 export async function finishRestore(store: Store, { deadline_ms, trace }: Envelope): Promise<Tip> {
   const { chain, context, journal, snapshots } = store;
-  await chain.replace(async () => chainOf(await snapshots.restore(deadline_ms), store));
+  await chain.replace(async () => buildChainState(await snapshots.restore(deadline_ms), store));
   const { voters, commitQc, ...block } = chain.tip;
   context.emit('committed', { ...block, hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] }, trace);
   await journal.count(deadline_ms);

@@ -4,7 +4,7 @@ import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../chain/state/actor.ts';
 import type { BalanceCache } from '../core/balance-cache.ts';
 import { actorTree } from '../core/entries.ts';
-import { tipOf } from '../io/database-monitor.ts';
+import { getTipId } from '../io/database-monitor.ts';
 import { readBalances } from '../io/read-chain.ts';
 import type { AccountRow } from '../protocol.ts';
 import type { Reply, Request, Store } from '../store.ts';
@@ -26,7 +26,7 @@ export function getRelayState({ chain }: Store, { at, ...request }: Request<'rel
 
 export function getSession({ chain }: Store, request: Request<'session'>): Reply<'session'> {
   const { view, rules } = chain.state.relays(null);
-  return view.session(request, rules, tipOf(chain.state));
+  return view.session(request, rules, getTipId(chain.state));
 }
 
 /** Balances come from the staged branch, else from the cache, else from the database. */
@@ -43,7 +43,7 @@ export async function readState(store: Store, request: Request<'read'>, envelope
   const replayed = view.tries.replayed(request.replayKeys);
   if (accounts.missing.length + pools.missing.length > 0) {
     const keys = { accounts: accounts.missing, pools: pools.missing };
-    const tip = tipOf(state);
+    const tip = getTipId(state);
     const result = await database
       .run(envelope.deadline_ms, (sql) =>
         Promise.all([readBalances(sql, tip.height, keys), monitor.verify(sql, state, tip)]),

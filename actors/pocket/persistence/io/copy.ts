@@ -125,7 +125,7 @@ export interface CopyTarget {
 }
 
 /** As a statement lists them. */
-export function columnsOf({ columns }: CopyTarget): string {
+export function formatColumns({ columns }: CopyTarget): string {
   return Object.keys(columns)
     .map((name) => `"${name}"`)
     .join(', ');
@@ -138,7 +138,7 @@ export async function copyRows(
   rows: Iterable<readonly ColumnValue[]>,
 ): Promise<void> {
   const types = Object.values(target.columns);
-  const command = `copy "${target.table}" (${columnsOf(target)}) from stdin (format binary)`;
+  const command = `copy "${target.table}" (${formatColumns(target)}) from stdin (format binary)`;
   const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
   // postgres.js tells the command why the server refused the rows (a broken constraint, a full disk), although its promise
   // was kept when the stream began.

@@ -54,7 +54,7 @@ export function isConnectionError(error: unknown): boolean {
 }
 
 /** Why a reachable server cannot be written to, as `CODE: advice`; empty for any other error. */
-export function faultOf(error: unknown): string {
+export function describeFault(error: unknown): string {
   if (error instanceof Refusal) return `${error.code}: the database ${error.message}`;
   const code = errorCode(error);
   if (!/^[0-9A-Z]{5}$/.test(code) || !FAULT_CLASSES.has(code.slice(0, 2))) return '';
@@ -63,7 +63,7 @@ export function faultOf(error: unknown): string {
 }
 
 /** Turns a connection error into a coded error that an operator can act on. Other errors are returned unchanged. */
-export function coded(error: unknown, address: string): unknown {
+export function toDatabaseError(error: unknown, address: string): unknown {
   const cause = errorCode(error instanceof Refusal ? error.cause : error);
   const reason = error instanceof Error && error.message !== '' ? error.message : cause;
   const wrap = (code: string, predicate: string): CodedError =>

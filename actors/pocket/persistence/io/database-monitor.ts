@@ -60,7 +60,7 @@ export class DatabaseMonitor {
    * @param base the tip that those statements were built for
    * @throws DATABASE_DIVERGED, CHAIN_MISSING
    */
-  verify(sql: Sql, chain: ChainState, base: BlockId = tipOf(chain)): Promise<void> {
+  verify(sql: Sql, chain: ChainState, base: BlockId = getTipId(chain)): Promise<void> {
     // A commit may have finished meanwhile, be in progress, or have lost its reply.
     const isExpected = ({ height, hash }: BlockId): boolean =>
       height <= chain.tip.header.height || chain.staged(hash) !== undefined;
@@ -106,7 +106,7 @@ export class DatabaseMonitor {
   }
 }
 
-export function tipOf({ tip }: ChainState): BlockId {
+export function getTipId({ tip }: ChainState): BlockId {
   return { height: tip.header.height, hash: tip.hash };
 }
 

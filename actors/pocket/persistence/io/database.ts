@@ -4,7 +4,7 @@ import { withoutPassword } from '../../../../runtime/secrets.ts';
 import { LostConnection } from '../../../../sql/errors.ts';
 import { searchPath } from '../../../../sql/session.ts';
 import { type ChainPool, createPool, type Sql } from './client.ts';
-import { coded, faultOf, isConnectionError, isLostConnection } from './database-errors.ts';
+import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 
 /** Gives the connection of a transaction, for one statement; throws if it is no longer the one that began it. */
 export type Transaction = () => Sql;
@@ -125,12 +125,12 @@ export class Database {
   }
 
   #failed(error: unknown): unknown {
-    const fault = faultOf(error);
+    const fault = describeFault(error);
     if (fault !== '' && fault !== this.#fault) {
       this.#options.log.error({ database: this.address }, `the database cannot write: ${fault}`);
     }
     this.#fault = fault || this.#fault;
-    return coded(error, this.address);
+    return toDatabaseError(error, this.address);
   }
 
   /** Does a piece of work; if the server is silent meanwhile, the log says so. */

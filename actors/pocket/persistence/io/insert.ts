@@ -1,5 +1,5 @@
 import { toHex } from '../../chain/encoding/hex.ts';
-import { type ColumnValue, type CopyTarget, columnsOf, copyRows } from './copy.ts';
+import { type ColumnValue, type CopyTarget, copyRows, formatColumns } from './copy.ts';
 import type { Transaction } from './database.ts';
 
 /** From so many rows on, what COPY saves on each outweighs its three round trips. */
@@ -32,7 +32,7 @@ function insertOf(target: CopyTarget, parameter: number): string {
   const columns = Object.entries(target.columns);
   const given = columns.map(([name, type]) => `"${name}" ${type === 'json' ? 'text' : type}`);
   const values = columns.map(([name, type]) => `"${name}"::${type}`);
-  return `insert into "${target.table}" (${columnsOf(target)})
+  return `insert into "${target.table}" (${formatColumns(target)})
     select ${values.join(', ')} from json_to_recordset($${parameter}::text::json) as given (${given.join(', ')})`;
 }
 

@@ -5,8 +5,8 @@ import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
-import { differingTrees } from '../core/header.ts';
-import { layerOf } from '../core/relays/layer.ts';
+import { findDifferingTrees } from '../core/header.ts';
+import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
@@ -14,7 +14,7 @@ import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from '../co
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Sql } from './client.ts';
 import type { Transaction } from './database.ts';
-import { termsOf } from './terms.ts';
+import { decodeTermsJson } from './terms.ts';
 
 /** Rows read at once: bounds the memory of a rebuild. */
 const BATCH_ROWS = 10_000;
@@ -67,8 +67,8 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
   if (block === undefined) throw new CodedError('STATE_CORRUPT', 'the database has a genesis but no block');
   const header = decodeHeader(block.header);
   const actors = await actorsAt(tx(), header.height);
-  const claims = await valuesAt(tx(), 'claim', header.height);
-  const sessions = await valuesAt(tx(), 'session', header.height);
+  const claims = await readValuesAt(tx(), 'claim', header.height);
+  const sessions = await readValuesAt(tx(), 'session', header.height);
   const values: ValueChange[] = [...claims, ...sessions];
   const params = await latestParams(tx);
   const { tries, window } = await rebuild(tx, header, BigInt(windowBlocks), { actors, values, params });
@@ -77,7 +77,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     const validators = Validators.of(rules, actors);
     const voters = await readVoters(tx(), header, rules);
     const relays = new RelayState();
-    relays.apply(layerOf({ actors, removedActors: [], values }));
+    relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
     // Every network has this parameter from the block on that begins its relays.
     const relaysBegan = params.find(({ name }) => name === 'session_grace')?.height ?? null;
     const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters };
@@ -130,7 +130,7 @@ export async function readValidators(sql: Sql, height: bigint, rules: ValidatorR
 
 function requireEqual(header: TipState['header'], tries: StateTries): void {
   if (equalBytes(header.stateHash, tries.stateHash)) return;
-  const trees = differingTrees(tries.treeHashes, header.stateTreeHashes);
+  const trees = findDifferingTrees(tries.treeHashes, header.stateTreeHashes);
   throw new CodedError(
     'STATE_CORRUPT',
     `The stored state does not match the state hash of block ${header.height} (${trees.join(', ')} differ): ` +
@@ -145,11 +145,11 @@ function latestBalances(tx: Transaction, table: 'account' | 'pool'): AsyncIterab
 }
 
 async function actorsAt(sql: Sql, height: bigint, type: number | null = null): Promise<Actor[]> {
-  return (await actorRowsAt(sql, height, type)).map(actorOf);
+  return (await readActorRowsAt(sql, height, type)).map(decodeActorRow);
 }
 
 /** Everyone staked at a height, or those of one type, by type and address; at once or by a cursor. */
-export function actorRowsAt(sql: Sql, height: bigint, type: number | null) {
+export function readActorRowsAt(sql: Sql, height: bigint, type: number | null) {
   const keys =
     type === null
       ? sql`actor_key`
@@ -165,7 +165,7 @@ export function actorRowsAt(sql: Sql, height: bigint, type: number | null) {
     order by k.actor_type, k.address`;
 }
 
-export function actorOf(row: ActorRow): Actor {
+export function decodeActorRow(row: ActorRow): Actor {
   return {
     type: row.actor_type,
     address: row.address,
@@ -178,13 +178,13 @@ export function actorOf(row: ActorRow): Actor {
     output: row.output_address,
     missedBlocks: row.missed_blocks,
     punishedHeight: row.punished_height,
-    terms: termsOf(row.terms),
+    terms: decodeTermsJson(row.terms),
     gateways: (JSON.parse(row.gateways) as string[]).map(fromHex),
   };
 }
 
 /** The sessions or the claims of a height, by key; at once or by a cursor. */
-export function valuesAt(sql: Sql, tree: 'claim' | 'session', height: bigint) {
+export function readValuesAt(sql: Sql, tree: 'claim' | 'session', height: bigint) {
   return sql<{ tree: typeof tree; key: Uint8Array; value: Uint8Array }[]>`
     select ${tree}::text as tree, key, value from values_at(${tree}, ${height}) order by key`;
 }

@@ -11,7 +11,7 @@ import { validatorRules } from '../core/validators.ts';
 import type { Sql } from './client.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
-import { decodeOutcome, deleteProposals, type ProposalRow, readProposals } from './proposals.ts';
+import { decodeExecutionResult, deleteProposals, type ProposalRow, readProposals } from './proposals.ts';
 import { writeGenesis } from './write-block.ts';
 
 /**
@@ -35,7 +35,7 @@ export async function openChain(
     },
     LONG_ATTEMPT_MS,
   );
-  const chain = chainOf(loaded, options);
+  const chain = buildChainState(loaded, options);
   const proposals = await database.run(deadline_ms, readProposals);
   const lost = proposals.filter((row) => !takeUp(chain, row, log));
   await database.run(deadline_ms, (sql) =>
@@ -48,7 +48,7 @@ export async function openChain(
 }
 
 /** @throws RELAYS_HEIGHT */
-export function chainOf(
+export function buildChainState(
   { tip, window, relays, relaysBegan }: LoadedState,
   { relays: rules, proofs }: { relays: RelayRules | null; proofs: ProofLimits },
 ): ChainState {
@@ -96,7 +96,7 @@ function takeUp(chain: ChainState, row: ProposalRow, log: Logger): boolean {
   try {
     const { header, transactions } = decodeBlock(row.block);
     if (header.height <= chain.tip.header.height) return false;
-    const outcome = decodeOutcome(row.outcome, transactions);
+    const outcome = decodeExecutionResult(row.outcome, transactions);
     if (outcome === null) return false;
     chain.stage(chain.execute({ header, transactions, ...outcome }));
     return true;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Packr } from 'msgpackr/pack';
 import { address, draft } from '../testing/harness.ts';
-import { decodeOutcome, encodeOutcome, type Outcome } from './proposals.ts';
+import { decodeExecutionResult, type ExecutionResult, encodeExecutionResult } from './proposals.ts';
 
 const payments = [
   { to: address(2), balance: 2n ** 127n, validUntil: 9n },
@@ -11,12 +11,12 @@ const payments = [
 const { transactions, changes, receipts } = draft({ height: 3n, blockHash: new Uint8Array(32) }, { payments });
 
 /** Without the difference between a Buffer and the array that it is. */
-function read(stored: Uint8Array): Outcome | null {
-  return structuredClone(decodeOutcome(stored, transactions));
+function read(stored: Uint8Array): ExecutionResult | null {
+  return structuredClone(decodeExecutionResult(stored, transactions));
 }
 
 test('what executing a block gave is read as it was stored', () => {
-  assert.deepEqual(read(encodeOutcome({ changes, receipts })), structuredClone({ changes, receipts }));
+  assert.deepEqual(read(encodeExecutionResult({ changes, receipts })), structuredClone({ changes, receipts }));
 });
 
 test('what earlier versions stored is read: nobody else may have the block that was voted for', () => {

@@ -7,7 +7,7 @@ import { byteaArray } from './bytea.ts';
 import type { Sql } from './client.ts';
 
 /** What executing a block gave. */
-export interface Outcome {
+export interface ExecutionResult {
   readonly changes: ChangeSet;
   readonly receipts: ReceiptRow[];
 }
@@ -31,7 +31,7 @@ const OUTCOME_VERSION = 3;
 // Amounts go up to 2^128 - 1. Fields are named once for all rows of a kind.
 const packr = new Packr({ useRecords: true, mapsAsObjects: true, useBigIntExtension: true });
 
-export function encodeOutcome({ changes, receipts }: Outcome): Uint8Array {
+export function encodeExecutionResult({ changes, receipts }: ExecutionResult): Uint8Array {
   const failures: Failure[] = [];
   for (const [index, { code, error }] of receipts.entries()) if (code !== 0) failures.push({ index, code, error });
   const stored: StoredOutcome = { changes, failures };
@@ -42,11 +42,11 @@ export function encodeOutcome({ changes, receipts }: Outcome): Uint8Array {
  * Null for one that a newer version wrote.
  * @param transactions of the block
  */
-export function decodeOutcome(bytes: Uint8Array, transactions: readonly Uint8Array[]): Outcome | null {
+export function decodeExecutionResult(bytes: Uint8Array, transactions: readonly Uint8Array[]): ExecutionResult | null {
   const version = bytes[0] ?? 0;
   if (version < 1 || version > OUTCOME_VERSION) return null;
   const stored = packr.unpack(bytes.subarray(1));
-  if (version < OUTCOME_VERSION) return stored as Outcome;
+  if (version < OUTCOME_VERSION) return stored as ExecutionResult;
   const { changes, failures } = stored as StoredOutcome;
   const receipts = transactions.map((one) => ({ ...indexEntry(one), code: 0, error: '' }));
   for (const { index, ...failure } of failures) Object.assign(receipts[index]!, failure);
@@ -57,7 +57,7 @@ export function decodeOutcome(bytes: Uint8Array, transactions: readonly Uint8Arr
 export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
   const { header, hash, changes, receipts } = block;
   const bytes = encodeBlock({ header, transactions: [...block.transactions] });
-  const outcome = encodeOutcome({ changes, receipts: [...receipts] });
+  const outcome = encodeExecutionResult({ changes, receipts: [...receipts] });
   await sql`
     insert into proposal (hash, parent, height, block, outcome)
     values (${hash}, ${header.parentHash}, ${header.height}, ${bytes}, ${outcome}) on conflict (hash) do nothing`;

@@ -111,7 +111,7 @@ export async function readHeaders(
 const MAX_CHANGES = 64;
 
 /** Headers that changed who decides, from a height on, and where to go on; null at the end. */
-export async function readSetChanges(
+export async function readValidatorSetChanges(
   sql: Sql,
   from: bigint,
   rules: ValidatorRules,

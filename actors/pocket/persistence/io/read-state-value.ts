@@ -3,7 +3,7 @@ import { encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
 import type { Sql } from './client.ts';
-import { type ActorRow, actorOf } from './load-state.ts';
+import { type ActorRow, decodeActorRow } from './load-state.ts';
 import { readBalances } from './read-chain.ts';
 
 /**
@@ -28,7 +28,7 @@ export async function readStateValue(
       unstaking_height, output_address, missed_blocks, punished_height, terms, to_json(gateways)::text as gateways, removed
     from actor where actor_type = ${type} and address = ${key} and height <= ${height}
     order by height desc limit 1`;
-  return row === undefined || row.removed ? null : encodeActor(actorOf(row));
+  return row === undefined || row.removed ? null : encodeActor(decodeActorRow(row));
 }
 
 async function readValue(sql: Sql, height: bigint, tree: string, key: Uint8Array): Promise<Uint8Array | null> {

@@ -1,7 +1,7 @@
 import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import type { TreeChanges } from '../core/tries.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
-import { type ActorRow, actorOf } from './load-state.ts';
+import { type ActorRow, decodeActorRow } from './load-state.ts';
 
 /** A table of the state, whose rows are versioned by height. */
 export interface StateTable {
@@ -31,7 +31,7 @@ export const STATE_TABLES: readonly StateTable[] = [
       to_json(gateways)::text as gateways, removed from actor`,
     changesOf: (rows: readonly (ActorRow & { removed: boolean })[]) =>
       actorEntries({
-        actors: rows.filter(({ removed }) => !removed).map(actorOf),
+        actors: rows.filter(({ removed }) => !removed).map(decodeActorRow),
         removedActors: rows
           .filter(({ removed }) => removed)
           .map(({ actor_type: type, address }) => ({ type, address })),

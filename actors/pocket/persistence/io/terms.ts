@@ -9,14 +9,14 @@ interface TermText {
 }
 
 /** The terms of an actor as its row has them, JSON. */
-export function termsText(terms: readonly Term[]): string {
+export function encodeTermsJson(terms: readonly Term[]): string {
   const texts = terms.map(({ until, chains, stake, gateways }): TermText => {
     return { until: String(until), chains, stake: String(stake), gateways: gateways.map(toHex) };
   });
   return JSON.stringify(texts);
 }
 
-export function termsOf(text: string): Term[] {
+export function decodeTermsJson(text: string): Term[] {
   return (JSON.parse(text) as TermText[]).map(({ until, chains, stake, gateways }) => {
     return { until: BigInt(until), chains, stake: BigInt(stake), gateways: gateways.map(fromHex) };
   });

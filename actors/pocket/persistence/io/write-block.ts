@@ -8,7 +8,7 @@ import { decodeStateValue } from '../../chain/state/state-values.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock } from '../core/genesis.ts';
 import type { ValueRow } from '../core/relays/value-rows.ts';
-import type { RememberedRow, SnapshotRows } from '../core/snapshot-rows.ts';
+import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { ColumnValue, CopyTarget } from './copy.ts';
@@ -16,7 +16,7 @@ import type { Transaction } from './database.ts';
 import { insertAbsent, insertRows, type TableRows } from './insert.ts';
 import { readHashAt } from './read-chain.ts';
 import { requireStoredChain } from './stored-tip.ts';
-import { termsText } from './terms.ts';
+import { encodeTermsJson } from './terms.ts';
 
 const BLOCKS: CopyTarget = {
   table: 'block',
@@ -95,7 +95,7 @@ export interface DecidedBlock {
 }
 
 /** What a commit did. */
-export interface Written {
+export interface WriteResult {
   /** False if these very blocks were there already: an earlier attempt whose answer was lost. */
   readonly isNew: boolean;
   readonly rows: number;
@@ -107,7 +107,7 @@ export interface Written {
  * Writes decided blocks, in order, with everything they bring, and takes back what they settle.
  * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
-export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<Written> {
+export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<WriteResult> {
   const blocks = decided.map(({ block, commitQc }) => ({ ...block, commitQc }));
   const { height, parentHash } = blocks[0]!.header;
   const parent = { height: height - 1n, hash: parentHash };
@@ -164,7 +164,7 @@ export async function writeGenesis(
 }
 
 /** Writes the header that a chain without its beginning stands on, and who decided it. */
-export async function writeBeginning(
+export async function writeSnapshotBase(
   tx: Transaction,
   block: { header: Header; hash: Uint8Array; commitQc: Uint8Array; voters: Uint8Array },
 ): Promise<void> {
@@ -234,7 +234,7 @@ function paramRows(rows: readonly ParamRow[]): ColumnValue[][] {
   return rows.map(({ name, height, value }) => [name, height, value]);
 }
 
-function rememberedRows(rows: readonly RememberedRow[]): ColumnValue[][] {
+function rememberedRows(rows: readonly ReplayWindowRow[]): ColumnValue[][] {
   return rows.map(({ replayKey, hash, validUntilHeight, bytes }) => [replayKey, hash, validUntilHeight, bytes]);
 }
 
@@ -273,7 +273,7 @@ function actorRow(height: bigint, actor: Actor): ColumnValue[] {
     actor.missedBlocks,
     actor.punishedHeight,
     false,
-    termsText(actor.terms),
+    encodeTermsJson(actor.terms),
     actor.gateways.map(toHex),
   ];
 }

@@ -1,9 +1,9 @@
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
-import { layerOf } from '../core/relays/layer.ts';
+import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
-import type { ChangeSet, RelayAnswer, RelayRequest, Session, SessionRequest } from '../protocol.ts';
+import type { ChangeSet, RelayRequest, RelayStateReply, Session, SessionRequest } from '../protocol.ts';
 
 /** What this actor knows of relays, without its database: for chains in the memory of a test. */
 export class RelaySource {
@@ -14,10 +14,10 @@ export class RelaySource {
     const parsed = parseGenesis(genesis);
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
     const actors = [...parsed.applications, ...parsed.servicers, ...parsed.fishermen];
-    this.#state.apply(layerOf({ actors, removedActors: [], values: [] }));
+    this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: [] }));
   }
 
-  answer(request: RelayRequest, blockHash: Uint8Array): RelayAnswer {
+  answer(request: RelayRequest, blockHash: Uint8Array): RelayStateReply {
     const staked = [1, 2, 3].map((type) => ({ type, count: this.#count(type) }));
     return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, blockHash };
   }
@@ -27,7 +27,7 @@ export class RelaySource {
   }
 
   apply(changes: ChangeSet): void {
-    this.#state.apply(layerOf(changes));
+    this.#state.apply(buildRelayLayer(changes));
   }
 
   get state(): RelayState {

@@ -41,7 +41,7 @@ export const SECTIONS: readonly string[] = [
   ...new Set([...ADVICE.map(([, , section]) => section), 'the-node-is-not-running']),
 ];
 
-export function adviceOf(reason: string): Advice {
+export function getAdvice(reason: string): Advice {
   const [, todo, section] = ADVICE.find(([pattern]) => pattern.test(reason))!;
   return { todo, page: `${PAGE}#${section}` };
 }
@@ -50,7 +50,7 @@ export function adviceOf(reason: string): Advice {
 const SYNCING = 'consensus: SYNCING';
 
 /** The health reasons that need action, without those that follow from another. */
-export function causesOf(reasons: readonly string[]): string[] {
+export function findRootCauses(reasons: readonly string[]): string[] {
   const problems = reasons.filter((reason) => reason !== SYNCING);
   return problems.filter((reason) => !isConsequence(reason, problems));
 }

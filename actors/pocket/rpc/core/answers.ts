@@ -13,7 +13,7 @@ const paged = {
   total_pages: z.int().describe('Number of pages.'),
 };
 
-export const errorAnswer = z
+export const errorResponse = z
   .strictObject({
     code: z.string().describe('Stable code, see errors.md.'),
     message: z.string().describe('The problem and how to fix it.'),
@@ -26,7 +26,7 @@ const syncState = z
     'unsynced: the target height is unknown, or no peer serves the missing blocks. sync_mode: downloading blocks. pacemaker: a synced validator that takes part in consensus. synced: any other synced node. unknown: consensus is not responding.',
   );
 
-export const healthAnswer = z
+export const healthResponse = z
   .strictObject({
     live: z.boolean().describe('Always true.'),
     ready: z
@@ -56,7 +56,7 @@ export const healthAnswer = z
   })
   .describe('Node health.');
 
-export const consensusStateAnswer = z
+export const consensusStateResponse = z
   .strictObject({
     height: integer('Height being decided.'),
     round: z.int(),
@@ -87,13 +87,13 @@ const peer = z.strictObject({
   direction: z.string(),
   addresses: z.array(z.string()).describe('Multiaddrs that the peer advertises.'),
 });
-export const peersAnswer = z
+export const peersResponse = z
   .strictObject({ self: peer, peers: z.array(peer) })
   .describe('This node and the peers it knows. Extension of V1.');
 
-export const heightAnswer = z.strictObject({ height: integer('Latest committed height.') }).describe('Height.');
+export const heightResponse = z.strictObject({ height: integer('Latest committed height.') }).describe('Height.');
 
-export const submitAnswer = z
+export const submitResponse = z
   .strictObject({
     code: z
       .int()
@@ -104,18 +104,18 @@ export const submitAnswer = z
     message: z.string().describe('Reason for the rejection. Empty if the code is 0.'),
   })
   .describe('Result of the submission.');
-export const submitBatchAnswer = z
-  .strictObject({ results: z.array(submitAnswer).describe('In the order of the request.') })
+export const submitBatchResponse = z
+  .strictObject({ results: z.array(submitResponse).describe('In the order of the request.') })
   .describe('Result for each transaction. Extension of V1.');
 
 const coin = z.strictObject({ amount, denom: z.literal('upokt') });
-export const accountAnswer = z
+export const accountResponse = z
   .strictObject({ address: hex('20 bytes.'), coins: z.array(coin) })
   .describe('An account. An address that never received funds has a balance of 0.');
-export const balanceAnswer = z.strictObject({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.');
+export const balanceResponse = z.strictObject({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.');
 
 const pool = z.strictObject({ address: hex('20 bytes.'), name: z.string(), amount, denom: z.literal('upokt') });
-export const supplyAnswer = z
+export const supplyResponse = z
   .strictObject({
     pools: z.array(pool),
     total: coin.describe('Sum of the pools, as in V1.'),
@@ -124,13 +124,13 @@ export const supplyAnswer = z
   .describe('Token supply.');
 
 const param = z.strictObject({ parameter_name: z.string(), parameter_value: z.string() });
-export const paramAnswer = param
+export const paramResponse = param
   .extend({ height: integer('Height of the last change. Extension of V1.') })
   .describe('A governance parameter.');
-export const supportedChainsAnswer = z
+export const supportedChainsResponse = z
   .strictObject({ supported_chains: z.array(z.string()) })
   .describe('IDs of the relay chains that have a servicer.');
-export const paramsAnswer = z.array(param).describe('Every governance parameter, by name.');
+export const paramsResponse = z.array(param).describe('Every governance parameter, by name.');
 
 const quorumCert = z.strictObject({
   height: integer('Height of the certified block.'),
@@ -143,7 +143,7 @@ const quorumCert = z.strictObject({
   transactions: z.array(z.string()).describe('Always empty: a certificate names the block by its hash.'),
 });
 
-export const blockAnswer = z
+export const blockResponse = z
   .strictObject({
     block: z.strictObject({
       block_header: z.strictObject({
@@ -190,12 +190,12 @@ const blockLine = z.strictObject({
     .nullable()
     .describe('Members of the validator set that did not sign the block. Null until the next block is committed.'),
 });
-export const blocksAnswer = z
+export const blocksResponse = z
   .strictObject({ blocks: z.array(blockLine), total_blocks: z.int(), ...paged })
   .describe('Committed blocks. Extension of V1.');
 
 const balanceLine = z.strictObject({ height: integer('Height from which this balance applies.'), amount });
-export const balancesAnswer = z
+export const balancesResponse = z
   .strictObject({
     balances: z.array(balanceLine),
     total_balances: z.int().describe('Capped at 10000.'),
@@ -273,7 +273,7 @@ const transaction = z.strictObject({
     })
     .describe('The decoded transaction.'),
 });
-export const txAnswer = z
+export const txResponse = z
   .strictObject({
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
@@ -285,13 +285,13 @@ export const txAnswer = z
     tx: transaction,
   })
   .describe('A committed transaction.');
-export const blockTxsAnswer = z
-  .strictObject({ transactions: z.array(txAnswer), total_txs: z.int(), ...paged })
+export const blockTxsResponse = z
+  .strictObject({ transactions: z.array(txResponse), total_txs: z.int(), ...paged })
   .describe('Transactions of a block.');
-export const accountTxsAnswer = z
-  .strictObject({ txs: z.array(txAnswer), total_txs: z.int().describe('Capped at 10000.'), ...paged })
+export const accountTxsResponse = z
+  .strictObject({ txs: z.array(txResponse), total_txs: z.int().describe('Capped at 10000.'), ...paged })
   .describe('Committed transactions, newest first.');
-export const unconfirmedTxsAnswer = z
+export const unconfirmedTxsResponse = z
   .strictObject({ transactions: z.array(transaction), total_txs: z.int(), ...paged })
   .describe('Transactions in the mempool.');
 
@@ -312,14 +312,14 @@ const actor = z.strictObject({
     .optional()
     .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
 });
-export const actorAnswer = actor.describe('A staked actor.');
+export const actorResponse = actor.describe('A staked actor.');
 /** @param plural as the earlier implementation names the list */
-export const actorsAnswer = (plural: string) =>
+export const actorsResponse = (plural: string) =>
   z
     .strictObject({ [plural]: z.array(actor), [`total_${plural}`]: z.int(), ...paged })
     .describe('Actors of any status, sorted by address.');
 
-export const sessionAnswer = z
+export const sessionResponse = z
   .strictObject({
     session_id: hex('32 bytes.'),
     session_number: integer('Session number, starting at 0.'),
@@ -343,11 +343,11 @@ const claim = z.strictObject({
   proved: z.boolean(),
   settle_height: integer('The claim is settled at the end of this block.'),
 });
-export const claimsAnswer = z
+export const claimsResponse = z
   .strictObject({ claims: z.array(claim), total_claims: z.int(), ...paged })
   .describe('Open claims, in order of settlement. Extension of V1.');
 
-export const hashesAnswer = z
+export const hashesResponse = z
   .array(
     z.strictObject({
       height: integer('Height.'),
@@ -359,15 +359,15 @@ export const hashesAnswer = z
   )
   .describe('Committed heights in the range. The list ends early if the response would be too large. Extension of V1.');
 
-export type HealthAnswer = z.infer<typeof healthAnswer>;
-export type BlockAnswer = z.infer<typeof blockAnswer>;
-export type BlockLineAnswer = z.infer<typeof blockLine>;
-export type BalanceAnswer = z.infer<typeof balanceLine>;
-export type TxAnswer = z.infer<typeof txAnswer>;
-export type MessageAnswer = z.infer<typeof message>;
-export type ActorAnswer = z.infer<typeof actor>;
-export type SessionAnswer = z.infer<typeof sessionAnswer>;
-export type ClaimAnswer = z.infer<typeof claim>;
-export type TransactionAnswer = z.infer<typeof transaction>;
-export type QuorumCertAnswer = z.infer<typeof quorumCert>;
-export type HashesAnswer = z.infer<typeof hashesAnswer>;
+export type HealthResponse = z.infer<typeof healthResponse>;
+export type BlockResponse = z.infer<typeof blockResponse>;
+export type BlockLineResponse = z.infer<typeof blockLine>;
+export type BalanceResponse = z.infer<typeof balanceLine>;
+export type TxResponse = z.infer<typeof txResponse>;
+export type MessageResponse = z.infer<typeof message>;
+export type ActorResponse = z.infer<typeof actor>;
+export type SessionResponse = z.infer<typeof sessionResponse>;
+export type ClaimResponse = z.infer<typeof claim>;
+export type TransactionResponse = z.infer<typeof transaction>;
+export type QuorumCertResponse = z.infer<typeof quorumCert>;
+export type HashesResponse = z.infer<typeof hashesResponse>;

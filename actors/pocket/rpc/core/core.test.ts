@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { cached } from './cached.ts';
-import { Gate } from './gate.ts';
+import { Limiter } from './gate.ts';
 import { toJson } from './json.ts';
-import { pageOf } from './paging.ts';
+import { paginate } from './paging.ts';
 
 test('JSON is that of JSON.stringify for everything without a bigint', () => {
   fc.assert(
@@ -28,15 +28,15 @@ test('a bigint of any size is an exact JSON integer', () => {
 test('pages cover every item once', () => {
   fc.assert(
     fc.property(fc.nat(5_000), fc.integer({ min: 1, max: 1_000 }), (total, perPage) => {
-      const { total_pages } = pageOf(1, perPage, total);
+      const { total_pages } = paginate(1, perPage, total);
       let next = 0;
       for (let page = 1; page <= total_pages; page++) {
-        assert.equal(pageOf(page, perPage, total).offset, next);
+        assert.equal(paginate(page, perPage, total).offset, next);
         next += Math.min(perPage, total - next);
       }
       assert.equal(next, total);
       assert.throws(
-        () => pageOf(total_pages + 1, perPage, total),
+        () => paginate(total_pages + 1, perPage, total),
         (error) => hasCode(error, 'PAGE_NOT_FOUND'),
       );
     }),
@@ -46,7 +46,7 @@ test('pages cover every item once', () => {
 test('a gate never admits more than its limit, except one piece that is larger alone', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(12), fc.boolean()), { maxLength: 60 }), (steps) => {
-      const gate = new Gate(10, 'some.limit');
+      const gate = new Limiter(10, 'some.limit');
       const held: { cost: number; leave: () => void }[] = [];
       for (const [cost, leaveFirst] of steps) {
         if (leaveFirst) {
@@ -55,7 +55,7 @@ test('a gate never admits more than its limit, except one piece that is larger a
           first?.leave();
         }
         try {
-          held.push({ cost, leave: gate.enter(cost) });
+          held.push({ cost, leave: gate.acquire(cost) });
         } catch (error) {
           assert.ok(hasCode(error, 'RPC_BUSY'));
         }
@@ -68,7 +68,7 @@ test('a gate never admits more than its limit, except one piece that is larger a
 });
 
 test('a gate is left also when the work fails', async () => {
-  const gate = new Gate(1, 'some.limit');
+  const gate = new Limiter(1, 'some.limit');
   await assert.rejects(gate.run(() => Promise.reject(new Error('no'))));
   assert.equal(await gate.run(async () => 1), 1);
 });

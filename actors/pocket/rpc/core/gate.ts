@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
 /** Limits concurrent work, counted in items or bytes. Excess work is rejected immediately, never queued. */
-export class Gate {
+export class Limiter {
   #used = 0;
   readonly #limit: number;
   readonly #key: string;
@@ -17,7 +17,7 @@ export class Gate {
   }
 
   /** Reserves capacity and returns an idempotent release function. @throws RPC_BUSY */
-  enter(cost = 1): () => void {
+  acquire(cost = 1): () => void {
     // An item larger than the limit is admitted when nothing else is in flight. Otherwise it could never run.
     if (this.#used > 0 && this.#used + cost > this.#limit) {
       throw new CodedError('RPC_BUSY', `Too many requests in flight (${this.#key} = ${this.#limit}). Retry shortly.`, {
@@ -34,7 +34,7 @@ export class Gate {
 
   /** Runs work within the limit. @throws RPC_BUSY */
   async run<T>(work: () => Promise<T>): Promise<T> {
-    const leave = this.enter();
+    const leave = this.acquire();
     try {
       return await work();
     } finally {

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ActorHealth } from '../../../../runtime/main-protocol.ts';
-import { type Findings, healthOf } from './health.ts';
+import { computeHealth, type ProbeResults } from './health.ts';
 
 const NAMES = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'];
 
 /** A well node, but for these actors. */
-function actors(...changed: ActorHealth[]): Findings['supervisor'] {
+function actors(...changed: ActorHealth[]): ProbeResults['supervisor'] {
   const well = NAMES.map((name): ActorHealth => ({ name, phase: 'running', reason: '', restarts: 0 }));
   return { answer: { actors: well.map((one) => changed.find(({ name }) => name === one.name) ?? one) } };
 }
 
 const PACEMAKER = { state: 'pacemaker' } as const;
-const WELL: Findings = {
+const WELL: ProbeResults = {
   database: { answer: { height: 7n, timestamp_ms: 1_700_000_000_123n } },
   consensus: { answer: { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalled_s: 0, alone_s: 0 } },
   p2p: { answer: { peers: [{ connected: true }, { connected: false }] } },
@@ -21,15 +21,15 @@ const WELL: Findings = {
   validator: null,
 };
 
-function verdict(change: Partial<Findings>) {
-  const { ready, degraded, reasons } = healthOf({ ...WELL, ...change });
+function verdict(change: Partial<ProbeResults>) {
+  const { ready, degraded, reasons } = computeHealth({ ...WELL, ...change });
   return { ready, degraded, reasons };
 }
 
 test('a well node is ready and not degraded', () => {
   const health = { live: true, ready: true, degraded: false, reasons: [], height: 7n, peers: 1, syncing: false };
   const block_time = '2023-11-14T22:13:20.123Z';
-  assert.deepEqual(healthOf(WELL), { ...health, block_time, sync_state: 'pacemaker' });
+  assert.deepEqual(computeHealth(WELL), { ...health, block_time, sync_state: 'pacemaker' });
 });
 
 test('a node that catches up is not ready, but nothing of it is broken', () => {
@@ -126,7 +126,7 @@ test('every part that does not answer is a reason; without the supervisor the no
     degraded: true,
     reasons: ['supervisor: DEADLINE_EXCEEDED'],
   });
-  const away = healthOf({
+  const away = computeHealth({
     validator: null,
     database: { code: 'DATABASE_UNAVAILABLE' },
     consensus: { code: 'ACTOR_RESTARTED' },

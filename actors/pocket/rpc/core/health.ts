@@ -1,6 +1,6 @@
 import type { ActorHealth } from '../../../../runtime/main-protocol.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
-import type { HealthAnswer } from './answers.ts';
+import type { HealthResponse } from './answers.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
 /** Actors that the node needs to follow the chain and to serve queries. */
@@ -10,16 +10,16 @@ const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence'
 const ASKER = 'rpc';
 
 /** The response of a probe, or its error code. */
-export type Finding<T> = { readonly answer: T } | { readonly code: string };
+export type ProbeResult<T> = { readonly answer: T } | { readonly code: string };
 
 export interface LatestBlock {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
 }
 
-export interface Findings {
-  readonly database: Finding<LatestBlock>;
-  readonly consensus: Finding<{
+export interface ProbeResults {
+  readonly database: ProbeResult<LatestBlock>;
+  readonly consensus: ProbeResult<{
     readonly syncing: boolean;
     readonly quorum: boolean;
     readonly sync: Pick<SyncStatus, 'state'>;
@@ -27,9 +27,9 @@ export interface Findings {
     readonly stalled_s: number;
     readonly alone_s: number;
   }>;
-  readonly p2p: Finding<{ readonly peers: readonly { readonly connected: boolean }[] }>;
+  readonly p2p: ProbeResult<{ readonly peers: readonly { readonly connected: boolean }[] }>;
   readonly persistence: { readonly fault: string };
-  readonly supervisor: Finding<{ readonly actors: readonly ActorHealth[] }>;
+  readonly supervisor: ProbeResult<{ readonly actors: readonly ActorHealth[] }>;
   /** The node's own validator; null if it is not staked, or not known yet. */
   readonly validator: OwnValidator | null;
 }
@@ -45,7 +45,7 @@ const SILENT = {
 } as const;
 
 /** Computes node health from the probes and the supervisor's status. */
-export function healthOf({ validator, ...findings }: Findings): HealthAnswer {
+export function computeHealth({ validator, ...findings }: ProbeResults): HealthResponse {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -85,7 +85,7 @@ export function healthOf({ validator, ...findings }: Findings): HealthAnswer {
   };
 }
 
-function answered<T>(finding: Finding<T>): T | undefined {
+function answered<T>(finding: ProbeResult<T>): T | undefined {
   return 'answer' in finding ? finding.answer : undefined;
 }
 

@@ -10,7 +10,7 @@ const death = z.strictObject({
 });
 
 /** An actor's statistics. Values are null while it is not running. */
-export const actorFigures = z.strictObject({
+export const actorStats = z.strictObject({
   name: z.string(),
   group: z.string(),
   phase: z.string().describe('starting, readying, running, waiting, resting, down or ended.'),
@@ -25,8 +25,8 @@ export const actorFigures = z.strictObject({
   heap_bytes: figure('V8 heap in use.'),
   external_bytes: figure('ArrayBuffers and WebAssembly memories.'),
 });
-export const actorsOfNodeAnswer = z
-  .strictObject({ actors: z.array(actorFigures) })
+export const nodeActorsResponse = z
+  .strictObject({ actors: z.array(actorStats) })
   .describe('Actors of the node, in start order. Extension of V1.');
 
 const historySample = z.strictObject({
@@ -38,7 +38,7 @@ const historySample = z.strictObject({
   peers: figure('Connected peers.'),
   cpu: z.record(z.string(), z.number().nullable()).describe('CPU cores in use, by actor name.'),
 });
-export const historyAnswer = z
+export const historyResponse = z
   .strictObject({ samples: z.array(historySample) })
   .describe(
     'One sample every two seconds for the last two minutes, oldest first. Unknown values are null. Extension of V1.',
@@ -51,11 +51,11 @@ const crash = z.strictObject({
   code: z.string(),
   message: z.string(),
 });
-export const crashesAnswer = z
+export const crashesResponse = z
   .strictObject({ crashes: z.array(crash) })
   .describe('Crash reports, newest first. Extension of V1.');
 
-export const crashAnswer = z
+export const crashResponse = z
   .looseObject({
     time: z.string(),
     actor: z.string(),
@@ -63,6 +63,6 @@ export const crashAnswer = z
   })
   .describe('A crash report without secrets: see docs/operate/supervision.md. Extension of V1.');
 
-export type ActorFigures = z.infer<typeof actorFigures>;
+export type ActorStats = z.infer<typeof actorStats>;
 export type HistorySample = z.infer<typeof historySample>;
-export type CrashesAnswer = z.infer<typeof crashesAnswer>;
+export type CrashesResponse = z.infer<typeof crashesResponse>;

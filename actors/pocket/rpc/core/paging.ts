@@ -6,7 +6,7 @@ export interface Page {
 }
 
 /** The offset of a page. An empty list has one empty page. @throws PAGE_NOT_FOUND */
-export function pageOf(page: number, perPage: number, total: number): Page {
+export function paginate(page: number, perPage: number, total: number): Page {
   const total_pages = Math.max(1, Math.ceil(total / perPage));
   if (page > total_pages) {
     throw new CodedError('PAGE_NOT_FOUND', `page ${page} is past the last page (${total_pages})`, { total_pages });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redacted, withoutSecrets } from './redact.ts';
+import { redactText, redactValue } from './redact.ts';
 
 test('what could be a password or a key is cut out of a text, and nothing else', () => {
   const cases = {
@@ -12,17 +12,17 @@ test('what could be a password or a key is cut out of a text, and nothing else',
     [`key ${'a0'.repeat(32)}`]: 'key a0a0a0a0…',
     'key MC4CAQAwBQYDK2VwBCIEIAbcdefghijklmnopqrstuvwxyz012345/6789+A= ends': 'key MC4CAQAw… ends',
   };
-  for (const [text, shown] of Object.entries(cases)) assert.equal(withoutSecrets(text), shown);
+  for (const [text, shown] of Object.entries(cases)) assert.equal(redactText(text), shown);
   for (const text of [
     '    at open (file:///home/potoroo/app/dist/threads/chunk-ABCD1234.js:10:5)',
     '    at /Users/Shared/node20/potoroo/node_modules/fastify/lib/Route2.js:1:2',
     'no answer from http://127.0.0.1:8545/ within 5000 ms',
   ]) {
-    assert.equal(withoutSecrets(text), text);
+    assert.equal(redactText(text), text);
   }
 });
 
 test('what is called a secret is hidden, whatever it is', () => {
   const value = { privateKey: [1, 2], list: [{ token: 7, text: 'secret=x' }], height: 3 };
-  assert.deepEqual(redacted(value), { privateKey: '***', list: [{ token: '***', text: 'secret=***' }], height: 3 });
+  assert.deepEqual(redactValue(value), { privateKey: '***', list: [{ token: '***', text: 'secret=***' }], height: 3 });
 });

@@ -19,7 +19,7 @@ const LONG_HEX = /\b(?:0x)?[0-9a-f]{64,}\b/gi;
 const LONG_TEXT = /(?<![\w+/=-])((?:file:\/\/)?\/(?:[a-z]+|Users)\/[^\s:)]+)|[A-Za-z0-9+/_-]{43,}={0,2}/g;
 
 /** Removes possible passwords and keys from an error text. */
-export function withoutSecrets(text: string): string {
+export function redactText(text: string): string {
   return text
     .replace(URL_LIKE, (url) => withoutPassword(url).replace(KEY_IN_URL, HIDDEN))
     .replace(CREDENTIALS, (_all, scheme: string) => `${scheme} ${HIDDEN}`)
@@ -35,11 +35,11 @@ function isKeyLike(text: string): boolean {
 }
 
 /** Redacts every string in a value. A field with the name of a secret is hidden entirely. */
-export function redacted(value: unknown): unknown {
-  if (typeof value === 'string') return withoutSecrets(value);
-  if (Array.isArray(value)) return value.map(redacted);
+export function redactValue(value: unknown): unknown {
+  if (typeof value === 'string') return redactText(value);
+  if (Array.isArray(value)) return value.map(redactValue);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, SECRET_NAME.test(name) ? HIDDEN : redacted(inner)]),
+    Object.entries(value).map(([name, inner]) => [name, SECRET_NAME.test(name) ? HIDDEN : redactValue(inner)]),
   );
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
-import { txAnswer } from './answers.ts';
+import { txResponse } from './answers.ts';
 import { renderIndexed } from './render.ts';
 
 const bytesOf = (length: number, byte: number) => new Uint8Array(length).fill(byte);
@@ -18,7 +18,7 @@ const fees = new Map([
 function rendered(bytes: Uint8Array) {
   const row = { height: 5n, index: 0, hash: bytesOf(32, 1), code: 0, error: '', messageType: '' };
   const answer = renderIndexed({ ...row, bytes, signer: bytesOf(20, 1), recipient: new Uint8Array() }, fees);
-  txAnswer.parse(answer);
+  txResponse.parse(answer);
   return answer.tx.txMsg;
 }
 

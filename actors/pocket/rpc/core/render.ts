@@ -2,11 +2,11 @@ import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES } from '../../chain/state/actor.ts';
-import type { ClaimPlace } from '../../chain/state/claim.ts';
+import type { ClaimId } from '../../chain/state/claim.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { feeParam, type Message, type MessageEditStake, type MessageStake } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import type { BlockAnswer, MessageAnswer, QuorumCertAnswer, TransactionAnswer, TxAnswer } from './answers.ts';
+import type { BlockResponse, MessageResponse, QuorumCertResponse, TransactionResponse, TxResponse } from './answers.ts';
 
 /** Names of the steps as V1 prints them, by number. */
 const STEPS = ['UNKNOWN', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'] as const;
@@ -32,7 +32,7 @@ export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {
 }
 
 /** A quorum certificate, decoded; null where there is none. */
-function renderQc(bytes: Uint8Array | null): QuorumCertAnswer | null {
+function renderQc(bytes: Uint8Array | null): QuorumCertResponse | null {
   if (bytes === null || bytes.length === 0) return null;
   const qc = decodeQc(bytes);
   return {
@@ -47,7 +47,7 @@ function renderQc(bytes: Uint8Array | null): QuorumCertAnswer | null {
   };
 }
 
-export function renderBlock(header: Header, transactions: Uint8Array[], commitQc: Uint8Array | null): BlockAnswer {
+export function renderBlock(header: Header, transactions: Uint8Array[], commitQc: Uint8Array | null): BlockResponse {
   return {
     block: {
       block_header: {
@@ -73,7 +73,7 @@ export function renderBlock(header: Header, transactions: Uint8Array[], commitQc
 }
 
 /** Renders a message with V1's field names, or with our own for message types that V1 lacks. */
-function renderMessage(message: Message): MessageAnswer {
+function renderMessage(message: Message): MessageResponse {
   switch (message.type) {
     case 'utility.MessageSend':
       return { from_addr: toHex(message.from), to_addr: toHex(message.to), ...upokt(message.amount) };
@@ -103,7 +103,7 @@ function renderMessage(message: Message): MessageAnswer {
   }
 }
 
-function renderPlace({ servicer, application, service, sessionHeight }: ClaimPlace) {
+function renderPlace({ servicer, application, service, sessionHeight }: ClaimId) {
   return { servicer: toHex(servicer), application: toHex(application), service, session_height: sessionHeight };
 }
 
@@ -142,7 +142,7 @@ export function renderTransaction(
   bytes: Uint8Array,
   place: { hash: string; height: bigint; index: number },
   fees: Fees,
-): TransactionAnswer {
+): TransactionResponse {
   const transaction = decodeTransaction(bytes);
   const { message } = transaction;
   const fee = fees.get(feeParam(message) ?? '') ?? 0n;
@@ -161,7 +161,7 @@ export function renderTransaction(
   };
 }
 
-export function renderIndexed(row: IndexedTransaction, fees: Fees): TxAnswer {
+export function renderIndexed(row: IndexedTransaction, fees: Fees): TxResponse {
   return {
     height: row.height,
     index: row.index,

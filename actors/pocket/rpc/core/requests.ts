@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { plainHex } from '../../chain/encoding/hex.ts';
+import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 
 /** Transactions in one batch: with the largest allowed body that is about 4 KB each. */
@@ -17,11 +17,11 @@ const MAX_SERVICERS = 1_000;
 const HEX = /^(?:[0-9a-fA-F]{2})+$/;
 
 /** Accepts any letter case and an optional 0x. The parsed value is lower case without the prefix. */
-export const hexOf = (bytes: number, what: string) =>
+export const hexField = (bytes: number, what: string) =>
   z
     .string()
     .regex(new RegExp(`^(?:0[xX])?[0-9a-fA-F]{${bytes * 2}}$`), `must be hex, ${bytes * 2} digits`)
-    .overwrite(plainHex)
+    .overwrite(normalizeHex)
     .describe(what);
 
 const height = z
@@ -66,7 +66,7 @@ const hexList = z
   });
 
 export const broadcastRequest = z.strictObject({
-  address: hexOf(
+  address: hexField(
     20,
     'Address of the sender. Accepted for V1 compatibility and ignored: the signature identifies the sender.',
   ).optional(),
@@ -79,17 +79,17 @@ export const broadcastBatchRequest = z.strictObject({ raw_hex_bytes: hexList });
 export const heightRequest = z.strictObject({ height });
 export const blockRequest = z.strictObject({
   height,
-  hash: hexOf(32, 'Block hash. If given, `height` is ignored. Extension of V1.').optional(),
+  hash: hexField(32, 'Block hash. If given, `height` is ignored. Extension of V1.').optional(),
 });
 export const blocksRequest = z.strictObject({
   page,
   per_page: z.int().min(1).max(MAX_BLOCKS_PER_PAGE).default(30).describe('Items per page.'),
   sort,
 });
-export const addressHeightRequest = z.strictObject({ address: hexOf(20, 'Address of the account.'), height });
+export const addressHeightRequest = z.strictObject({ address: hexField(20, 'Address of the account.'), height });
 export const actorHeightRequest = z.strictObject({
   actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('Actor type.'),
-  address: hexOf(20, 'Address of the actor.'),
+  address: hexField(20, 'Address of the actor.'),
   height,
 });
 export const paramHeightRequest = z.strictObject({
@@ -105,7 +105,7 @@ const service = z
   .regex(/^[0-9A-Za-z]{4}$/, 'must be four letters or digits')
   .describe('Id of the relay chain.');
 export const sessionRequest = z.strictObject({
-  app_address: hexOf(20, 'Address of the application.'),
+  app_address: hexField(20, 'Address of the application.'),
   chain: service,
   geozone: z
     .literal('', 'must be empty: geozones are not supported')
@@ -121,8 +121,8 @@ const sessionHeight = z
   .meta({ type: 'integer', format: 'int64', minimum: 0 });
 export const sessionHeightRequest = z.strictObject({ session_height: sessionHeight, height });
 export const claimHeightRequest = z.strictObject({
-  servicer: hexOf(20, 'Servicer address.'),
-  application: hexOf(20, 'Application address.'),
+  servicer: hexField(20, 'Servicer address.'),
+  application: hexField(20, 'Application address.'),
   service,
   session_height: sessionHeight,
   height,
@@ -132,7 +132,7 @@ const servicerList = z
   .custom<string[]>((value) => Array.isArray(value) && value.length >= 1 && value.length <= MAX_SERVICERS, {
     error: `must be an array of 1 to ${MAX_SERVICERS} addresses`,
   })
-  .pipe(z.array(hexOf(20, 'Servicer address.')))
+  .pipe(z.array(hexField(20, 'Servicer address.')))
   .meta({
     type: 'array',
     items: { type: 'string' },
@@ -142,9 +142,9 @@ const servicerList = z
   });
 export const claimsRequest = z
   .strictObject({
-    servicer: hexOf(20, 'Only claims of this servicer.').optional(),
+    servicer: hexField(20, 'Only claims of this servicer.').optional(),
     servicers: servicerList.optional(),
-    application: hexOf(20, 'Only claims against this application.').optional(),
+    application: hexField(20, 'Only claims against this application.').optional(),
     height,
     page,
     per_page: perPage,
@@ -164,8 +164,8 @@ const latestFirst = z
   .default('desc')
   .describe('Always newest first.');
 export const latestRequest = z.strictObject({ page, per_page: perPage, sort: latestFirst });
-export const historyRequest = latestRequest.extend({ address: hexOf(20, 'Address of the account.') });
-export const hashRequest = z.strictObject({ hash: hexOf(32, 'Hash of the transaction.') });
+export const historyRequest = latestRequest.extend({ address: hexField(20, 'Address of the account.') });
+export const hashRequest = z.strictObject({ hash: hexField(32, 'Hash of the transaction.') });
 export const hashesQuery = z
   .strictObject({ from: queryHeight('First height.'), to: queryHeight('Last height.') })
   .refine((range) => range.from <= range.to && range.to - range.from < BigInt(MAX_HASH_BLOCKS), {

@@ -1,7 +1,7 @@
 import type { Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { BlockLineAnswer } from './answers.ts';
+import type { BlockLineResponse } from './answers.ts';
 
 /**
  * Who signed a block, and who missed it. A node commits with the first quorum that it sees, so its own certificate omits late
@@ -14,7 +14,7 @@ export function summarizeSigners(
   commitQc: Uint8Array | null,
   next: Pick<Header, 'quorumCertificate'> | undefined,
   validators: readonly string[],
-): Pick<BlockLineAnswer, 'round' | 'signers' | 'missed'> {
+): Pick<BlockLineResponse, 'round' | 'signers' | 'missed'> {
   if (commitQc === null) return { round: 0, signers: [], missed: [] };
   const own = decodeQc(commitQc);
   const isFinal = next !== undefined && next.quorumCertificate.length > 0;

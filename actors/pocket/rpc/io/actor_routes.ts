@@ -1,11 +1,11 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import { actorAnswer, actorsAnswer, errorAnswer } from '../core/answers.ts';
-import { pageOf } from '../core/paging.ts';
+import { actorResponse, actorsResponse, errorResponse } from '../core/answers.ts';
+import { paginate } from '../core/paging.ts';
 import { addressHeightRequest, heightPageRequest } from '../core/requests.ts';
 import type { Queries } from './queries.ts';
 
-const FAILURES = { 400: errorAnswer, 404: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** The types of staked actors, as the earlier implementation names their routes. */
 const KINDS = [
@@ -16,7 +16,7 @@ const KINDS = [
 ] as const;
 
 /** Routes that read the staked actors. */
-export function actorRoutes(app: FastifyInstance, queries: Queries): void {
+export function registerActorRoutes(app: FastifyInstance, queries: Queries): void {
   for (const { type, one, many } of KINDS) {
     app.post<{ Body: z.infer<typeof heightPageRequest> }>(
       `/v1/query/${many}`,
@@ -25,13 +25,13 @@ export function actorRoutes(app: FastifyInstance, queries: Queries): void {
           tags: ['query'],
           summary: `List actors of type ${type} at a height, in any status.`,
           body: heightPageRequest,
-          response: { 200: actorsAnswer(many), ...FAILURES },
+          response: { 200: actorsResponse(many), ...FAILURES },
         },
       },
       async ({ body }) => {
         const height = await queries.resolve(body.height);
         const total = await queries.actorCount(type, height);
-        const { offset, total_pages } = pageOf(body.page, body.per_page, total);
+        const { offset, total_pages } = paginate(body.page, body.per_page, total);
         const actors = await queries.actors(type, height, { offset, limit: body.per_page, sort: body.sort });
         return { [many]: actors, [`total_${many}`]: total, page: body.page, total_pages };
       },
@@ -43,7 +43,7 @@ export function actorRoutes(app: FastifyInstance, queries: Queries): void {
           tags: ['query'],
           summary: `Get an actor of type ${type} at a height.`,
           body: addressHeightRequest,
-          response: { 200: actorAnswer, ...FAILURES },
+          response: { 200: actorResponse, ...FAILURES },
         },
       },
       ({ body }) => queries.actor(type, body.address, body.height),

@@ -6,22 +6,22 @@ import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
-import { actorRoutes } from './actor_routes.ts';
-import { clientRoutes } from './client_routes.ts';
+import { registerActorRoutes } from './actor_routes.ts';
+import { registerClientRoutes } from './client_routes.ts';
 import type { Database } from './database.ts';
-import { historyRoutes } from './history-routes.ts';
-import { insideRoutes } from './inside-routes.ts';
-import { Figures } from './live/figures.ts';
+import { registerHistoryRoutes } from './history-routes.ts';
+import { registerDiagnosticRoutes } from './inside-routes.ts';
+import { NodeStats } from './live/figures.ts';
 import { Hub } from './live/hub.ts';
 import { Recorder } from './live/recorder.ts';
-import { liveRoutes } from './live/routes.ts';
-import { nodeRoutes } from './node_routes.ts';
-import { nodeState } from './node-state.ts';
-import { pageRoutes } from './page-routes.ts';
-import { proofRoutes } from './proof_routes.ts';
-import { queries } from './queries.ts';
-import { queryRoutes } from './query_routes.ts';
-import { relayRoutes } from './relay_routes.ts';
+import { registerSubscribeRoute } from './live/routes.ts';
+import { registerNodeRoutes } from './node_routes.ts';
+import { createNodeState } from './node-state.ts';
+import { registerPageRoutes } from './page-routes.ts';
+import { registerProofRoutes } from './proof_routes.ts';
+import { createQueries } from './queries.ts';
+import { registerQueryRoutes } from './query_routes.ts';
+import { registerRelayRoutes } from './relay_routes.ts';
 import { createServer, type ServerParts } from './server.ts';
 
 /** All that the routes need. */
@@ -45,21 +45,21 @@ export interface ApiParts extends ServerParts {
 export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub }> {
   const { config, clock, log, version, genesis, consensus, p2p, persistence, supervisor, utility, metrics } = parts;
   const app = await createServer(parts);
-  const read = queries(parts.database);
-  const state = nodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
-  const figures = new Figures({ clock, version, state, queries: read, utility, supervisor });
+  const read = createQueries(parts.database);
+  const state = createNodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
+  const figures = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
   const { max_subscriber_bytes: maxWaiting_bytes, drain_timeout_ms: drain_ms } = config;
   const hub = new Hub({ clock, log, metrics, queries: read, state, figures, consensus, maxWaiting_bytes, drain_ms });
-  nodeRoutes(app, { clock, version, genesis, p2p, state });
-  liveRoutes(app, config, hub, read);
+  registerNodeRoutes(app, { clock, version, genesis, p2p, state });
+  registerSubscribeRoute(app, config, hub, read);
   if (config.page) {
-    pageRoutes(app);
+    registerPageRoutes(app);
     const recorder = new Recorder({ clock, state, queries: read, utility, p2p, figures });
     app.addHook('onListen', async () => recorder.start());
     app.addHook('onClose', async () => recorder.stop());
-    insideRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes });
+    registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes });
   }
-  clientRoutes(app, {
+  registerClientRoutes(app, {
     utility,
     metrics,
     clock,
@@ -67,10 +67,10 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     maxSubmits: config.max_concurrent_submits,
     maxBodyBytes: config.max_body_bytes,
   });
-  queryRoutes(app, read, utility);
-  historyRoutes(app, parts.database, read, parts.validatorLimit);
-  actorRoutes(app, read);
-  relayRoutes(app, read, persistence);
-  proofRoutes(app, persistence, config.max_concurrent_proofs);
+  registerQueryRoutes(app, read, utility);
+  registerHistoryRoutes(app, parts.database, read, parts.validatorLimit);
+  registerActorRoutes(app, read);
+  registerRelayRoutes(app, read, persistence);
+  registerProofRoutes(app, persistence, config.max_concurrent_proofs);
   return { app, hub };
 }

@@ -6,8 +6,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import type { SubmitResult, UtilityProtocol } from '../../utility/protocol.ts';
-import { errorAnswer, submitAnswer, submitBatchAnswer } from '../core/answers.ts';
-import { Gate } from '../core/gate.ts';
+import { errorResponse, submitBatchResponse, submitResponse } from '../core/answers.ts';
+import { Limiter } from '../core/gate.ts';
 import { broadcastBatchRequest, broadcastRequest } from '../core/requests.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
@@ -22,11 +22,11 @@ interface ClientParts {
   readonly tracer: Tracer | undefined;
 }
 
-const FAILURES = { 400: errorAnswer, 413: errorAnswer, 415: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 413: errorResponse, 415: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Routes that submit transactions. An answer with code 0 comes after the transaction is durable. */
-export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
-  const gate = new Gate(parts.maxSubmits, 'rpc.max_concurrent_submits');
+export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): void {
+  const gate = new Limiter(parts.maxSubmits, 'rpc.max_concurrent_submits');
 
   const submit = (transactions: Uint8Array[]): Promise<SubmitResult[]> =>
     gate.run(async () => {
@@ -49,7 +49,7 @@ export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
         tags: ['client'],
         summary: 'Submit one transaction. After a 503 or 504, resubmit the same bytes.',
         body: broadcastRequest,
-        response: { 200: submitAnswer, ...FAILURES },
+        response: { 200: submitResponse, ...FAILURES },
       },
     },
     async (request) => (await submit([Buffer.from(request.body.raw_hex_bytes, 'hex')]))[0],
@@ -62,7 +62,7 @@ export function clientRoutes(app: FastifyInstance, parts: ClientParts): void {
         tags: ['client'],
         summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
         body: broadcastBatchRequest,
-        response: { 200: submitBatchAnswer, ...FAILURES },
+        response: { 200: submitBatchResponse, ...FAILURES },
       },
     },
     async (request) => ({

@@ -3,7 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../sql/errors.ts';
 import { Pool } from '../../../../sql/pool.ts';
-import { Gate } from '../core/gate.ts';
+import { Limiter } from '../core/gate.ts';
 import type { RpcMetrics } from '../metrics.ts';
 
 export type Sql = postgres.Sql<{ bigint: bigint }>;
@@ -32,11 +32,11 @@ const CLOSE_TIMEOUT_S = 0.3;
 export class Database {
   readonly #pool: Pool<typeof TYPES>;
   readonly #options: DatabaseOptions;
-  readonly #gate: Gate;
+  readonly #gate: Limiter;
 
   constructor(options: DatabaseOptions) {
     this.#options = options;
-    this.#gate = new Gate(options.maxQueries, 'rpc.max_concurrent_queries');
+    this.#gate = new Limiter(options.maxQueries, 'rpc.max_concurrent_queries');
     const { url, schema, connections: size, statementTimeout_ms: statementTimeoutMs, clock } = options;
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
     this.#pool = new Pool({ url, session, size, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock });

@@ -4,7 +4,7 @@ import type { Logger } from 'pino';
 import { INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
-import { RPC_ERRORS, statusOf } from '../errors.ts';
+import { getHttpStatus, RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { isEventSource, sendRetryLater } from './live/event-stream.ts';
 
@@ -46,7 +46,7 @@ const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
 
 export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
   const { code, message } = clientError(error);
-  const status = statusOf(code);
+  const status = getHttpStatus(code);
   parts.metrics.refused.inc({ code });
   if (status === 500) parts.log.error({ err: error, route: reply.request.routeOptions.url }, 'request failed');
   const isTransient = status === 503 || status === 504;

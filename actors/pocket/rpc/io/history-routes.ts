@@ -1,31 +1,31 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import { accountTxsAnswer, balancesAnswer, blocksAnswer, errorAnswer } from '../core/answers.ts';
-import { pageOf } from '../core/paging.ts';
+import { accountTxsResponse, balancesResponse, blocksResponse, errorResponse } from '../core/answers.ts';
+import { paginate } from '../core/paging.ts';
 import { renderIndexed } from '../core/render.ts';
 import { blocksRequest, historyRequest, latestRequest } from '../core/requests.ts';
 import type { Database } from './database.ts';
-import { histories } from './history.ts';
+import { createHistoryQueries } from './history.ts';
 import type { Queries } from './queries.ts';
 
-const FAILURES = { 400: errorAnswer, 404: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
 function about(summary: string, body: z.ZodType, answer: z.ZodType) {
   return { schema: { tags: ['query'], summary, body, response: { 200: answer, ...FAILURES } } };
 }
 
 /** Paginated routes for explorers. */
-export function historyRoutes(
+export function registerHistoryRoutes(
   app: FastifyInstance,
   database: Database,
   queries: Queries,
   validatorLimit: number,
 ): void {
-  const history = histories(database, validatorLimit);
+  const history = createHistoryQueries(database, validatorLimit);
 
   const transactions = async (address: string | null, { page, per_page }: z.infer<typeof latestRequest>) => {
     const total_txs = await history.transactionCount(address);
-    const { offset, total_pages } = pageOf(page, per_page, total_txs);
+    const { offset, total_pages } = paginate(page, per_page, total_txs);
     const rows = await history.transactions(address, { offset, limit: per_page });
     const fees = await history.fees(rows.map(({ height }) => height));
     return { txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)), total_txs, page, total_pages };
@@ -33,11 +33,11 @@ export function historyRoutes(
 
   app.post<{ Body: z.infer<typeof blocksRequest> }>(
     '/v1/query/blocks',
-    about('List block summaries with their signers. Extension of V1.', blocksRequest, blocksAnswer),
+    about('List block summaries with their signers. Extension of V1.', blocksRequest, blocksResponse),
     async ({ body: { page, per_page, sort } }) => {
       const { blocks_from, latest } = await queries.extent();
       const total_blocks = Number(latest - blocks_from) + 1;
-      const { offset, total_pages } = pageOf(page, per_page, total_blocks);
+      const { offset, total_pages } = paginate(page, per_page, total_blocks);
       const [first, others] = [BigInt(offset), BigInt(per_page - 1)];
       const [from, to] =
         sort === 'asc'
@@ -49,12 +49,12 @@ export function historyRoutes(
   );
   app.post<{ Body: z.infer<typeof latestRequest> }>(
     '/v1/query/txs',
-    about('List committed transactions, newest first. Extension of V1.', latestRequest, accountTxsAnswer),
+    about('List committed transactions, newest first. Extension of V1.', latestRequest, accountTxsResponse),
     ({ body }) => transactions(null, body),
   );
   app.post<{ Body: z.infer<typeof historyRequest> }>(
     '/v1/query/account_txs',
-    about('List the transactions that an account sent or received, newest first.', historyRequest, accountTxsAnswer),
+    about('List the transactions that an account sent or received, newest first.', historyRequest, accountTxsResponse),
     ({ body: { address, ...page } }) => transactions(address, page),
   );
   app.post<{ Body: z.infer<typeof historyRequest> }>(
@@ -62,11 +62,11 @@ export function historyRoutes(
     about(
       'List the balance history of an account: one entry per block that changed it. Extension of V1.',
       historyRequest,
-      balancesAnswer,
+      balancesResponse,
     ),
     async ({ body: { address, page, per_page } }) => {
       const total_balances = await history.balanceCount(address);
-      const { offset, total_pages } = pageOf(page, per_page, total_balances);
+      const { offset, total_pages } = paginate(page, per_page, total_balances);
       const balances = await history.balances(address, { offset, limit: per_page });
       return { balances, total_balances, page, total_pages };
     },

@@ -1,10 +1,10 @@
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { BalanceAnswer, BlockLineAnswer } from '../core/answers.ts';
+import type { BalanceResponse, BlockLineResponse } from '../core/answers.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database } from './database.ts';
-import { indexed, type TransactionRow, transactionColumns } from './queries.ts';
+import { type TransactionRow, toIndexedTransaction, transactionColumns } from './queries.ts';
 
 /**
  * SQL for paginated history. It uses only the views and functions that persistence declares stable, as
@@ -19,13 +19,13 @@ interface Page {
   readonly limit: number;
 }
 
-interface BlockRow extends Omit<BlockLineAnswer, 'round' | 'signers' | 'missed'> {
+interface BlockRow extends Omit<BlockLineResponse, 'round' | 'signers' | 'missed'> {
   readonly header: Uint8Array;
   readonly commit_qc: Uint8Array | null;
 }
 
 /** @param validatorLimit maximum size of the validator set */
-export function histories(database: Database, validatorLimit: number) {
+export function createHistoryQueries(database: Database, validatorLimit: number) {
   /** The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set. */
   const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, readonly string[]>> => {
     const heights = new Map(headers.map(({ valSetHash, height }) => [toHex(valSetHash), height]));
@@ -47,7 +47,7 @@ export function histories(database: Database, validatorLimit: number) {
 
   return {
     /** Blocks of a range of heights. Reads one more, because its header holds the final signers of the last one. */
-    async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<BlockLineAnswer[]> {
+    async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<BlockLineResponse[]> {
       const rows = await database.query(
         'blocks',
         (sql) => sql<BlockRow[]>`
@@ -74,7 +74,7 @@ export function histories(database: Database, validatorLimit: number) {
           address === null ? sql`` : sql`join latest_of(${address}, ${offset + limit}) using (height, index)`
         } order by height desc, index desc limit ${limit} offset ${offset}`,
       );
-      return rows.map(indexed);
+      return rows.map(toIndexedTransaction);
     },
 
     /** How many of them there are, at most MAX_HISTORY. */
@@ -92,10 +92,10 @@ export function histories(database: Database, validatorLimit: number) {
     },
 
     /** A page of the balances that an address had, the latest first. */
-    async balances(address: string, { offset, limit }: Page): Promise<BalanceAnswer[]> {
+    async balances(address: string, { offset, limit }: Page): Promise<BalanceResponse[]> {
       const rows = await database.query(
         'balances',
-        (sql) => sql<BalanceAnswer[]>`
+        (sql) => sql<BalanceResponse[]>`
         select height, amount::text as amount from balances_of(${address})
         order by height desc limit ${limit} offset ${offset}`,
       );

@@ -4,19 +4,19 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../runtime/records.ts';
 import type { RpcConfig } from '../config.ts';
-import { errorAnswer } from '../core/answers.ts';
+import { errorResponse } from '../core/answers.ts';
 import { cached } from '../core/cached.ts';
-import { checkHost, checkPage } from '../core/live/visitors.ts';
+import { checkHost, checkOrigin } from '../core/live/visitors.ts';
 import {
-  actorsOfNodeAnswer,
-  type CrashesAnswer,
-  crashAnswer,
-  crashesAnswer,
-  historyAnswer,
+  type CrashesResponse,
+  crashesResponse,
+  crashResponse,
+  historyResponse,
+  nodeActorsResponse,
 } from '../core/node-answers.ts';
-import { redacted, withoutSecrets } from '../core/redact.ts';
+import { redactText, redactValue } from '../core/redact.ts';
 import { RPC_ERRORS } from '../errors.ts';
-import type { Figures } from './live/figures.ts';
+import type { NodeStats } from './live/figures.ts';
 import type { Recorder } from './live/recorder.ts';
 
 /** Report files are read at most once per second. */
@@ -25,40 +25,43 @@ const CACHE_MS = 1_000;
 interface InsideParts {
   readonly clock: Clock;
   readonly config: RpcConfig;
-  readonly figures: Figures;
+  readonly figures: NodeStats;
   readonly recorder: Recorder;
   /** Directory of crash reports. */
   readonly crashes: string;
 }
 
 /** Diagnostic routes for the operator: actor status, recent figures and crash reports. */
-export function insideRoutes(app: FastifyInstance, { clock, config, figures, recorder, crashes }: InsideParts): void {
+export function registerDiagnosticRoutes(
+  app: FastifyInstance,
+  { clock, config, figures, recorder, crashes }: InsideParts,
+): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const onRequest = async ({ headers }: FastifyRequest): Promise<void> => {
     const visitor = { host: headers.host, origin: headers.origin };
-    checkPage(visitor, config.cors_origins);
+    checkOrigin(visitor, config.cors_origins);
     checkHost(visitor, config.cors_origins);
   };
   const about = (summary: string, answer: z.ZodType) => ({
     onRequest,
-    schema: { tags: ['node'], summary, response: { 200: answer, 403: errorAnswer, 503: errorAnswer } },
+    schema: { tags: ['node'], summary, response: { 200: answer, 403: errorResponse, 503: errorResponse } },
   });
 
-  app.get('/v1/node/actors', about('Get the status of each actor. Extension of V1.', actorsOfNodeAnswer), async () => ({
+  app.get('/v1/node/actors', about('Get the status of each actor. Extension of V1.', nodeActorsResponse), async () => ({
     actors: await figures.actors(),
   }));
-  app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyAnswer), async () => ({
+  app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyResponse), async () => ({
     samples: await recorder.history(),
   }));
-  app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesAnswer), () => reports());
+  app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesResponse), () => reports());
   app.get<{ Params: { name: string } }>(
     '/v1/node/crashes/:name',
-    about('Get a crash report, with secrets redacted. Extension of V1.', crashAnswer),
+    about('Get a crash report, with secrets redacted. Extension of V1.', crashResponse),
     async ({ params }) => reportOf(crashes, params.name),
   );
 }
 
-function reportsIn(directory: string): CrashesAnswer {
+function reportsIn(directory: string): CrashesResponse {
   const { records } = readRecords(directory, crashReportSchema);
   return {
     crashes: records.map(({ id, content: { actor, time, reason } }) => ({
@@ -66,7 +69,7 @@ function reportsIn(directory: string): CrashesAnswer {
       actor,
       time,
       code: reason.code,
-      message: withoutSecrets(reason.message),
+      message: redactText(reason.message),
     })),
   };
 }
@@ -74,7 +77,7 @@ function reportsIn(directory: string): CrashesAnswer {
 /** @throws REPORT_MISSING, REPORT_UNREADABLE */
 function reportOf(directory: string, name: string): unknown {
   try {
-    return redacted(readRecord(directory, name, crashReportSchema).content);
+    return redactValue(readRecord(directory, name, crashReportSchema).content);
   } catch (error) {
     const code = toErrorRecord(error).code as keyof typeof RPC_ERRORS;
     // The original message would reveal the path of the home directory.

@@ -5,9 +5,9 @@ import type { MainProtocol } from '../../../../runtime/main-protocol.ts';
 import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { HealthAnswer } from '../core/answers.ts';
+import type { HealthResponse } from '../core/answers.ts';
 import { cached } from '../core/cached.ts';
-import { type Finding, healthOf } from '../core/health.ts';
+import { computeHealth, type ProbeResult } from '../core/health.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
 import { createValidatorReader } from './own-validator.ts';
 import type { Queries } from './queries.ts';
@@ -30,11 +30,11 @@ export interface StateParts {
 
 /** The state that other actors report, cached for all callers. */
 export interface NodeState {
-  health(): Promise<HealthAnswer>;
+  health(): Promise<HealthResponse>;
   consensus(): Promise<ConsensusState>;
 }
 
-export function nodeState(parts: StateParts): NodeState {
+export function createNodeState(parts: StateParts): NodeState {
   const { clock, consensus } = parts;
   const validator = latestValidator(parts);
   return {
@@ -61,7 +61,7 @@ function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
 }
 
 /** Queries every component and the supervisor. */
-async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise<HealthAnswer> {
+async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise<HealthResponse> {
   const { queries, consensus, p2p, persistence, supervisor } = parts;
   const options = { timeout_ms: HEALTH_TIMEOUT_MS };
   const asked = {
@@ -75,7 +75,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
   const [database, network] = [await asked.database, await asked.p2p];
   // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
   const address = 'answer' in database && 'answer' in network ? network.answer.self.address : '';
-  return healthOf({
+  return computeHealth({
     database,
     validator: address === '' ? null : await validator(address),
     consensus: await asked.consensus,
@@ -85,7 +85,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
   });
 }
 
-function finding<T>(asked: Promise<T>): Promise<Finding<T>> {
+function finding<T>(asked: Promise<T>): Promise<ProbeResult<T>> {
   return asked.then(
     (answer) => ({ answer }),
     (error: unknown) => {

@@ -5,7 +5,7 @@ import type { Peer } from '../../../../runtime/actor.ts';
 import { buildCommit } from '../../../../runtime/build-commit.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { P2pProtocol, PeerInfo } from '../../p2p/protocol.ts';
-import { consensusStateAnswer, errorAnswer, healthAnswer, peersAnswer } from '../core/answers.ts';
+import { consensusStateResponse, errorResponse, healthResponse, peersResponse } from '../core/answers.ts';
 import { cached } from '../core/cached.ts';
 import type { NodeState } from './node-state.ts';
 
@@ -29,7 +29,7 @@ interface NodeParts {
 }
 
 /** Routes about the node itself. */
-export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
+export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void {
   const { clock, p2p, state } = parts;
   const peers = cached(clock, PEERS_CACHE_MS, () => p2p.ask('peers', {}));
 
@@ -39,7 +39,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
       schema: {
         tags: ['node'],
         summary: 'Get liveness, readiness and current problems. Returns 200 as long as the node runs.',
-        response: { 200: healthAnswer },
+        response: { 200: healthResponse },
       },
     },
     () => state.health(),
@@ -50,7 +50,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
       schema: {
         tags: ['node'],
         summary: 'Readiness probe. Returns 200 if the node is ready, otherwise 503. Extension of V1.',
-        response: { 200: healthAnswer, 503: healthAnswer },
+        response: { 200: healthResponse, 503: healthResponse },
       },
     },
     async (_request, reply) => {
@@ -90,7 +90,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
       schema: {
         tags: ['consensus'],
         summary: 'Get the consensus height, round and step.',
-        response: { 200: consensusStateAnswer, 503: errorAnswer },
+        response: { 200: consensusStateResponse, 503: errorResponse },
       },
     },
     async () => {
@@ -104,7 +104,7 @@ export function nodeRoutes(app: FastifyInstance, parts: NodeParts): void {
       schema: {
         tags: ['p2p'],
         summary: 'List peers. Extension of V1.',
-        response: { 200: peersAnswer, 503: errorAnswer },
+        response: { 200: peersResponse, 503: errorResponse },
       },
     },
     async () => {

@@ -41,7 +41,7 @@ const HEADERS = {
 };
 
 /** Serves the web page. Asset names contain a content hash, so browsers can cache them indefinitely. */
-export function pageRoutes(app: FastifyInstance): void {
+export function registerPageRoutes(app: FastifyInstance): void {
   const hidden = { schema: { hide: true } };
   app.get('/', hidden, (request, reply) => send(request, reply, 'index.html', 'no-cache'));
   app.get<{ Params: { name: string } }>('/assets/:name', hidden, (request, reply) =>

@@ -8,8 +8,8 @@ import { type StateProofJson, stateProofJson } from '../../chain/state/state-pro
 import { stateProofJsonSchema } from '../../chain/state/state-proof-schema.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 import type { PersistenceProtocol, ProofRequest } from '../../persistence/protocol.ts';
-import { errorAnswer } from '../core/answers.ts';
-import { Gate } from '../core/gate.ts';
+import { errorResponse } from '../core/answers.ts';
+import { Limiter } from '../core/gate.ts';
 import {
   actorHeightRequest,
   addressHeightRequest,
@@ -18,7 +18,7 @@ import {
   sessionHeightRequest,
 } from '../core/requests.ts';
 
-const FAILURES = { 400: errorAnswer, 404: errorAnswer, 410: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Schema of a proof route. */
 function about(summary: string, body: z.ZodType) {
@@ -27,8 +27,12 @@ function about(summary: string, body: z.ZodType) {
 }
 
 /** Routes that prove a value of the state, or its absence, at one of the latest heights. */
-export function proofRoutes(app: FastifyInstance, persistence: Peer<PersistenceProtocol>, maxProofs: number): void {
-  const gate = new Gate(maxProofs, 'rpc.max_concurrent_proofs');
+export function registerProofRoutes(
+  app: FastifyInstance,
+  persistence: Peer<PersistenceProtocol>,
+  maxProofs: number,
+): void {
+  const gate = new Limiter(maxProofs, 'rpc.max_concurrent_proofs');
   const prove = (request: ProofRequest): Promise<StateProofJson> =>
     gate.run(async () => {
       const { tree, key } = request;

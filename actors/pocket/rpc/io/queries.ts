@@ -2,9 +2,9 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
-import type { ActorAnswer, HashesAnswer } from '../core/answers.ts';
+import type { ActorResponse, HashesResponse } from '../core/answers.ts';
 import type { LatestBlock } from '../core/health.ts';
-import type { BlockEvent, Staked } from '../core/live/events.ts';
+import type { BlockEvent, ValidatorStake } from '../core/live/events.ts';
 import type { PaceBlock } from '../core/live/pace.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import { claimQueries } from './claim-queries.ts';
@@ -33,7 +33,7 @@ export interface PoolRecord {
 }
 
 /** A staked actor as the database gives it; lists as JSON. */
-interface ActorRow extends Omit<ActorAnswer, 'chains' | 'output_addr' | 'gateways'> {
+interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways'> {
   chains: string;
   output_address: string;
   gateways: string;
@@ -71,7 +71,7 @@ export interface TransactionRow {
 }
 
 /** Every result comes from the database. Consensus reports a block slightly later, so a height cached from it would lag. */
-export function queries(database: Database) {
+export function createQueries(database: Database) {
   const tip = async (): Promise<bigint> => {
     const [row] = await database.query(
       'tip',
@@ -170,7 +170,7 @@ export function queries(database: Database) {
         select ${transactionColumns(sql)} from v_transactions where height = ${height}
         order by index ${page.sort === 'asc' ? sql`asc` : sql`desc`} limit ${page.limit} offset ${page.offset}`,
       );
-      return rows.map(indexed);
+      return rows.map(toIndexedTransaction);
     },
 
     async transaction(hash: string): Promise<IndexedTransaction> {
@@ -182,7 +182,7 @@ export function queries(database: Database) {
       if (row === undefined) {
         throw new CodedError('TX_NOT_FOUND', 'no committed transaction has this hash', { hash });
       }
-      return indexed(row);
+      return toIndexedTransaction(row);
     },
 
     /** Balance at a height; 0 for an address that never received anything. */
@@ -216,7 +216,7 @@ export function queries(database: Database) {
       type: string,
       height: bigint,
       page: { offset: number; limit: number; sort: 'asc' | 'desc' },
-    ): Promise<ActorAnswer[]> {
+    ): Promise<ActorResponse[]> {
       const rows = await database.query(
         'actors',
         (sql) => sql<ActorRow[]>`
@@ -235,7 +235,7 @@ export function queries(database: Database) {
       return row?.count ?? 0;
     },
 
-    async actor(type: string, address: string, height: bigint): Promise<ActorAnswer> {
+    async actor(type: string, address: string, height: bigint): Promise<ActorResponse> {
       const at = await resolve(height);
       const [row] = await database.query(
         'actor',
@@ -281,10 +281,10 @@ export function queries(database: Database) {
     },
 
     /** Validators that may decide the height after this one, by address. */
-    async active(height: bigint): Promise<Staked[]> {
+    async active(height: bigint): Promise<ValidatorStake[]> {
       const rows = await database.query(
         'active',
-        (sql) => sql<Staked[]>`
+        (sql) => sql<ValidatorStake[]>`
         select address, staked_amount::text as staked_amount from actors_of('validator', ${height})
         where paused_height < 0 and unstaking_height < 0 order by address`,
       );
@@ -337,7 +337,7 @@ export function queries(database: Database) {
     },
 
     /** Hashes of a range of heights, cut before the answer grows beyond MAX_HASHES; the first height always fits. */
-    async hashes(from: bigint, to: bigint): Promise<HashesAnswer> {
+    async hashes(from: bigint, to: bigint): Promise<HashesResponse> {
       const rows = await database.query(
         'tx_hashes',
         (sql) => sql<{ height: bigint; hash: string; state_hash: string; timestamp_ms: bigint; hashes: string }[]>`
@@ -361,7 +361,7 @@ export function queries(database: Database) {
     },
   };
 }
-export type Queries = ReturnType<typeof queries>;
+export type Queries = ReturnType<typeof createQueries>;
 
 export function transactionColumns(sql: Sql) {
   return sql`height, index, hash, code, error, signer, recipient, message_type, bytes`;
@@ -373,12 +373,12 @@ function actorColumns(sql: Sql) {
     punished_height, to_json(gateways)::text as gateways`;
 }
 
-function actorAnswer({ chains, output_address, gateways, ...row }: ActorRow): ActorAnswer {
+function actorAnswer({ chains, output_address, gateways, ...row }: ActorRow): ActorResponse {
   const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address };
   return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;
 }
 
-export function indexed(row: TransactionRow): IndexedTransaction {
+export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
   return {
     height: row.height,
     index: row.index,

@@ -3,21 +3,21 @@ import type * as z from 'zod';
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import {
-  accountAnswer,
-  balanceAnswer,
-  blockAnswer,
-  blockTxsAnswer,
-  errorAnswer,
-  hashesAnswer,
-  heightAnswer,
-  paramAnswer,
-  paramsAnswer,
-  supplyAnswer,
-  supportedChainsAnswer,
-  txAnswer,
-  unconfirmedTxsAnswer,
+  accountResponse,
+  balanceResponse,
+  blockResponse,
+  blockTxsResponse,
+  errorResponse,
+  hashesResponse,
+  heightResponse,
+  paramResponse,
+  paramsResponse,
+  supplyResponse,
+  supportedChainsResponse,
+  txResponse,
+  unconfirmedTxsResponse,
 } from '../core/answers.ts';
-import { pageOf } from '../core/paging.ts';
+import { paginate } from '../core/paging.ts';
 import { renderBlock, renderIndexed, renderTransaction, upokt } from '../core/render.ts';
 import {
   addressHeightRequest,
@@ -31,7 +31,7 @@ import {
 } from '../core/requests.ts';
 import type { Queries } from './queries.ts';
 
-const FAILURES = { 400: errorAnswer, 404: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Schema of a query route. */
 function about(summary: string, answer: z.ZodType, request: { body?: z.ZodType; querystring?: z.ZodType } = {}) {
@@ -39,26 +39,26 @@ function about(summary: string, answer: z.ZodType, request: { body?: z.ZodType; 
 }
 
 /** Routes that read the chain and the mempool. */
-export function queryRoutes(app: FastifyInstance, queries: Queries, utility: Peer<UtilityProtocol>): void {
+export function registerQueryRoutes(app: FastifyInstance, queries: Queries, utility: Peer<UtilityProtocol>): void {
   chainRoutes(app, queries);
   stateRoutes(app, queries);
   mempoolRoute(app, queries, utility);
 }
 
 function chainRoutes(app: FastifyInstance, queries: Queries): void {
-  app.get('/v1/query/height', about('Get the latest committed height.', heightAnswer), async () => ({
+  app.get('/v1/query/height', about('Get the latest committed height.', heightResponse), async () => ({
     height: await queries.tip(),
   }));
   app.get<{ Querystring: z.infer<typeof hashesQuery> }>(
     '/v1/query/tx_hashes',
-    about('List block, state and transaction hashes for a range of heights. Extension of V1.', hashesAnswer, {
+    about('List block, state and transaction hashes for a range of heights. Extension of V1.', hashesResponse, {
       querystring: hashesQuery,
     }),
     (request) => queries.hashes(request.query.from, request.query.to),
   );
   app.post<{ Body: z.infer<typeof blockRequest> }>(
     '/v1/query/block',
-    about('Get a block by height or hash.', blockAnswer, { body: blockRequest }),
+    about('Get a block by height or hash.', blockResponse, { body: blockRequest }),
     async ({ body: { height, hash } }) => {
       const block = hash === undefined ? await queries.block(height) : await queries.blockByHash(hash);
       return renderBlock(block.header, block.transactions, block.commitQc);
@@ -66,11 +66,11 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof heightPageRequest> }>(
     '/v1/query/block_txs',
-    about('List the transactions of a block.', blockTxsAnswer, { body: heightPageRequest }),
+    about('List the transactions of a block.', blockTxsResponse, { body: heightPageRequest }),
     async ({ body }) => {
       const height = await queries.resolveBlock(body.height);
       const total_txs = await queries.transactionCount(height);
-      const { offset, total_pages } = pageOf(body.page, body.per_page, total_txs);
+      const { offset, total_pages } = paginate(body.page, body.per_page, total_txs);
       const fees = await queries.fees(height);
       const rows = await queries.blockTransactions(height, { offset, limit: body.per_page, sort: body.sort });
       return { transactions: rows.map((row) => renderIndexed(row, fees)), total_txs, page: body.page, total_pages };
@@ -78,7 +78,7 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof hashRequest> }>(
     '/v1/query/tx',
-    about('Get a committed transaction by hash.', txAnswer, { body: hashRequest }),
+    about('Get a committed transaction by hash.', txResponse, { body: hashRequest }),
     async (request) => {
       const row = await queries.transaction(request.body.hash);
       return renderIndexed(row, await queries.fees(row.height));
@@ -89,7 +89,7 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
 function stateRoutes(app: FastifyInstance, queries: Queries): void {
   app.get(
     '/v1/query/all_chain_params',
-    about('List all governance parameters at the latest height.', paramsAnswer),
+    about('List all governance parameters at the latest height.', paramsResponse),
     async () => {
       const rows = await queries.params();
       return rows.map((row) => ({ parameter_name: row.name, parameter_value: row.value }));
@@ -97,7 +97,7 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof paramHeightRequest> }>(
     '/v1/query/param',
-    about('Get a governance parameter at a height.', paramAnswer, { body: paramHeightRequest }),
+    about('Get a governance parameter at a height.', paramResponse, { body: paramHeightRequest }),
     async ({ body }) => {
       const { value, height } = await queries.param(body.param_name, body.height);
       return { parameter_name: body.param_name, parameter_value: value, height };
@@ -105,12 +105,12 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof heightRequest> }>(
     '/v1/query/supported_chains',
-    about('List the relay chains that have a servicer at a height.', supportedChainsAnswer, { body: heightRequest }),
+    about('List the relay chains that have a servicer at a height.', supportedChainsResponse, { body: heightRequest }),
     async ({ body }) => ({ supported_chains: await queries.supportedChains(body.height) }),
   );
   app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
     '/v1/query/account',
-    about('Get an account at a height.', accountAnswer, { body: addressHeightRequest }),
+    about('Get an account at a height.', accountResponse, { body: addressHeightRequest }),
     async (request) => {
       const address = request.body.address;
       return { address, coins: [upokt(await queries.balance(address, request.body.height))] };
@@ -118,14 +118,14 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
   );
   app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
     '/v1/query/balance',
-    about('Get a balance at a height.', balanceAnswer, { body: addressHeightRequest }),
+    about('Get a balance at a height.', balanceResponse, { body: addressHeightRequest }),
     async (request) => ({
       balance: await queries.balance(request.body.address, request.body.height),
     }),
   );
   app.post<{ Body: z.infer<typeof heightRequest> }>(
     '/v1/query/supply',
-    about('Get pool balances and total supply at a height.', supplyAnswer, { body: heightRequest }),
+    about('Get pool balances and total supply at a height.', supplyResponse, { body: heightRequest }),
     async (request) => {
       const { pools, accounts } = await queries.supply(request.body.height);
       const total = pools.reduce((sum, pool) => sum + BigInt(pool.amount), 0n);
@@ -141,10 +141,10 @@ function stateRoutes(app: FastifyInstance, queries: Queries): void {
 function mempoolRoute(app: FastifyInstance, queries: Queries, utility: Peer<UtilityProtocol>): void {
   app.post<{ Body: z.infer<typeof pageRequest> }>(
     '/v1/query/unconfirmed_txs',
-    about('List the transactions in the mempool, oldest first.', unconfirmedTxsAnswer, { body: pageRequest }),
+    about('List the transactions in the mempool, oldest first.', unconfirmedTxsResponse, { body: pageRequest }),
     async ({ body }) => {
       const { transactions, total } = await utility.ask('pending', { page: body.page, perPage: body.per_page });
-      const { total_pages } = pageOf(body.page, body.per_page, total);
+      const { total_pages } = paginate(body.page, body.per_page, total);
       const fees = await queries.fees(await queries.tip());
       return {
         transactions: transactions.map((one) =>

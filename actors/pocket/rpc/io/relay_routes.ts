@@ -4,15 +4,25 @@ import type { Peer } from '../../../../runtime/actor.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../chain/state/actor.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import { type ActorAnswer, claimsAnswer, errorAnswer, type SessionAnswer, sessionAnswer } from '../core/answers.ts';
-import { pageOf } from '../core/paging.ts';
+import {
+  type ActorResponse,
+  claimsResponse,
+  errorResponse,
+  type SessionResponse,
+  sessionResponse,
+} from '../core/answers.ts';
+import { paginate } from '../core/paging.ts';
 import { claimsRequest, sessionRequest } from '../core/requests.ts';
 import type { Queries } from './queries.ts';
 
-const FAILURES = { 400: errorAnswer, 404: errorAnswer, 503: errorAnswer, 504: errorAnswer };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Routes for relay sessions and claims. */
-export function relayRoutes(app: FastifyInstance, queries: Queries, persistence: Peer<PersistenceProtocol>): void {
+export function registerRelayRoutes(
+  app: FastifyInstance,
+  queries: Queries,
+  persistence: Peer<PersistenceProtocol>,
+): void {
   app.post<{ Body: z.infer<typeof sessionRequest> }>(
     '/v1/client/get_session',
     {
@@ -20,10 +30,10 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
         tags: ['client'],
         summary: 'Get the session of an application. Defaults to the session of the next block.',
         body: sessionRequest,
-        response: { 200: sessionAnswer, ...FAILURES },
+        response: { 200: sessionResponse, ...FAILURES },
       },
     },
-    async ({ body: { app_address, chain, session_height } }): Promise<SessionAnswer> => {
+    async ({ body: { app_address, chain, session_height } }): Promise<SessionResponse> => {
       const request = { application: fromHex(app_address), service: chain, height: session_height };
       const session = await persistence.ask('session', request);
       return {
@@ -46,7 +56,7 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
         tags: ['query'],
         summary: 'List open relay claims.',
         body: claimsRequest,
-        response: { 200: claimsAnswer, ...FAILURES },
+        response: { 200: claimsResponse, ...FAILURES },
       },
     },
     async ({ body: { page, per_page, height, servicer, servicers, application } }) => {
@@ -56,13 +66,13 @@ export function relayRoutes(app: FastifyInstance, queries: Queries, persistence:
         application,
       };
       const total_claims = await queries.claimCount(filter);
-      const { offset, total_pages } = pageOf(page, per_page, total_claims);
+      const { offset, total_pages } = paginate(page, per_page, total_claims);
       return { claims: await queries.claims(filter, { offset, limit: per_page }), total_claims, page, total_pages };
     },
   );
 }
 
-function renderActor(actor: Actor): ActorAnswer {
+function renderActor(actor: Actor): ActorResponse {
   return {
     address: toHex(actor.address),
     actor_type: ACTOR_TYPE_NAMES[actor.type]!,

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/listen.ts';
 import type { RpcConfig } from '../config.ts';
-import { Gate } from '../core/gate.ts';
+import { Limiter } from '../core/gate.ts';
 import { toJson } from '../core/json.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
@@ -138,8 +138,8 @@ function countRequests(app: FastifyInstance, { metrics }: ServerParts): void {
 
 /** Refuses requests beyond the limits before their body is read. */
 function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
-  const requests = new Gate(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
-  const bodies = new Gate(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
+  const requests = new Limiter(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
+  const bodies = new Limiter(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
   let stopping = false;
   app.addHook('preClose', async () => {
     stopping = true;
@@ -151,8 +151,8 @@ function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
   app.addHook('onRequest', async (request, reply) => {
     if (stopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
     if (request.routeOptions.config.isLasting) return;
-    reply.raw.once('close', requests.enter());
-    if (!BODILESS.has(request.method)) reply.raw.once('close', bodies.enter(bodyCost(request)));
+    reply.raw.once('close', requests.acquire());
+    if (!BODILESS.has(request.method)) reply.raw.once('close', bodies.acquire(bodyCost(request)));
   });
 }
 

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { claimCap, unitsValue } from '../../chain/relays/payment.ts';
+import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import { SERVICER_ERRORS, type ServicerErrorCode } from '../errors.ts';
@@ -37,7 +37,7 @@ export class ServedSession {
    * @throws RELAY_NOT_IN_SESSION
    */
   constructor(terms: SessionTerms, servicer: Uint8Array, rules: RelayRules, units: bigint) {
-    if (!terms.servicers.some((one) => equalBytes(one, servicer))) throw refusal('RELAY_NOT_IN_SESSION');
+    if (!terms.servicers.some((one) => equalBytes(one, servicer))) throw createServicerError('RELAY_NOT_IN_SESSION');
     this.id = terms.id;
     this.lastHeight = sessionWindows(terms, rules.offsets).graceEnd;
     this.#signers = terms.signers;
@@ -49,23 +49,23 @@ export class ServedSession {
   /** @param key public key of the signer. @throws RELAY_SIGNER_UNKNOWN */
   requireSigner(key: Uint8Array): void {
     const address = addressOf(key);
-    if (!this.#signers.some((one) => equalBytes(one, address))) throw refusal('RELAY_SIGNER_UNKNOWN');
+    if (!this.#signers.some((one) => equalBytes(one, address))) throw createServicerError('RELAY_SIGNER_UNKNOWN');
   }
 
   /** Deducts units from the allowance. Returns false if they exceed it, because they would not be paid. */
   spend(units: bigint): boolean {
     const spent = this.#units + units;
-    if (unitsValue(spent, this.#rules) > this.#cap) return false;
+    if (priceOfUnits(spent, this.#rules) > this.#cap) return false;
     this.#units = spent;
     return true;
   }
 
   /** Returns the units of a relay that was not served to the allowance. */
-  giveBack(units: bigint): void {
+  refund(units: bigint): void {
     this.#units -= units;
   }
 }
 
-export function refusal(code: ServicerErrorCode, detail = ''): CodedError {
+export function createServicerError(code: ServicerErrorCode, detail = ''): CodedError {
   return new CodedError(code, detail === '' ? SERVICER_ERRORS[code] : `${SERVICER_ERRORS[code]} ${detail}`);
 }

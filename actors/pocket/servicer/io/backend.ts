@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { HttpOrigin } from '../../../../http/origin.ts';
+import { HttpClient } from '../../../../http/origin.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import {
   filterRequestHeaders,
@@ -19,7 +19,7 @@ const CODES: Readonly<Record<string, number>> = {
 const NOTHING = new Uint8Array();
 
 /** The result of a relay: its code and, if it was served, the canonical response. */
-export interface Outcome {
+export interface BackendOutcome {
   readonly code: number;
   readonly payload: Uint8Array;
 }
@@ -27,7 +27,7 @@ export interface Outcome {
 /** The backend of one service. Its failures affect only its own relays. */
 export class Backend {
   readonly #config: BackendConfig;
-  readonly #origin: HttpOrigin;
+  readonly #origin: HttpClient;
   readonly #credentials: readonly string[];
   /** Names of the configured headers. A client cannot add a second value to them. */
   readonly #configuredNames: ReadonlySet<string>;
@@ -35,7 +35,7 @@ export class Backend {
 
   constructor(config: BackendConfig) {
     this.#config = config;
-    this.#origin = new HttpOrigin(config.url, { connections: config.connections, maxBytes: config.max_answer_bytes });
+    this.#origin = new HttpClient(config.url, { connections: config.connections, maxBytes: config.max_answer_bytes });
     this.#credentials = Object.entries(config.headers).flat();
     this.#configuredNames = new Set(Object.keys(config.headers).map(normalizeHeaderName));
   }
@@ -45,7 +45,7 @@ export class Backend {
     return this.#calls;
   }
 
-  async call({ method, path, headers, body }: HttpRequest): Promise<Outcome> {
+  async call({ method, path, headers, body }: HttpRequest): Promise<BackendOutcome> {
     if (findRequestProblem({ method, path }) !== null) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
     if (this.#calls >= this.#config.max_queue) return { code: ANSWER.BUSY, payload: NOTHING };
     this.#calls++;

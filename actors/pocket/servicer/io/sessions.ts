@@ -10,7 +10,7 @@ import type { RelayBatch } from '../../chain/relays/relay.ts';
 import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { MinerProtocol } from '../../miner/protocol.ts';
-import { refusal, ServedSession, type SessionTerms } from '../core/served-session.ts';
+import { createServicerError, ServedSession, type SessionTerms } from '../core/served-session.ts';
 import type { ServicerErrorCode } from '../errors.ts';
 import { ApplicationFilter } from './application-filter.ts';
 
@@ -36,7 +36,7 @@ const NODE_CODES: ReadonlyMap<string, ServicerErrorCode> = new Map([
 
 type SessionKey = Pick<RelayBatch, 'application' | 'service' | 'servicer' | 'sessionHeight'>;
 
-export interface SessionParts {
+export interface SessionCacheOptions {
   readonly api: NodeApi;
   readonly chain: ChainView;
   readonly miner: Peer<MinerProtocol>;
@@ -45,15 +45,15 @@ export interface SessionParts {
 }
 
 /** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
-export class Sessions {
-  readonly #parts: SessionParts;
+export class SessionCache {
+  readonly #parts: SessionCacheOptions;
   readonly #cached = new Map<string, ServedSession>();
   readonly #pending = new Map<string, Promise<ServedSession>>();
   readonly #failures = new FailureCache();
   readonly #applications: ApplicationFilter;
   #rules: RelayRules | undefined;
 
-  constructor(parts: SessionParts) {
+  constructor(parts: SessionCacheOptions) {
     this.#parts = parts;
     this.#applications = new ApplicationFilter(parts.api, parts.clock);
   }
@@ -62,13 +62,13 @@ export class Sessions {
    * @throws RELAY_NODE_BEHIND, RELAY_SESSION_UNKNOWN, RELAY_SESSION_OVER, RELAY_APPLICATION_UNKNOWN, RELAY_NOT_IN_SESSION,
    * RELAY_SERVER_FULL
    */
-  async served(key: SessionKey): Promise<ServedSession> {
+  async getServedSession(key: SessionKey): Promise<ServedSession> {
     const { chain, maxAge_ms } = this.#parts;
     // Right after the start, the node has not reported its height yet.
     if (chain.height < 0n) await chain.reached(0n, CATCH_UP_MS);
-    if (chain.height < 0n || chain.age_ms > maxAge_ms) throw refusal('RELAY_NODE_BEHIND');
+    if (chain.height < 0n || chain.age_ms > maxAge_ms) throw createServicerError('RELAY_NODE_BEHIND');
     const session = this.#cached.get(cacheKeyOf(key)) ?? (await this.#lookUp(key));
-    if (chain.height >= session.lastHeight) throw refusal('RELAY_SESSION_OVER');
+    if (chain.height >= session.lastHeight) throw createServicerError('RELAY_SESSION_OVER');
     return session;
   }
 
@@ -82,12 +82,12 @@ export class Sessions {
     await this.#requireOpenSession(key.sessionHeight);
     this.#failures.throwIfFailed(cacheKey, this.#parts.clock.monotonic_ms());
     if (!this.#pending.has(cacheKey) && !(await this.#applications.canLookUp(toHex(key.application)))) {
-      throw refusal('RELAY_APPLICATION_UNKNOWN');
+      throw createServicerError('RELAY_APPLICATION_UNKNOWN');
     }
     // Another batch may have started or finished the lookup while this one waited.
     const known = this.#cached.get(cacheKey) ?? this.#pending.get(cacheKey);
     if (known !== undefined) return known;
-    if (this.#pending.size >= MAX_LOOKUPS) throw refusal('RELAY_SERVER_FULL');
+    if (this.#pending.size >= MAX_LOOKUPS) throw createServicerError('RELAY_SERVER_FULL');
     const lookup = this.#fetchAndCache(key, cacheKey);
     this.#pending.set(cacheKey, lookup);
     return lookup;
@@ -97,10 +97,12 @@ export class Sessions {
   async #requireOpenSession(height: bigint): Promise<void> {
     const { chain } = this.#parts;
     const { blocksPerSession: blocks, offsets } = this.#relayRules();
-    if (height % blocks !== 0n || height > chain.height + CATCH_UP_BLOCKS) throw refusal('RELAY_SESSION_UNKNOWN');
-    if (chain.height >= sessionWindows({ height, blocks }, offsets).graceEnd) throw refusal('RELAY_SESSION_OVER');
+    if (height % blocks !== 0n || height > chain.height + CATCH_UP_BLOCKS)
+      throw createServicerError('RELAY_SESSION_UNKNOWN');
+    if (chain.height >= sessionWindows({ height, blocks }, offsets).graceEnd)
+      throw createServicerError('RELAY_SESSION_OVER');
     await chain.reached(height - 1n, CATCH_UP_MS);
-    if (height > chain.height + 1n) throw refusal('RELAY_SESSION_UNKNOWN');
+    if (height > chain.height + 1n) throw createServicerError('RELAY_SESSION_UNKNOWN');
   }
 
   async #fetchAndCache(key: SessionKey, cacheKey: string): Promise<ServedSession> {
@@ -124,14 +126,14 @@ export class Sessions {
     // Height 0 would select the next session. Any height inside the wanted session works.
     const height = sessionHeight === 0n ? 1n : sessionHeight;
     const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
-    if (session.session_height !== sessionHeight) throw refusal('RELAY_SESSION_UNKNOWN');
+    if (session.session_height !== sessionHeight) throw createServicerError('RELAY_SESSION_UNKNOWN');
     const { units } = await miner.ask('served', { servicer, application, service, sessionHeight });
     return new ServedSession(termsOf(session), servicer, this.#relayRules(), units);
   }
 
   #relayRules(): RelayRules {
     const { params } = this.#parts.chain;
-    if (params === undefined) throw refusal('RELAY_NODE_BEHIND');
+    if (params === undefined) throw createServicerError('RELAY_NODE_BEHIND');
     this.#rules ??= relayRules(params, 0n);
     return this.#rules;
   }
@@ -155,5 +157,5 @@ function termsOf({ session_id, session_height, num_session_blocks, application, 
 function throwAsRefusal(error: unknown): never {
   const { code } = toErrorRecord(error);
   const known = NODE_CODES.get(code);
-  throw known === undefined ? refusal('RELAY_NODE_BEHIND', `(${code})`) : refusal(known);
+  throw known === undefined ? createServicerError('RELAY_NODE_BEHIND', `(${code})`) : createServicerError(known);
 }

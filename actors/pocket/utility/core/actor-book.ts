@@ -3,7 +3,7 @@ import { type Actor, encodeActor, isActive } from '../../chain/state/actor.ts';
 import type { ChangeSet } from '../../persistence/protocol.ts';
 
 /** A block's changes to the actors of one type, overlaid on the parent's state. Keyed by hex address. */
-export class ActorBook {
+export class ActorOverlay {
   readonly #parent: ReadonlyMap<string, Actor>;
   readonly #now: Map<string, Actor>;
   readonly #written = new Set<string>();

@@ -2,10 +2,10 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { costOf } from './ledger.ts';
 import type { Mempool } from './mempool.ts';
-import type { Prepared } from './prepared.ts';
+import type { PreparedTransaction } from './prepared.ts';
 import type { RecentBlocks } from './recent.ts';
-import { judge } from './relays/claims.ts';
-import type { RelayBook } from './relays/relay-book.ts';
+import { validateClaimOrProof } from './relays/claims.ts';
+import type { RelayOverlay } from './relays/relay-book.ts';
 import type { LedgerRules } from './rules.ts';
 import { requireOpenSlot } from './slots.ts';
 import type { StateView } from './view.ts';
@@ -14,14 +14,14 @@ import type { StateView } from './view.ts';
 export interface TipView extends Pick<StateView, 'accounts' | 'replayed' | 'validators'> {
   readonly height: bigint;
   /** The relay state at the start of the next block. Null if the batch has no claim or proof. */
-  readonly relays: RelayBook | null;
+  readonly relays: RelayOverlay | null;
 }
 
 /**
  * Mempool policy: transactions that a block may contain, because existing chains may, but that this node does not accept.
  * @throws CodedError TX_SERVICE_URL_INVALID, TX_UNBOUND
  */
-export function checkPolicy({ transaction: { message, validUntilHeight }, claim }: Prepared): void {
+export function checkPolicy({ transaction: { message, validUntilHeight }, claim }: PreparedTransaction): void {
   if ('serviceUrl' in message && hasControlCharacter(message.serviceUrl)) {
     throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
   }
@@ -32,7 +32,7 @@ export function checkPolicy({ transaction: { message, validUntilHeight }, claim 
 }
 
 /** @throws CodedError TX_DUPLICATE */
-export function checkDuplicate(mempool: Mempool, prepared: Prepared): void {
+export function checkDuplicate(mempool: Mempool, prepared: PreparedTransaction): void {
   const same = mempool.sameAs(prepared.replayHex);
   if (same === undefined) return;
   throw new CodedError('TX_DUPLICATE', 'The transaction is already in the mempool.', { hash: same });
@@ -46,7 +46,7 @@ export function checkDuplicate(mempool: Mempool, prepared: Prepared): void {
  */
 export function admit(
   mempool: Mempool,
-  prepared: Prepared,
+  prepared: PreparedTransaction,
   tip: TipView,
   recent: RecentBlocks,
   rules: LedgerRules,
@@ -57,7 +57,7 @@ export function admit(
   }
   checkDuplicate(mempool, prepared);
   // A journaled claim was in its window when it was accepted, and its last valid height expires it.
-  if (prepared.claim !== null && !journaled) judge(tip.relays!, prepared, tip.height + 1n);
+  if (prepared.claim !== null && !journaled) validateClaimOrProof(tip.relays!, prepared, tip.height + 1n);
   requireOpenSlot(prepared, tip);
   const cost = costOf(prepared, rules);
   const balance = recent.balanceSince(tip.height, prepared.sender) ?? tip.accounts.get(prepared.sender) ?? 0n;
@@ -67,7 +67,7 @@ export function admit(
 }
 
 /** @throws CodedError INSUFFICIENT_FUNDS */
-function requireFunds(mempool: Mempool, { sender }: Prepared, cost: bigint, balance: bigint): void {
+function requireFunds(mempool: Mempool, { sender }: PreparedTransaction, cost: bigint, balance: bigint): void {
   const needed = mempool.pendingOf(sender) + cost;
   if (balance >= needed) return;
   throw new CodedError(

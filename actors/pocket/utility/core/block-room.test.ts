@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BlockRoom } from './block-room.ts';
+import { AdaptiveBlockSize } from './block-room.ts';
 
 test('blocks get smaller where they take long, and grow again', () => {
-  const room = new BlockRoom();
+  const room = new AdaptiveBlockSize();
   assert.equal(room.transactions(2_000), 2_000, 'nothing is known yet');
   room.note(1_000, 2_000);
   assert.equal(room.transactions(2_000), 250);

@@ -9,7 +9,7 @@ const WEIGHT = 0.5;
  * Limits a proposal to the transactions that this machine has recently processed in the target time. Under load, blocks
  * get smaller instead of late, so rounds do not time out.
  */
-export class BlockRoom {
+export class AdaptiveBlockSize {
   #each_ms = 0;
 
   /** Records the time that a block took to build or execute. */

@@ -1,4 +1,4 @@
-import type { Prepared } from './prepared.ts';
+import type { PreparedTransaction } from './prepared.ts';
 
 /** What a proposal may contain. */
 export interface BlockLimits {
@@ -22,7 +22,7 @@ export class BlockSpace {
     this.#limits = limits;
   }
 
-  fit(prepared: Prepared): Fit {
+  fit(prepared: PreparedTransaction): Fit {
     const [limits, used] = [this.#limits, this.#used];
     if (used.transactions >= limits.transactions) return 'full';
     const quota = quotaOf(prepared);
@@ -33,7 +33,7 @@ export class BlockSpace {
     return used.bytes + bytes > limits.bytes ? 'full' : 'fits';
   }
 
-  take(prepared: Prepared): void {
+  take(prepared: PreparedTransaction): void {
     const quota = quotaOf(prepared);
     if (quota !== null) this.#used[quota]++;
     this.#used.transactions++;
@@ -53,7 +53,7 @@ export function scaleLimits(limits: BlockLimits, blocks: number): BlockLimits {
   };
 }
 
-function quotaOf({ claim, transaction }: Prepared): 'claims' | 'proofs' | null {
+function quotaOf({ claim, transaction }: PreparedTransaction): 'claims' | 'proofs' | null {
   if (claim === null) return null;
   return transaction.message.type === 'utility.MessageClaim' ? 'claims' : 'proofs';
 }

@@ -67,7 +67,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */
-export function resultOf(error: unknown): { code: number; message: string } {
+export function toResult(error: unknown): { code: number; message: string } {
   const record: ErrorRecord = toErrorRecord(error);
   const code = RESULT_CODES[record.code];
   if (code === undefined) throw error;
@@ -91,11 +91,11 @@ const WORTHLESS = new Set(
 );
 
 /** True if the transaction's bytes alone make it invalid, so that no honest node forwards it. */
-export function isWorthless(code: number): boolean {
+export function isAlwaysInvalid(code: number): boolean {
   return WORTHLESS.has(code);
 }
 
 /** True if a transaction with this result can never be committed, or already is. */
-export function isForGood(code: number): boolean {
+export function isPermanentFailure(code: number): boolean {
   return code !== RESULT_OK && !TEMPORARY.has(code);
 }

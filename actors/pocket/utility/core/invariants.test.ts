@@ -5,9 +5,9 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
-import { doubleSign, editOf, orderOf, stakeOf, TestChain } from '../test-support/chain.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../test-support/fixtures.ts';
-import { type Prepared, prepare } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
 
 const POOL = toHex(POOL_VALIDATOR_STAKE);
 const MINIMUM = 1_000_000n;
@@ -63,19 +63,26 @@ function messageOf(action: Exclude<Action, { do: 'evidence' }>): [Message, TestK
         key,
       ];
     default:
-      return [orderOf(action.do, key, keys[action.stranger ?? action.who]!), keys[action.stranger ?? action.who]!];
+      return [
+        actorMessageOf(action.do, key, keys[action.stranger ?? action.who]!),
+        keys[action.stranger ?? action.who]!,
+      ];
   }
 }
 
-function transactionOf(chain: TestChain, action: Action): Prepared {
+function transactionOf(chain: TestChain, action: Action): PreparedTransaction {
   if (action.do !== 'evidence') return chain.sign(...messageOf(action));
   const height = chain.height + 1n > action.age ? chain.height + 1n - action.age : 1n;
-  return prepare(doubleSign(keys[action.who]!, height, MAX_AGE, action.variant));
+  return prepareTransaction(doubleSign(keys[action.who]!, height, MAX_AGE, action.variant));
 }
 
 /** Of the transactions one after the other those that a block may hold. */
-function acceptable(chain: TestChain, transactions: readonly Prepared[], absent: readonly TestKey[]): Prepared[] {
-  const chosen: Prepared[] = [];
+function acceptable(
+  chain: TestChain,
+  transactions: readonly PreparedTransaction[],
+  absent: readonly TestKey[],
+): PreparedTransaction[] {
+  const chosen: PreparedTransaction[] = [];
   for (const one of transactions) {
     try {
       chain.execute({ transactions: [...chosen, one], absent });

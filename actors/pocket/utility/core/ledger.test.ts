@@ -7,7 +7,7 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { genesisText, NETWORK, send, testKey } from '../test-support/fixtures.ts';
 import { applyBlock, type LedgerBlock, selectTransactions } from './ledger.ts';
-import { type Prepared, prepare } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
 import { ledgerRules } from './rules.ts';
 import { type StateView, touchedKeys, validatorsByAddress } from './view.ts';
 
@@ -33,7 +33,7 @@ function view(
     relays: null,
   };
 }
-const block = (transactions: Prepared[], height = 5n): LedgerBlock => ({
+const block = (transactions: PreparedTransaction[], height = 5n): LedgerBlock => ({
   height,
   proposer: leader.address,
   parentSigners: new Set([leader.hex]),
@@ -44,7 +44,7 @@ const rows = (list: readonly { address: Uint8Array; amount: bigint }[]) =>
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a send moves the amount, and its fee goes to proposer and DAO', () => {
-  const tx = prepare(send(alice, bob.address, 5n, 'a'));
+  const tx = prepareTransaction(send(alice, bob.address, 5n, 'a'));
   const { changes, receipts } = applyBlock(view({ [alice.hex]: 100_000n }), block([tx]), rules);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 89_995n, [bob.hex]: 5n, [leader.hex]: 1_000n });
   assert.deepEqual(rows(changes.pools), { [dao]: 9_000n });
@@ -53,7 +53,7 @@ test('a send moves the amount, and its fee goes to proposer and DAO', () => {
 });
 
 test('who can pay the fee and not the amount loses the fee; who cannot pay the fee makes the block invalid', () => {
-  const tx = prepare(send(alice, bob.address, 90_001n, 'a'));
+  const tx = prepareTransaction(send(alice, bob.address, 90_001n, 'a'));
   const { changes, receipts } = applyBlock(view({ [alice.hex]: 100_000n }), block([tx]), rules);
   assert.equal(receipts[0]?.code, 41);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 90_000n, [leader.hex]: 1_000n });
@@ -62,8 +62,8 @@ test('who can pay the fee and not the amount loses the fee; who cannot pay the f
 });
 
 test('what was received earlier in the block can be spent in it', () => {
-  const first = prepare(send(alice, bob.address, 50_000n, 'a'));
-  const second = prepare(send(bob, carol.address, 40_000n, 'b'));
+  const first = prepareTransaction(send(alice, bob.address, 50_000n, 'a'));
+  const second = prepareTransaction(send(bob, carol.address, 40_000n, 'b'));
   const start = view({ [alice.hex]: 60_000n });
   const { changes } = applyBlock(start, block([first, second]), rules);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 0n, [carol.hex]: 40_000n, [leader.hex]: 2_000n });
@@ -71,13 +71,13 @@ test('what was received earlier in the block can be spent in it', () => {
 });
 
 test('sends to oneself and to the proposer', () => {
-  const self = prepare(send(alice, alice.address, 80_000n, 'a'));
+  const self = prepareTransaction(send(alice, alice.address, 80_000n, 'a'));
   const own = applyBlock(view({ [alice.hex]: 100_000n }), block([self]), rules);
   assert.equal(rows(own.changes.accounts)[alice.hex], 90_000n);
-  const toLeader = prepare(send(alice, leader.address, 1n, 'a'));
+  const toLeader = prepareTransaction(send(alice, leader.address, 1n, 'a'));
   const paid = applyBlock(view({ [alice.hex]: 100_000n, [leader.hex]: 7n }), block([toLeader]), rules);
   assert.equal(rows(paid.changes.accounts)[leader.hex], 1_008n);
-  const byLeader = prepare(send(leader, leader.address, 1n, 'a'));
+  const byLeader = prepareTransaction(send(leader, leader.address, 1n, 'a'));
   const back = applyBlock(view({ [leader.hex]: FEE + 1n }), block([byLeader]), rules);
   assert.equal(rows(back.changes.accounts)[leader.hex], 1_001n);
 });
@@ -101,17 +101,21 @@ test('a transaction out of its terms makes the block invalid', () => {
     ['TX_SIGNER_INVALID', send({ ...alice, seed: bob.seed }, carol.address, 1n, 'a')],
   ];
   for (const [code, bytes] of cases) {
-    assert.throws(() => applyBlock(view(rich), block([prepare(bytes)]), rules), refused(code), code);
+    assert.throws(() => applyBlock(view(rich), block([prepareTransaction(bytes)]), rules), refused(code), code);
   }
   for (const last of [5n, 25n]) {
-    applyBlock(view(rich), block([prepare(send(alice, bob.address, 1n, 'a', { validUntilHeight: last }))]), rules);
+    applyBlock(
+      view(rich),
+      block([prepareTransaction(send(alice, bob.address, 1n, 'a', { validUntilHeight: last }))]),
+      rules,
+    );
   }
-  const unbound = prepare(send(alice, bob.address, 1n, 'a', { networkId: '', validUntilHeight: 0n }));
+  const unbound = prepareTransaction(send(alice, bob.address, 1n, 'a', { networkId: '', validUntilHeight: 0n }));
   applyBlock(view(rich), block([unbound]), { ...rules, allowV1Transactions: true });
 });
 
 test('a replay makes the block invalid, from the window or from the block itself', () => {
-  const tx = prepare(send(alice, bob.address, 1n, 'a'));
+  const tx = prepareTransaction(send(alice, bob.address, 1n, 'a'));
   const rich = { [alice.hex]: 10n ** 12n };
   assert.throws(() => applyBlock(view(rich, {}, [tx.replayHex]), block([tx]), rules), refused('TX_COMMITTED'));
   assert.throws(() => applyBlock(view(rich), block([tx, tx]), rules), refused('TX_COMMITTED'));
@@ -130,10 +134,10 @@ const anyState = fc.record({
 });
 type Plan = typeof anyState extends fc.Arbitrary<infer T> ? T : never;
 
-const cache = new Map<string, Prepared>();
-function prepared({ from, to, amount, nonce }: Plan['sends'][number]): Prepared {
+const cache = new Map<string, PreparedTransaction>();
+function prepared({ from, to, amount, nonce }: Plan['sends'][number]): PreparedTransaction {
   const id = `${from}/${to}/${amount}/${nonce}`;
-  const known = cache.get(id) ?? prepare(send(keys[from]!, keys[to]!.address, amount, nonce));
+  const known = cache.get(id) ?? prepareTransaction(send(keys[from]!, keys[to]!.address, amount, nonce));
   cache.set(id, known);
   return known;
 }
@@ -218,7 +222,7 @@ test('what a proposer selects always makes a valid block in which everybody pays
 });
 
 test('touched keys name each account once', () => {
-  const tx = prepare(send(alice, leader.address, 1n, 'a'));
+  const tx = prepareTransaction(send(alice, leader.address, 1n, 'a'));
   const touched = touchedKeys([tx, tx], leader.address);
   assert.deepEqual(touched.accounts.map(toHex).sort(), [alice.hex, leader.hex].sort());
   assert.equal(genesis.networkId, NETWORK);

@@ -3,23 +3,23 @@ import { addressHex } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import type { Claim, ClaimPlace } from '../../chain/state/claim.ts';
+import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import { isOnClaim, type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
+import { isClaimOrProof, type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
-import { ActorBook } from './actor-book.ts';
+import { ActorOverlay } from './actor-book.ts';
 import { Balances } from './balances.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
 import type { BlockState } from './block-state.ts';
-import { RESULT_OK, resultOf } from './codes.ts';
-import { checkTerms, evidenceIn, type Prepared } from './prepared.ts';
-import { countMissed, punishDoubleSign, requirePunishable } from './punishment.ts';
-import { applyJudged, judge } from './relays/claims.ts';
+import { RESULT_OK, toResult } from './codes.ts';
+import { checkStatelessRules, getEvidence, type PreparedTransaction } from './prepared.ts';
+import { countMissedBlocks, requireSlashable, slashDoubleSign } from './punishment.ts';
+import { applyClaimOrProof, validateClaimOrProof } from './relays/claims.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
-import { RelayBook } from './relays/relay-book.ts';
+import { RelayOverlay } from './relays/relay-book.ts';
 import { paramChanges, rewardProposer, settleClaims } from './relays/settlement.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
-import { editStake, pause, payOut, retirePaused, stake, unpause, unstake } from './staking.ts';
+import { editStake, pause, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
 import type { StateView } from './view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
@@ -38,7 +38,7 @@ export interface BlockTerms {
  * parent's state.
  */
 export interface LedgerBlock extends BlockTerms {
-  readonly transactions: readonly Prepared[];
+  readonly transactions: readonly PreparedTransaction[];
 }
 
 /** A block in progress: the constructor begins it, transactions are applied in order, and `end` finishes it. */
@@ -58,12 +58,12 @@ class BlockLedger {
       height,
       accounts: new Balances(view.accounts),
       pools: new Balances(view.pools),
-      validators: new ActorBook(view.validators),
-      relays: relays && new RelayBook(view.relays!, relays, height),
+      validators: new ActorOverlay(view.validators),
+      relays: relays && new RelayOverlay(view.relays!, relays, height),
     };
     this.#verified = view.validators;
     this.#replayed = new Set(view.replayed);
-    if (parentSigners !== null) countMissed(this.#state, view.voters, parentSigners);
+    if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
   }
 
   /** An account's balance at this point of the block. */
@@ -75,17 +75,17 @@ class BlockLedger {
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee)
    */
-  admit(prepared: Prepared): void {
+  admit(prepared: PreparedTransaction): void {
     const { rules, height, accounts, validators, relays } = this.#state;
-    checkTerms(prepared, rules, height);
+    checkStatelessRules(prepared, rules, height);
     if (this.#replayed.has(prepared.replayHex)) {
       throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
     }
-    const evidence = evidenceIn(prepared);
+    const evidence = getEvidence(prepared);
     if (evidence !== null) {
       const offender = toHex(evidence.address);
       // Evidence against a validator that staked in this block has not been verified.
-      requirePunishable(this.#verified.has(offender) ? validators.get(offender) : undefined, evidence);
+      requireSlashable(this.#verified.has(offender) ? validators.get(offender) : undefined, evidence);
       return;
     }
     const fee = feeOf(rules, prepared.transaction.message);
@@ -97,11 +97,11 @@ class BlockLedger {
         needed: fee,
       });
     }
-    this.#judged = prepared.claim === null ? null : judge(relays!, prepared, height);
+    this.#judged = prepared.claim === null ? null : validateClaimOrProof(relays!, prepared, height);
   }
 
   /** Applies an admitted transaction. The fee is charged first and is kept even if the message fails. */
-  apply(prepared: Prepared): ReceiptRow {
+  apply(prepared: PreparedTransaction): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
     this.#replayed.add(prepared.replayHex);
     if (prepared.payer !== null) {
@@ -124,15 +124,15 @@ class BlockLedger {
 
   #attempt(message: Message): { code: number; message: string } {
     try {
-      if (isOnClaim(message)) {
-        applyJudged(this.#state, message, this.#judged!);
+      if (isClaimOrProof(message)) {
+        applyClaimOrProof(this.#state, message, this.#judged!);
         return { code: RESULT_OK, message: '' };
       }
       const handle = HANDLERS[message.type] as (state: BlockState, message: Message) => void;
       handle(this.#state, message);
       return { code: RESULT_OK, message: '' };
     } catch (error) {
-      return resultOf(error);
+      return toResult(error);
     }
   }
 
@@ -151,8 +151,8 @@ class BlockLedger {
       rewardProposer(this.#state, relays, toHex(proposer));
       settleClaims(this.#state, relays);
     }
-    payOut(this.#state);
-    retirePaused(this.#state);
+    payOutStakes(this.#state);
+    unstakeLongPaused(this.#state);
     const decided = validators.changes();
     const relayed = relays?.changes() ?? { actors: [], removedActors: [], values: [] };
     return {
@@ -169,7 +169,7 @@ class BlockLedger {
  * The message handlers. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimPlace>['type']]: (
+  readonly [T in Exclude<Message, ClaimId>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;
@@ -182,7 +182,7 @@ const HANDLERS: {
   'utility.MessageUnpause': unpause,
   'utility.MessageDelegate': delegate,
   'utility.MessageUndelegate': undelegate,
-  'utility.MessageDoubleSign': punishDoubleSign,
+  'utility.MessageDoubleSign': slashDoubleSign,
 };
 
 /** @throws INSUFFICIENT_FUNDS */
@@ -236,15 +236,15 @@ function requireStorable({ address, serviceUrl }: Actor): void {
  */
 export function selectTransactions(
   view: StateView,
-  candidates: readonly Prepared[],
+  candidates: readonly PreparedTransaction[],
   rules: LedgerRules,
   terms: BlockTerms,
   limits: BlockLimits,
-): { chosen: Prepared[]; rejected: Prepared[] } {
+): { chosen: PreparedTransaction[]; rejected: PreparedTransaction[] } {
   const ledger = new BlockLedger(view, rules, terms);
   const space = new BlockSpace(limits);
-  const chosen: Prepared[] = [];
-  const rejected: Prepared[] = [];
+  const chosen: PreparedTransaction[] = [];
+  const rejected: PreparedTransaction[] = [];
   for (const prepared of candidates) {
     const fit = space.fit(prepared);
     if (fit === 'full') break;
@@ -260,7 +260,7 @@ export function selectTransactions(
 }
 
 /** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
-function tryApply(ledger: BlockLedger, prepared: Prepared, rules: LedgerRules): boolean {
+function tryApply(ledger: BlockLedger, prepared: PreparedTransaction, rules: LedgerRules): boolean {
   if (ledger.balanceOf(prepared.sender) < costOf(prepared, rules)) return false;
   try {
     ledger.admit(prepared);
@@ -276,7 +276,7 @@ function tryApply(ledger: BlockLedger, prepared: Prepared, rules: LedgerRules): 
  * What a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because the increase
  * depends on the state.
  */
-export function costOf({ transaction: { message } }: Prepared, rules: LedgerRules): bigint {
+export function costOf({ transaction: { message } }: PreparedTransaction, rules: LedgerRules): bigint {
   const takes = message.type === 'utility.MessageSend' || message.type === 'utility.MessageStake';
   return feeOf(rules, message) + (takes ? message.amount : 0n);
 }

@@ -8,13 +8,14 @@ import { doubleSign } from '../test-support/chain.ts';
 import { NETWORK, send, testKey } from '../test-support/fixtures.ts';
 import type { BlockLimits } from './block-space.ts';
 import { Mempool } from './mempool.ts';
-import { type Prepared, prepare } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
 
 const keys = [1, 2, 3].map(testKey);
-const cache = new Map<string, Prepared>();
-function tx(from: number, nonce: number, validUntilHeight = 10n): Prepared {
+const cache = new Map<string, PreparedTransaction>();
+function tx(from: number, nonce: number, validUntilHeight = 10n): PreparedTransaction {
   const id = `${from}/${nonce}/${validUntilHeight}`;
-  const known = cache.get(id) ?? prepare(send(keys[from]!, keys[0]!.address, 1n, `${nonce}`, { validUntilHeight }));
+  const known =
+    cache.get(id) ?? prepareTransaction(send(keys[from]!, keys[0]!.address, 1n, `${nonce}`, { validUntilHeight }));
   cache.set(id, known);
   return known;
 }
@@ -56,7 +57,7 @@ test('what its sender cannot pay takes no place among the candidates, and leaves
   for (const one of own) mempool.add(one, 30n, 120n, true);
   mempool.add(other, 30n, 30n, true);
   assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), own.slice(0, 2));
-  const balances: [bigint, Prepared[], number][] = [
+  const balances: [bigint, PreparedTransaction[], number][] = [
     [45n, [own[0]!, other], 0],
     [29n, [other], 2],
     [60n, own.slice(0, 2), 0],
@@ -106,7 +107,7 @@ test('its books are those of a plain list, whatever happens', () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const mempool = new Mempool(limits);
-      let list: { one: Prepared; cost: bigint }[] = [];
+      let list: { one: PreparedTransaction; cost: bigint }[] = [];
       let next = 1n;
       for (const step of steps) {
         if (step.do === 'add') {
@@ -163,7 +164,7 @@ test('its books are those of a plain list, whatever happens', () => {
 });
 
 test('claims and proofs have room of their own, one a seat, and go ahead of payments as many as a block takes', () => {
-  const claim = (servicer: number, type: 'Claim' | 'Proof', nonce = '1'): Prepared => {
+  const claim = (servicer: number, type: 'Claim' | 'Proof', nonce = '1'): PreparedTransaction => {
     const { address } = keys[servicer]!;
     const place = { servicer: address, application: address, service: '0001', sessionHeight: 0n, signer: address };
     const path = { sideNodes: [], bitMask: new Uint8Array(), numSideNodes: 0 };
@@ -172,7 +173,7 @@ test('claims and proofs have room of their own, one a seat, and go ahead of paym
         ? { type: 'utility.MessageClaim', ...place, root: new Uint8Array(48) }
         : { type: 'utility.MessageProof', ...place, record: Uint8Array.of(1), path };
     const unsigned = { message, nonce, networkId: NETWORK, validUntilHeight: 10n };
-    return prepare(signTransaction(unsigned, keys[servicer]!.seed).bytes);
+    return prepareTransaction(signTransaction(unsigned, keys[servicer]!.seed).bytes);
   };
   const payment = tx(0, 0);
   const mempool = new Mempool({ max_transactions: 1, max_bytes: payment.bytes.length, max_per_sender: 1 });
@@ -210,7 +211,8 @@ test('gossiped transactions do not count against the limit of those that are sen
 
 test('pending evidence is limited per offender', () => {
   const mempool = new Mempool({ max_transactions: 1, max_bytes: 1, max_per_sender: 1 });
-  const evidence = (offender: number, height: number) => prepare(doubleSign(keys[offender]!, BigInt(height), 100n));
+  const evidence = (offender: number, height: number) =>
+    prepareTransaction(doubleSign(keys[offender]!, BigInt(height), 100n));
   for (let height = 1; height <= 16; height++) {
     mempool.checkRoom(evidence(0, height));
     mempool.add(evidence(0, height), 0n, 0n, true);

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
-import { evidenceIn, type Prepared } from './prepared.ts';
+import { getEvidence, type PreparedTransaction } from './prepared.ts';
 import { claimSlotOf, type FilledSlots, hasSlot } from './slots.ts';
 
 /** A full mempool refuses new transactions. Only unfunded ones are evicted. */
@@ -18,7 +18,7 @@ const ROOMY = 0.75;
 const MAX_EVIDENCE_PER_OFFENDER = 16;
 
 interface Entry {
-  readonly prepared: Prepared;
+  readonly prepared: PreparedTransaction;
   /** Amount plus fee. */
   readonly cost: bigint;
   /** True once it is in this node's journal. Only then is the client told that it is accepted. */
@@ -76,7 +76,7 @@ export class Mempool {
   }
 
   /** The transaction with this hex hash. */
-  get(hash: string): Prepared | undefined {
+  get(hash: string): PreparedTransaction | undefined {
     return this.#entries.get(hash)?.prepared;
   }
 
@@ -105,14 +105,14 @@ export class Mempool {
    * session.
    * @throws CodedError MEMPOOL_FULL, SENDER_LIMIT
    */
-  checkRoom(prepared: Prepared): void {
+  checkRoom(prepared: PreparedTransaction): void {
     const offender = offenderOf(prepared);
     if (offender !== null) this.#checkEvidence(prepared, offender);
     else if (prepared.claim !== null) this.#checkClaim(prepared);
     else this.#checkAll(prepared);
   }
 
-  #checkAll(prepared: Prepared): void {
+  #checkAll(prepared: PreparedTransaction): void {
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     const { transactions, bytes } = this.#shared;
     if (transactions >= max_transactions || bytes + prepared.bytes.length > max_bytes) {
@@ -123,7 +123,7 @@ export class Mempool {
     this.#checkSender(prepared, max_per_sender);
   }
 
-  #checkEvidence(prepared: Prepared, offender: string): void {
+  #checkEvidence(prepared: PreparedTransaction, offender: string): void {
     this.#checkSender(prepared, 1);
     const limit = MAX_EVIDENCE_PER_OFFENDER;
     if ((this.#evidence.get(offender)?.size ?? 0) < limit) return;
@@ -131,14 +131,14 @@ export class Mempool {
     throw new CodedError('SENDER_LIMIT', message, { sender: offender, limit });
   }
 
-  #checkClaim(prepared: Prepared): void {
+  #checkClaim(prepared: PreparedTransaction): void {
     const hash = this.#claims.get(claimSlotOf(prepared));
     if (hash === undefined) return;
     const message = `Transaction ${hash} is already pending for this claim. Retry only if it expires.`;
     throw new CodedError('SENDER_LIMIT', message, { hash });
   }
 
-  #checkSender({ sender }: Prepared, limit: number): void {
+  #checkSender({ sender }: PreparedTransaction, limit: number): void {
     const account = this.#senders.get(sender);
     if (account === undefined || account.entries.size - account.claims < limit) return;
     throw new CodedError(
@@ -152,7 +152,7 @@ export class Mempool {
    * Adds a transaction. The caller has checked limits, duplicates and funds.
    * @param balance the sender's committed balance
    */
-  add(prepared: Prepared, cost: bigint, balance: bigint, journaled: boolean): void {
+  add(prepared: PreparedTransaction, cost: bigint, balance: bigint, journaled: boolean): void {
     const { hashHex, replayHex, sender, transaction, bytes } = prepared;
     const account = this.#senders.get(sender) ?? { entries: new Set(), claims: 0, pending: 0n, balance };
     this.#senders.set(sender, account);
@@ -183,7 +183,7 @@ export class Mempool {
     const hashes = claims.flatMap((slot) => this.#claims.get(slot) ?? []);
     for (const { offender, height } of offences) {
       for (const hash of this.#evidence.get(offender) ?? []) {
-        if (evidenceIn(this.get(hash)!)!.first.height <= height) hashes.push(hash);
+        if (getEvidence(this.get(hash)!)!.first.height <= height) hashes.push(hash);
       }
     }
     return this.drop(hashes);
@@ -208,7 +208,7 @@ export class Mempool {
    * Records a sender's committed balance, and drops its newest transactions if it cannot pay all their fees.
    * Transactions whose fees are covered stay and wait for funds.
    */
-  dropUnpayable(sender: string, balance: bigint, feeOf: (prepared: Prepared) => bigint): Dropped[] {
+  dropUnpayable(sender: string, balance: bigint, feeOf: (prepared: PreparedTransaction) => bigint): Dropped[] {
     const account = this.#senders.get(sender);
     if (account === undefined) return [];
     account.balance = balance;
@@ -267,8 +267,8 @@ export class Mempool {
    * cannot pay at the tip uses none of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */
-  candidates(limits: BlockLimits, excluded?: ReadonlySet<Prepared>): Prepared[] {
-    const chosen: Prepared[] = [];
+  candidates(limits: BlockLimits, excluded?: ReadonlySet<PreparedTransaction>): PreparedTransaction[] {
+    const chosen: PreparedTransaction[] = [];
     const space = new BlockSpace(limits);
     /** The remaining balance of senders that cannot pay for all their transactions. */
     const short = new Map<Sender, bigint>();
@@ -294,8 +294,8 @@ export class Mempool {
   }
 
   /** The oldest transactions in this node's journal. */
-  oldestJournaled(limit: number): Prepared[] {
-    const oldest: Prepared[] = [];
+  oldestJournaled(limit: number): PreparedTransaction[] {
+    const oldest: PreparedTransaction[] = [];
     for (const { prepared, journaled } of this.#entries.values()) {
       if (oldest.length >= limit) break;
       if (journaled) oldest.push(prepared);
@@ -304,8 +304,8 @@ export class Mempool {
   }
 
   /** Transactions from a position on, oldest first. */
-  page(offset: number, limit: number): Prepared[] {
-    const page: Prepared[] = [];
+  page(offset: number, limit: number): PreparedTransaction[] {
+    const page: PreparedTransaction[] = [];
     let position = 0;
     for (const { prepared } of this.#entries.values()) {
       if (position >= offset + limit) break;
@@ -336,8 +336,8 @@ export class Mempool {
 }
 
 /** The hex address that evidence is against; null for other transactions. */
-function offenderOf(prepared: Prepared): string | null {
-  const evidence = evidenceIn(prepared);
+function offenderOf(prepared: PreparedTransaction): string | null {
+  const evidence = getEvidence(prepared);
   return evidence === null ? null : toHex(evidence.address);
 }
 

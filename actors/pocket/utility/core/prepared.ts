@@ -6,7 +6,7 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import {
-  isOnClaim,
+  isClaimOrProof,
   type Message,
   type MessageEditStake,
   type MessageStake,
@@ -21,7 +21,7 @@ import {
 import { isPool, type LedgerRules, relaysAt, stakeableAt } from './rules.ts';
 
 /** A decoded transaction, with everything that can be derived from its bytes. */
-export interface Prepared {
+export interface PreparedTransaction {
   readonly bytes: Uint8Array;
   readonly transaction: Transaction;
   readonly hash: Uint8Array;
@@ -41,7 +41,7 @@ export interface Prepared {
 }
 
 /** Decodes and checks a transaction. The result keeps a reference to `bytes`. @throws CodedError TX_* */
-export function prepare(bytes: Uint8Array, hash = transactionHash(bytes)): Prepared {
+export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(bytes)): PreparedTransaction {
   const transaction = decodeTransaction(bytes, true);
   const replayKey = sha3_256(signedPart(bytes));
   const payer = signerOf(transaction.message);
@@ -55,24 +55,24 @@ export function prepare(bytes: Uint8Array, hash = transactionHash(bytes)): Prepa
     payer,
     isPayersKey: payer === null || equalBytes(addressOf(transaction.publicKey), payer),
     sender: senderOf(transaction.message),
-    claim: isOnClaim(transaction.message) ? toHex(claimKey(transaction.message)) : null,
+    claim: isClaimOrProof(transaction.message) ? toHex(claimKey(transaction.message)) : null,
     isValid: null,
   };
 }
 
 /** The evidence in a transaction, or null for other message types. */
-export function evidenceIn({ transaction: { message } }: Prepared): Evidence | null {
+export function getEvidence({ transaction: { message } }: PreparedTransaction): Evidence | null {
   return message.type === 'utility.MessageDoubleSign' ? message : null;
 }
 
 /** The paying addresses of these transactions, keyed by `sender`. */
-export function payersOf(transactions: readonly Prepared[]): Map<string, Uint8Array> {
+export function payersOf(transactions: readonly PreparedTransaction[]): Map<string, Uint8Array> {
   const payers = new Map<string, Uint8Array>();
   for (const { sender, payer } of transactions) if (payer !== null) payers.set(sender, payer);
   return payers;
 }
 
-export function replayKeysOf(transactions: readonly Prepared[]): HashList {
+export function replayKeysOf(transactions: readonly PreparedTransaction[]): HashList {
   return joinHashes(transactions.map(({ replayKey }) => replayKey));
 }
 
@@ -86,7 +86,7 @@ function senderOf(message: Message): string {
  * @param height of the block that would contain the transaction
  * @throws CodedError TX_*, EVIDENCE_TERMS
  */
-export function checkTerms(prepared: Prepared, rules: LedgerRules, height: bigint): void {
+export function checkStatelessRules(prepared: PreparedTransaction, rules: LedgerRules, height: bigint): void {
   const { transaction } = prepared;
   checkBinding(transaction, rules, height);
   if (!prepared.isPayersKey) {

@@ -12,7 +12,7 @@ import { beginUnstaking } from './staking.ts';
  * @param voters hex addresses of the parent's validator set
  * @param signers hex addresses in its certificate
  */
-export function countMissed(state: BlockState, voters: readonly string[], signers: ReadonlySet<string>): void {
+export function countMissedBlocks(state: BlockState, voters: readonly string[], signers: ReadonlySet<string>): void {
   for (const address of voters) {
     const actor = state.validators.get(address);
     if (actor === undefined || !isActive(actor)) continue;
@@ -36,7 +36,7 @@ function miss(state: BlockState, actor: Actor): void {
  * @param offender the validator in the state, if any
  * @throws EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED
  */
-export function requirePunishable(offender: Actor | undefined, { first, address }: Evidence): void {
+export function requireSlashable(offender: Actor | undefined, { first, address }: Evidence): void {
   const data = { validator: toHex(address), height: first.height };
   if (offender === undefined) {
     throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The double-signer is not a staked validator.', data);
@@ -49,8 +49,8 @@ export function requirePunishable(offender: Actor | undefined, { first, address 
   );
 }
 
-/** Slashes for evidence that passed requirePunishable. Paused and unstaking validators are slashed too. */
-export function punishDoubleSign(state: BlockState, { first, address }: Evidence): void {
+/** Slashes for evidence that passed requireSlashable. Paused and unstaking validators are slashed too. */
+export function slashDoubleSign(state: BlockState, { first, address }: Evidence): void {
   const offender = state.validators.get(toHex(address))!;
   punish(state, { ...offender, punishedHeight: first.height }, state.rules.doubleSignBurnPercentage);
 }

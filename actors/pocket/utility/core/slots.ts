@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { evidenceIn, type Prepared } from './prepared.ts';
-import { requirePunishable } from './punishment.ts';
-import type { RelayBook } from './relays/relay-book.ts';
+import { getEvidence, type PreparedTransaction } from './prepared.ts';
+import { requireSlashable } from './punishment.ts';
+import type { RelayOverlay } from './relays/relay-book.ts';
 import type { StateView } from './view.ts';
 
 /**
@@ -20,22 +20,22 @@ export interface FilledSlots {
 /** The part of the state that shows which slots are filled. */
 interface SlotView extends Pick<StateView, 'validators'> {
   /** Null if no claim or proof was asked about. */
-  readonly relays: RelayBook | null;
+  readonly relays: RelayOverlay | null;
 }
 
 /** True for a claim, a proof or evidence. */
-export function hasSlot(prepared: Prepared): boolean {
-  return prepared.claim !== null || evidenceIn(prepared) !== null;
+export function hasSlot(prepared: PreparedTransaction): boolean {
+  return prepared.claim !== null || getEvidence(prepared) !== null;
 }
 
 /** Identifies the slot of a claim or a proof. */
-export function claimSlotOf({ claim, transaction }: Prepared): string {
+export function claimSlotOf({ claim, transaction }: PreparedTransaction): string {
   return `${transaction.message.type} ${claim}`;
 }
 
-export function slotsFilledBy(transactions: readonly Prepared[]): FilledSlots {
+export function slotsFilledBy(transactions: readonly PreparedTransaction[]): FilledSlots {
   const competing = transactions.filter(hasSlot);
-  const evidence = competing.map(evidenceIn).filter((one) => one !== null);
+  const evidence = competing.map(getEvidence).filter((one) => one !== null);
   return {
     claims: competing.filter(({ claim }) => claim !== null).map(claimSlotOf),
     offences: evidence.map(({ address, first }) => ({ offender: toHex(address), height: first.height })),
@@ -43,9 +43,9 @@ export function slotsFilledBy(transactions: readonly Prepared[]): FilledSlots {
 }
 
 /** @throws CodedError CLAIM_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED */
-export function requireOpenSlot(prepared: Prepared, view: SlotView): void {
-  const evidence = evidenceIn(prepared);
-  if (evidence !== null) requirePunishable(view.validators.get(toHex(evidence.address)), evidence);
+export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView): void {
+  const evidence = getEvidence(prepared);
+  if (evidence !== null) requireSlashable(view.validators.get(toHex(evidence.address)), evidence);
   const key = prepared.claim;
   const claim = key === null ? undefined : view.relays!.claim(key);
   if (claim === undefined) return;
@@ -56,7 +56,7 @@ export function requireOpenSlot(prepared: Prepared, view: SlotView): void {
 }
 
 /** True if the transaction can never be included because its slot is filled or gone. */
-export function isSuperseded(prepared: Prepared, view: SlotView): boolean {
+export function isSuperseded(prepared: PreparedTransaction, view: SlotView): boolean {
   try {
     requireOpenSlot(prepared, view);
     return false;

@@ -10,8 +10,8 @@ import type {
   MessageUnstake,
 } from '../../chain/transactions/messages.ts';
 import type { ActorKey } from '../../persistence/protocol.ts';
-import type { ActorBook } from './actor-book.ts';
-import { type BlockState, bookOf, booksOf } from './block-state.ts';
+import type { ActorOverlay } from './actor-book.ts';
+import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { type StakingRules, stakingRules } from './rules.ts';
 
 /**
@@ -22,7 +22,7 @@ import { type StakingRules, stakingRules } from './rules.ts';
 /** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
-  const book = bookOf(state, message.actorType);
+  const book = actorsOfType(state, message.actorType);
   const address = addressOf(message.publicKey);
   const actor = { type: message.actorType, address };
   if (book.get(toHex(address)) !== undefined) {
@@ -46,19 +46,19 @@ export function stake(state: BlockState, message: MessageStake): void {
 /** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function editStake(state: BlockState, message: MessageEditStake): void {
   const actor = mine(state, message);
-  requireStaying(actor);
+  requireNotUnstaking(actor);
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
   pay(state, stakingRules(state.rules, actor.type), message.signer, message.amount - actor.stakedAmount);
   const { chains, serviceUrl, amount } = message;
-  bookOf(state, actor.type).put({ ...actor, chains, serviceUrl, stakedAmount: amount });
+  actorsOfType(state, actor.type).put({ ...actor, chains, serviceUrl, stakedAmount: amount });
 }
 
 /** @throws LAST_VALIDATOR, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unstake(state: BlockState, message: MessageUnstake): void {
   const actor = mine(state, message);
-  requireStaying(actor);
+  requireNotUnstaking(actor);
   requireOthers(state, actor);
   beginUnstaking(state, actor);
 }
@@ -66,35 +66,35 @@ export function unstake(state: BlockState, message: MessageUnstake): void {
 /** @throws LAST_VALIDATOR, ACTOR_PAUSED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function pause(state: BlockState, message: MessagePause): void {
   const actor = mine(state, message);
-  requireStaying(actor);
+  requireNotUnstaking(actor);
   if (actor.pausedHeight !== NO_HEIGHT) {
     throw refuse('ACTOR_PAUSED', actor, `has been paused since height ${actor.pausedHeight}`);
   }
   requireOthers(state, actor);
-  bookOf(state, actor.type).put({ ...actor, pausedHeight: state.height });
+  actorsOfType(state, actor.type).put({ ...actor, pausedHeight: state.height });
 }
 
 /** @throws ACTOR_NOT_PAUSED, UNPAUSE_TOO_EARLY, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unpause(state: BlockState, message: MessageUnpause): void {
   const actor = mine(state, message);
-  requireStaying(actor);
+  requireNotUnstaking(actor);
   if (actor.pausedHeight === NO_HEIGHT) throw refuse('ACTOR_NOT_PAUSED', actor, 'is not paused');
   const first = actor.pausedHeight + stakingRules(state.rules, actor.type).minimumPauseBlocks;
   if (state.height < first) {
     throw refuse('UNPAUSE_TOO_EARLY', actor, `cannot be unpaused before height ${first}`);
   }
-  bookOf(state, actor.type).put({ ...actor, pausedHeight: NO_HEIGHT, missedBlocks: 0n });
+  actorsOfType(state, actor.type).put({ ...actor, pausedHeight: NO_HEIGHT, missedBlocks: 0n });
 }
 
 /** The actor is inactive from the next height. Its stake is paid out at the end of `unstakingHeight`. */
 export function beginUnstaking(state: BlockState, actor: Actor): void {
   const { unstakingBlocks } = stakingRules(state.rules, actor.type);
-  bookOf(state, actor.type).put({ ...actor, unstakingHeight: state.height + unstakingBlocks });
+  actorsOfType(state, actor.type).put({ ...actor, unstakingHeight: state.height + unstakingBlocks });
 }
 
 /** At the end of a block, pays due stakes to their output addresses. */
-export function payOut(state: BlockState): void {
-  for (const book of booksOf(state)) {
+export function payOutStakes(state: BlockState): void {
+  for (const book of allActorOverlays(state)) {
     for (const actor of dueActors(book.list(), state.height)) {
       const { pool } = stakingRules(state.rules, actor.type);
       state.pools.add(pool, -actor.stakedAmount);
@@ -110,8 +110,8 @@ export function dueActors(actors: Iterable<Actor>, height: bigint): Actor[] {
 }
 
 /** At the end of a block, unstakes the actors that have been paused too long. */
-export function retirePaused(state: BlockState): void {
-  for (const actor of booksOf(state).flatMap((book) => book.list())) {
+export function unstakeLongPaused(state: BlockState): void {
+  for (const actor of allActorOverlays(state).flatMap((book) => book.list())) {
     const { pausedHeight, unstakingHeight } = actor;
     if (pausedHeight === NO_HEIGHT || unstakingHeight !== NO_HEIGHT) continue;
     const { maxPauseBlocks } = stakingRules(state.rules, actor.type);
@@ -120,15 +120,15 @@ export function retirePaused(state: BlockState): void {
 }
 
 function mine(state: BlockState, message: { actorType: number; address: Uint8Array; signer: Uint8Array }): Actor {
-  return actorOf(
-    bookOf(state, message.actorType),
+  return requireAuthorizedActor(
+    actorsOfType(state, message.actorType),
     { type: message.actorType, address: message.address },
     message.signer,
   );
 }
 
 /** Returns the actor if the signer is its operator or output address. @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID */
-export function actorOf(book: ActorBook, key: ActorKey, signer: Uint8Array): Actor {
+export function requireAuthorizedActor(book: ActorOverlay, key: ActorKey, signer: Uint8Array): Actor {
   const actor = book.get(toHex(key.address));
   if (actor === undefined) throw refuse('ACTOR_UNKNOWN', key, 'is not staked');
   if (equalBytes(signer, actor.address) || equalBytes(signer, actor.output)) return actor;
@@ -136,7 +136,7 @@ export function actorOf(book: ActorBook, key: ActorKey, signer: Uint8Array): Act
 }
 
 /** @throws ACTOR_STATUS */
-export function requireStaying(actor: Actor): void {
+export function requireNotUnstaking(actor: Actor): void {
   if (actor.unstakingHeight === NO_HEIGHT) return;
   throw refuse('ACTOR_STATUS', actor, `is unstaking. Its stake will be paid out at height ${actor.unstakingHeight}`);
 }

@@ -5,9 +5,9 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { NO_HEIGHT } from '../../chain/state/actor.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
-import { doubleSign, editOf, orderOf, stakeOf, TestChain } from '../test-support/chain.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../test-support/fixtures.ts';
-import { prepare } from './prepared.ts';
+import { prepareTransaction } from './prepared.ts';
 import { ledgerRules } from './rules.ts';
 import { touchedKeys } from './view.ts';
 
@@ -75,14 +75,14 @@ test('what fails costs its fee, says why and changes nothing else', () => {
     [45, (c) => c.sign(stakeOf(dave, STAKE - 1n), dave)],
     [60, (c) => c.sign(stakeOf(alice, STAKE), alice)],
     [71, (c) => c.sign(editOf(dave, STAKE), dave)],
-    [71, (c) => c.sign(orderOf('Unstake', dave), dave)],
-    [71, (c) => c.sign(orderOf('Pause', dave), dave)],
-    [71, (c) => c.sign(orderOf('Unpause', dave), dave)],
-    [3, (c) => c.sign(orderOf('Unstake', alice, bob), bob)],
+    [71, (c) => c.sign(actorMessageOf('Unstake', dave), dave)],
+    [71, (c) => c.sign(actorMessageOf('Pause', dave), dave)],
+    [71, (c) => c.sign(actorMessageOf('Unpause', dave), dave)],
+    [3, (c) => c.sign(actorMessageOf('Unstake', alice, bob), bob)],
     [3, (c) => c.sign(editOf(alice, STAKE, bob), bob)],
     [128, (c) => c.sign(editOf(alice, STAKE - 1n), alice)],
     [41, (c) => c.sign(editOf(alice, 4n * STAKE), alice)],
-    [67, (c) => c.sign(orderOf('Unpause', alice), alice)],
+    [67, (c) => c.sign(actorMessageOf('Unpause', alice), alice)],
   ];
   for (const [code, make] of cases) {
     const c = chain();
@@ -125,10 +125,15 @@ test('an edit pays the difference and replaces the URL', () => {
 test('who unstakes waits for the stated height, takes no orders, and is paid out at its end', () => {
   const c = chain();
   c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner }), dave)] });
-  c.next({ transactions: [c.sign(orderOf('Unstake', dave, owner), owner)] });
+  c.next({ transactions: [c.sign(actorMessageOf('Unstake', dave, owner), owner)] });
   assert.equal(c.validator(dave).unstakingHeight, 6n);
   assert.ok(!c.active.includes(dave.hex));
-  const orders = [orderOf('Unstake', dave), orderOf('Pause', dave), orderOf('Unpause', dave), editOf(dave, 2n * STAKE)];
+  const orders = [
+    actorMessageOf('Unstake', dave),
+    actorMessageOf('Pause', dave),
+    actorMessageOf('Unpause', dave),
+    editOf(dave, 2n * STAKE),
+  ];
   assert.deepEqual(codes(c.next({ transactions: orders.map((message) => c.sign(message, dave)) })), [54, 54, 54, 54]);
   const before = c.balance(owner);
   while (c.height < 5n) c.next();
@@ -147,7 +152,7 @@ test('who unstakes waits for the stated height, takes no orders, and is paid out
 
 test('who is paid out and pays in one block has both in the balance', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(orderOf('Unstake', alice), alice)] });
+  c.next({ transactions: [c.sign(actorMessageOf('Unstake', alice), alice)] });
   while (c.height < 4n) c.next();
   const before = c.balance(bob) + c.balance(alice);
   const { supply } = c;
@@ -163,20 +168,23 @@ test('a pause ends after its time, not before, and wipes what was missed', () =>
   c.next();
   c.next({ absent: [alice] });
   assert.equal(c.validator(alice).missedBlocks, 1n);
-  c.next({ transactions: [c.sign(orderOf('Pause', alice), alice)] });
+  c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] });
   assert.deepEqual([c.validator(alice).pausedHeight, c.active.length], [3n, 2]);
-  assert.deepEqual(codes(c.next({ transactions: [c.sign(orderOf('Pause', alice), alice)] })), [65]);
-  assert.deepEqual(codes(c.execute({ transactions: [c.sign(orderOf('Unpause', alice), alice)] }).result.receipts), [0]);
+  assert.deepEqual(codes(c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] })), [65]);
+  assert.deepEqual(
+    codes(c.execute({ transactions: [c.sign(actorMessageOf('Unpause', alice), alice)] }).result.receipts),
+    [0],
+  );
   const early = chain();
-  early.next({ transactions: [early.sign(orderOf('Pause', alice), alice)] });
-  assert.deepEqual(codes(early.next({ transactions: [early.sign(orderOf('Unpause', alice), alice)] })), [68]);
-  c.next({ transactions: [c.sign(orderOf('Unpause', alice), alice)] });
+  early.next({ transactions: [early.sign(actorMessageOf('Pause', alice), alice)] });
+  assert.deepEqual(codes(early.next({ transactions: [early.sign(actorMessageOf('Unpause', alice), alice)] })), [68]);
+  c.next({ transactions: [c.sign(actorMessageOf('Unpause', alice), alice)] });
   assert.deepEqual([c.validator(alice).pausedHeight, c.validator(alice).missedBlocks], [NO_HEIGHT, 0n]);
 });
 
 test('who is paused too long begins to leave, once', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(orderOf('Pause', alice), alice)] });
+  c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] });
   while (c.height < 6n) c.next();
   assert.equal(c.validator(alice).unstakingHeight, NO_HEIGHT, 'five blocks are allowed');
   c.next();
@@ -189,10 +197,10 @@ test('who is paused too long begins to leave, once', () => {
 
 test('the last active validator can neither leave nor pause', () => {
   const c = chain([alice]);
-  const orders = [orderOf('Unstake', alice), orderOf('Pause', alice)];
+  const orders = [actorMessageOf('Unstake', alice), actorMessageOf('Pause', alice)];
   assert.deepEqual(codes(c.next({ transactions: orders.map((message) => c.sign(message, alice)) })), [214, 214]);
   const two = chain([alice, bob]);
-  const both = [alice, bob].map((key) => two.sign(orderOf('Unstake', key), key));
+  const both = [alice, bob].map((key) => two.sign(actorMessageOf('Unstake', key), key));
   assert.deepEqual(codes(two.next({ transactions: both })), [0, 214], 'one of two in one block');
 });
 
@@ -240,7 +248,7 @@ test('who has less than the minimum after it was burned begins to leave, but not
 test('evidence burns and pauses once for a height, whoever brings it, in whatever number', () => {
   const c = chain();
   c.next();
-  const tx = prepare(doubleSign(alice, 1n, MAX_AGE));
+  const tx = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
   const { supply } = c;
   const [receipt] = c.next({ transactions: [tx] });
   assert.deepEqual([receipt?.code, receipt?.signer.length, toHex(receipt!.recipient)], [0, 0, alice.hex]);
@@ -249,9 +257,9 @@ test('evidence burns and pauses once for a height, whoever brings it, in whateve
   const { stakedAmount, pausedHeight, punishedHeight, unstakingHeight } = c.validator(alice);
   assert.deepEqual([stakedAmount, pausedHeight, punishedHeight, unstakingHeight], [STAKE - burned, 2n, 1n, 6n]);
   assert.throws(() => c.execute({ transactions: [tx] }), refused('TX_COMMITTED'));
-  const other = prepare(doubleSign(alice, 1n, MAX_AGE, 1));
+  const other = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
   assert.throws(() => c.execute({ transactions: [other] }), refused('EVIDENCE_PUNISHED'));
-  const later = prepare(doubleSign(alice, 2n, MAX_AGE));
+  const later = prepareTransaction(doubleSign(alice, 2n, MAX_AGE));
   c.next({ transactions: [later] });
   assert.equal(
     c.validator(alice).stakedAmount,
@@ -264,16 +272,16 @@ test('evidence burns and pauses once for a height, whoever brings it, in whateve
 test('evidence counts for its age, not before its height, against validators only', () => {
   const c = chain();
   c.next();
-  const old = prepare(doubleSign(alice, 1n, MAX_AGE));
+  const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
   const cases: [string, Uint8Array][] = [
     ['EVIDENCE_TERMS', doubleSign(alice, 3n, MAX_AGE)],
     ['EVIDENCE_TERMS', doubleSign(alice, 1n, MAX_AGE + 1n)],
     ['EVIDENCE_OFFENDER_UNKNOWN', doubleSign(dave, 1n, MAX_AGE)],
   ];
   for (const [code, bytes] of cases) {
-    assert.throws(() => c.execute({ transactions: [prepare(bytes)] }), refused(code), code);
+    assert.throws(() => c.execute({ transactions: [prepareTransaction(bytes)] }), refused(code), code);
   }
-  c.execute({ transactions: [prepare(doubleSign(alice, 2n, MAX_AGE))] });
+  c.execute({ transactions: [prepareTransaction(doubleSign(alice, 2n, MAX_AGE))] });
   while (c.height < 4n) c.next();
   c.execute({ transactions: [old] });
   c.next();
@@ -283,7 +291,7 @@ test('evidence counts for its age, not before its height, against validators onl
 test('who was staked in the very block cannot be accused in it: nobody has verified by its key', () => {
   const c = chain();
   c.next();
-  const transactions = [c.sign(stakeOf(dave, STAKE), dave), prepare(doubleSign(dave, 1n, MAX_AGE))];
+  const transactions = [c.sign(stakeOf(dave, STAKE), dave), prepareTransaction(doubleSign(dave, 1n, MAX_AGE))];
   assert.throws(() => c.execute({ transactions }), refused('EVIDENCE_OFFENDER_UNKNOWN'));
   c.next({ transactions: transactions.slice(0, 1) });
   assert.deepEqual(codes(c.next({ transactions: transactions.slice(1) })), [0]);
@@ -292,11 +300,11 @@ test('who was staked in the very block cannot be accused in it: nobody has verif
 test('who comes back was not punished for what another life did, and no evidence of it is left', () => {
   const c = chain();
   c.next();
-  c.next({ transactions: [prepare(doubleSign(alice, 1n, MAX_AGE))] });
+  c.next({ transactions: [prepareTransaction(doubleSign(alice, 1n, MAX_AGE))] });
   while (c.view.validators.has(alice.hex)) c.next();
   c.next({ transactions: [c.sign(stakeOf(alice, STAKE), alice)] });
   assert.equal(c.validator(alice).punishedHeight, 0n);
-  const old = prepare(doubleSign(alice, 1n, MAX_AGE, 1));
+  const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
   assert.throws(() => c.execute({ transactions: [old] }), refused('TX_EXPIRED'));
 });
 
@@ -317,7 +325,10 @@ test('parameters that would let an offender leave in time, or that stop the chai
 
 test('a message touches the accounts that pay, and evidence none', () => {
   const c = chain();
-  const transactions = [c.sign(orderOf('Pause', alice, owner), owner), prepare(doubleSign(bob, 1n, MAX_AGE))];
+  const transactions = [
+    c.sign(actorMessageOf('Pause', alice, owner), owner),
+    prepareTransaction(doubleSign(bob, 1n, MAX_AGE)),
+  ];
   const { accounts } = touchedKeys(transactions, carol.address);
   assert.deepEqual(accounts.map(toHex), [carol.hex, owner.hex]);
 });

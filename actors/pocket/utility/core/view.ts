@@ -12,7 +12,7 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
-import { type Prepared, replayKeysOf } from './prepared.ts';
+import { type PreparedTransaction, replayKeysOf } from './prepared.ts';
 import type { RelayView } from './relays/relay-book.ts';
 
 const POOLS_OF_RELAYS = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_PROPOSER_REWARD];
@@ -39,7 +39,11 @@ export interface TouchedKeys {
 }
 
 /** @param withRelays false until relays are enabled */
-export function touchedKeys(transactions: readonly Prepared[], proposer: Uint8Array, withRelays = false): TouchedKeys {
+export function touchedKeys(
+  transactions: readonly PreparedTransaction[],
+  proposer: Uint8Array,
+  withRelays = false,
+): TouchedKeys {
   const accounts = new Map([[toHex(proposer), proposer]]);
   for (const { sender, payer, transaction } of transactions) {
     const { message } = transaction;

@@ -13,9 +13,9 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
-import type { ChangeSet, ReceiptRow, RelayAnswer, RelayRequest } from '../../persistence/protocol.ts';
+import type { ChangeSet, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
 import { applyBlock } from '../core/ledger.ts';
-import { type Prepared, prepare } from '../core/prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from '../core/prepared.ts';
 import type { RelayView } from '../core/relays/relay-book.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules, relaysAt } from '../core/rules.ts';
@@ -24,14 +24,14 @@ import { NETWORK, type TestKey } from './fixtures.ts';
 
 /** What a block of a test chain is made of. */
 export interface TestBlock {
-  readonly transactions?: readonly Prepared[];
+  readonly transactions?: readonly PreparedTransaction[];
   /** Those that do not sign the parent's certificate. */
   readonly absent?: readonly TestKey[];
 }
 
 /** What a chain asks persistence for, where it has relays. */
 export interface RelayStore {
-  answer(request: RelayRequest, blockHash: Uint8Array): RelayAnswer;
+  answer(request: RelayRequest, blockHash: Uint8Array): RelayStateReply;
   apply(changes: ChangeSet): void;
 }
 
@@ -74,9 +74,9 @@ export class TestChain {
     return [...this.view.accounts.values(), ...this.view.pools.values()].reduce((sum, n) => sum + n, 0n);
   }
 
-  sign(message: Message, by: TestKey, validUntilHeight = this.height + 5n): Prepared {
+  sign(message: Message, by: TestKey, validUntilHeight = this.height + 5n): PreparedTransaction {
     const unsigned = { message, nonce: String(++this.#nonce), networkId: NETWORK, validUntilHeight };
-    return prepare(signTransaction(unsigned, by.seed).bytes);
+    return prepareTransaction(signTransaction(unsigned, by.seed).bytes);
   }
 
   /** One block after the tip, proposed by the first active validator. */
@@ -105,7 +105,13 @@ export class TestChain {
     return sha256(new TextEncoder().encode(`block ${height}`));
   }
 
-  #relaysFor({ height, transactions }: { height: bigint; transactions: readonly Prepared[] }): RelayView | null {
+  #relaysFor({
+    height,
+    transactions,
+  }: {
+    height: bigint;
+    transactions: readonly PreparedTransaction[];
+  }): RelayView | null {
     if (this.#relays === null || relaysAt(this.rules, height) === null) return null;
     const request = relayRequest(transactions, this.rules, height);
     return relayView(request, this.#relays.answer(request, this.hashOf(height - 1n)));
@@ -150,7 +156,7 @@ export function editOf(key: TestKey, amount: bigint, signer: TestKey = key): Mes
   };
 }
 
-export function orderOf(verb: 'Unstake' | 'Pause' | 'Unpause', key: TestKey, signer: TestKey = key): Message {
+export function actorMessageOf(verb: 'Unstake' | 'Pause' | 'Unpause', key: TestKey, signer: TestKey = key): Message {
   return { type: `utility.Message${verb}`, actorType: ACTOR_VALIDATOR, address: key.address, signer: signer.address };
 }
 

@@ -1,9 +1,9 @@
 import { toHex } from '../../chain/encoding/hex.ts';
-import { drawOf, needsProof } from '../../chain/relays/claim-draw.ts';
-import { unitsIn } from '../../chain/relays/relay-path.ts';
-import { lineOf, seatsOf, sessionId } from '../../chain/relays/session.ts';
+import { computeDraw, needsProof } from '../../chain/relays/claim-draw.ts';
+import { readUnitSum } from '../../chain/relays/relay-path.ts';
+import { assignSeats, rankServicers, sessionId } from '../../chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../chain/state/actor.ts';
-import type { Claim, ClaimPlace } from '../../chain/state/claim.ts';
+import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { LedgerRules } from '../core/rules.ts';
 import type { TestKey } from './fixtures.ts';
@@ -98,19 +98,19 @@ export class PlainRelays {
   }
 
   /** Servicers of a session, by hex address, as it began. */
-  seated({ application, service, sessionHeight }: Omit<ClaimPlace, 'servicer'>): string[] {
+  seated({ application, service, sessionHeight }: Omit<ClaimId, 'servicer'>): string[] {
     const session = this.sessions.get(sessionHeight);
     const app = session?.actors.get(`${ACTOR_APP}/${toHex(application)}`);
     if (session === undefined || app === undefined || !takesPart(app, service)) return [];
     const serving = [...session.actors.values()].filter(
       (one) => one.type === ACTOR_SERVICER && takesPart(one, service),
     );
-    const line = lineOf(
+    const line = rankServicers(
       session.seed,
       serving.map(({ key }) => key),
     );
     const id = sessionId({ height: sessionHeight, seed: session.seed }, service, app.key.publicKey);
-    return seatsOf(line, id, 2).map(({ hex }) => hex);
+    return assignSeats(line, id, 2).map(({ hex }) => hex);
   }
 
   #order(message: Message, signer: TestKey): boolean {
@@ -183,7 +183,7 @@ export class PlainRelays {
     if (!seated.includes(toHex(message.servicer)) || this.claims.has(key)) return false;
     const then = this.sessions.get(sessionHeight)!.actors.get(`${ACTOR_APP}/${toHex(message.application)}`)!;
     const cap = then.stake / BigInt(4 * then.chains.length * seated.length);
-    const value = unitsIn(message.root) * 42n;
+    const value = readUnitSum(message.root) * 42n;
     const amount = value > cap ? cap : value;
     const app = this.actors.get(`${ACTOR_APP}/${toHex(message.application)}`)!;
     this.#lower(app, amount);
@@ -235,7 +235,7 @@ export class PlainRelays {
   #isNeeded(claim: PlainClaim): boolean {
     return needsProof(
       claim.amount,
-      drawOf(claim, this.sessions.get(claim.sessionHeight)!.proofSeed),
+      computeDraw(claim, this.sessions.get(claim.sessionHeight)!.proofSeed),
       this.#rules.relays!,
     );
   }
@@ -267,7 +267,7 @@ function speaksFor({ hex }: TestKey, { key, output }: PlainActor): boolean {
   return hex === key.hex || hex === output;
 }
 
-function nameOf({ servicer, application, service, sessionHeight }: ClaimPlace): string {
+function nameOf({ servicer, application, service, sessionHeight }: ClaimId): string {
   return [toHex(servicer), toHex(application), service, sessionHeight].join(' ');
 }
 

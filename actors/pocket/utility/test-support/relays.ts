@@ -1,17 +1,17 @@
 import { sha256 } from '../../../../wasm/hash.ts';
 import { SparseMerkleTrie } from '../../../../wasm/trie.ts';
 import { leafSignature, signBatch } from '../../chain/relays/batch-signature.ts';
-import { drawnPosition, drawOf } from '../../chain/relays/claim-draw.ts';
+import { computeDraw, drawnPosition } from '../../chain/relays/claim-draw.ts';
 import { encodeCountedRelay, relayDigest } from '../../chain/relays/counted-relay.ts';
 import { encodeRelayMeta, encodeRelayResult } from '../../chain/relays/relay.ts';
-import { CLAIM_TRIE, relayAt, unitsIn } from '../../chain/relays/relay-path.ts';
-import type { ClaimPlace } from '../../chain/state/claim.ts';
+import { CLAIM_TRIE, readUnitSum, relayAt } from '../../chain/relays/relay-path.ts';
+import type { ClaimId } from '../../chain/state/claim.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { TestKey } from './fixtures.ts';
 
 /** Relays of one session that were really asked for, answered and signed. */
 export interface Served {
-  readonly place: ClaimPlace;
+  readonly place: ClaimId;
   readonly root: Uint8Array;
   /** What proves a claim with this root, once the block is known that draws it. */
   prove(proofSeed: Uint8Array, signer: TestKey): Message;
@@ -22,7 +22,7 @@ export interface Served {
  * @param weights what the trie says of them: a cheat may say something else
  */
 export function serve(
-  { sessionId, ...place }: Omit<ClaimPlace, 'servicer'> & { sessionId: Uint8Array },
+  { sessionId, ...place }: Omit<ClaimId, 'servicer'> & { sessionId: Uint8Array },
   { servicer, gateway }: { servicer: TestKey; gateway: TestKey },
   units: readonly bigint[],
   weights = units,
@@ -55,7 +55,7 @@ export function serve(
     place: claimed,
     root,
     prove(proofSeed, signer) {
-      const position = drawnPosition(drawOf({ ...claimed, root }, proofSeed), unitsIn(root));
+      const position = drawnPosition(computeDraw({ ...claimed, root }, proofSeed), readUnitSum(root));
       const { digest, record } = relayAt(relays, position)!;
       const { sideNodes, bitMask, numSideNodes } = SparseMerkleTrie.compact(trie.prove(digest), CLAIM_TRIE);
       const path = { sideNodes: [...sideNodes], bitMask, numSideNodes };

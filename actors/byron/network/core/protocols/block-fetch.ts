@@ -1,4 +1,4 @@
-import type { Reader } from '../../../chain/reader.ts';
+import type { CborReader } from '../../../chain/reader.ts';
 import { record, uint } from '../../../chain/writer.ts';
 import type { Point } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
@@ -52,7 +52,7 @@ export const blockFetch: MiniProtocol<BlockFetchMessage> = {
         return record(uint(5));
     }
   },
-  decode(reader: Reader) {
+  decode(reader: CborReader) {
     const start = reader.at;
     const length = reader.array();
     const tag = reader.small();

@@ -1,6 +1,6 @@
-import { Reader } from '../../../chain/reader.ts';
+import { CborReader } from '../../../chain/reader.ts';
 import { embedded, record, uint } from '../../../chain/writer.ts';
-import type { KindedHeader, Point, StoredBlock, StoredHeader, Tip } from '../../../storage/protocol.ts';
+import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 
@@ -61,7 +61,7 @@ const codec = {
         return record(uint(7));
     }
   },
-  decode(reader: Reader): ChainSyncMessage {
+  decode(reader: CborReader): ChainSyncMessage {
     const start = reader.at;
     const length = reader.array();
     const tag = reader.small();
@@ -101,8 +101,8 @@ export function encodeHeader({ kind, size, header }: StoredHeader): Uint8Array {
 }
 
 /** Reads the kind, the announced size (some peers send 0) and the undecoded header. */
-export function readHeader(content: Uint8Array): KindedHeader & { readonly size: number } {
-  const reader = new Reader(content);
+export function readHeader(content: Uint8Array): TaggedHeader & { readonly size: number } {
+  const reader = new CborReader(content);
   reader.record(2);
   reader.small(BYRON);
   reader.record(2);
@@ -121,7 +121,7 @@ export function encodeBlock({ bytes }: Pick<StoredBlock, 'bytes'>): Uint8Array {
 }
 
 /** @returns the stored form, [kind, block] */
-export function readBlock(reader: Reader): Uint8Array {
+export function readBlock(reader: CborReader): Uint8Array {
   reader.tag(24n);
   return reader.blob();
 }

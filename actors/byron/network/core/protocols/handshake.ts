@@ -1,10 +1,10 @@
-import { Reader } from '../../../chain/reader.ts';
+import { CborReader } from '../../../chain/reader.ts';
 import { head, join, record, text, uint } from '../../../chain/writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
 /** Node-to-node or node-to-client. N2C version numbers have an extra bit set. */
-export type Network = 'node' | 'client';
+export type ProtocolSuite = 'node' | 'client';
 const CLIENT_BIT = 0x8000;
 const VERSIONS = { node: [7, 16], client: [9, 23] } as const;
 /** The versions that added fields to the version data. */
@@ -16,7 +16,7 @@ const TIMEOUT_ms = 10_000;
 const MAX_REASON_LENGTH = 512;
 
 /** One side's version data. */
-export interface Offer {
+export interface VersionData {
   readonly magic: number;
   /** It runs no responders on this connection. */
   readonly initiatorOnly: boolean;
@@ -25,7 +25,7 @@ export interface Offer {
   readonly query: boolean;
 }
 
-export interface Agreement extends Offer {
+export interface NegotiatedVersion extends VersionData {
   readonly version: number;
 }
 
@@ -80,12 +80,16 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
 };
 
 /** Proposes all versions that this node supports. */
-export function proposal(network: Network, offer: Offer): HandshakeMessage {
+export function proposeVersions(network: ProtocolSuite, offer: VersionData): HandshakeMessage {
   return { type: 'propose', table: tableOf(network, offer) };
 }
 
 /** Answers a proposal with the highest common version, provided the network magic matches. */
-export function answer(network: Network, own: Offer, table: Table): { reply: HandshakeMessage; agreement?: Agreement } {
+export function negotiateVersion(
+  network: ProtocolSuite,
+  own: VersionData,
+  table: Table,
+): { reply: HandshakeMessage; agreement?: NegotiatedVersion } {
   const common = versionsOf(network).filter((version) => table.has(version));
   const version = common.at(-1);
   if (version === undefined) {
@@ -106,14 +110,19 @@ export function answer(network: Network, own: Offer, table: Table): { reply: Han
 }
 
 /** The result of an accept message, or `undefined` if it names another network or a version that was not proposed. */
-export function accepted(network: Network, own: Offer, version: number, data: Uint8Array): Agreement | undefined {
+export function readAcceptedVersion(
+  network: ProtocolSuite,
+  own: VersionData,
+  version: number,
+  data: Uint8Array,
+): NegotiatedVersion | undefined {
   if (!versionsOf(network).includes(version)) return undefined;
   const theirs = readOffer(network, version, data);
   return theirs?.magic === own.magic ? { ...agree(own, theirs), version } : undefined;
 }
 
 /** The reason for a log or a terminal. The peer chose it, so it is reduced to a short line of printable ASCII. */
-export function refusalText(refusal: Refusal): string {
+export function formatRefusal(refusal: Refusal): string {
   const reason =
     refusal.reason === 'versions'
       ? `supported versions: ${refusal.versions.map((version) => version & ~CLIENT_BIT).join(', ')}`
@@ -121,7 +130,7 @@ export function refusalText(refusal: Refusal): string {
   return reason.slice(0, MAX_REASON_LENGTH).replace(/[^ -~]/g, '?');
 }
 
-function agree(own: Offer, theirs: Offer): Offer {
+function agree(own: VersionData, theirs: VersionData): VersionData {
   return {
     magic: own.magic,
     initiatorOnly: own.initiatorOnly || theirs.initiatorOnly,
@@ -130,17 +139,17 @@ function agree(own: Offer, theirs: Offer): Offer {
   };
 }
 
-function versionsOf(network: Network): number[] {
+function versionsOf(network: ProtocolSuite): number[] {
   const [first, last] = VERSIONS[network];
   const bit = network === 'client' ? CLIENT_BIT : 0;
   return Array.from({ length: last - first + 1 }, (_, i) => (first + i) | bit);
 }
 
-function tableOf(network: Network, offer: Offer): Table {
+function tableOf(network: ProtocolSuite, offer: VersionData): Table {
   return new Map(versionsOf(network).map((version) => [version, encodeOffer(network, version, offer)]));
 }
 
-function encodeOffer(network: Network, version: number, offer: Offer): Uint8Array {
+function encodeOffer(network: ProtocolSuite, version: number, offer: VersionData): Uint8Array {
   const magic = uint(offer.magic);
   if (network === 'client') return (version & ~CLIENT_BIT) < CLIENT_QUERY ? magic : record(magic, flag(offer.query));
   if (version < NODE_SHARING) return record(magic, flag(offer.initiatorOnly));
@@ -148,7 +157,7 @@ function encodeOffer(network: Network, version: number, offer: Offer): Uint8Arra
   return version < NODE_PERAS ? record(...data) : record(...data, flag(false));
 }
 
-function readOffer(network: Network, version: number, data: Uint8Array): Offer | undefined {
+function readOffer(network: ProtocolSuite, version: number, data: Uint8Array): VersionData | undefined {
   try {
     return network === 'client' ? readClientOffer(version & ~CLIENT_BIT, data) : readNodeOffer(version, data);
   } catch {
@@ -156,8 +165,8 @@ function readOffer(network: Network, version: number, data: Uint8Array): Offer |
   }
 }
 
-function readClientOffer(version: number, data: Uint8Array): Offer {
-  const reader = new Reader(data);
+function readClientOffer(version: number, data: Uint8Array): VersionData {
+  const reader = new CborReader(data);
   const hasQuery = version >= CLIENT_QUERY;
   if (hasQuery) reader.record(2);
   const magic = reader.small();
@@ -166,8 +175,8 @@ function readClientOffer(version: number, data: Uint8Array): Offer {
   return offer;
 }
 
-function readNodeOffer(version: number, data: Uint8Array): Offer {
-  const reader = new Reader(data);
+function readNodeOffer(version: number, data: Uint8Array): VersionData {
+  const reader = new CborReader(data);
   const hasSharing = version >= NODE_SHARING;
   reader.record(version >= NODE_PERAS ? 5 : hasSharing ? 4 : 2);
   const magic = reader.small();
@@ -184,7 +193,7 @@ function encodeTable(table: Table): Uint8Array {
   return join(head(5, table.size), ...entries);
 }
 
-function readTable(reader: Reader): Table {
+function readTable(reader: CborReader): Table {
   const table = new Map<number, Uint8Array>();
   for (let left = reader.map(); left > 0; left--) table.set(reader.small(), reader.value());
   return table;
@@ -195,7 +204,7 @@ function encodeRefusal(refusal: Refusal): Uint8Array {
   return record(uint(refusal.reason === 'undecodable' ? 1 : 2), uint(refusal.version), text(refusal.text));
 }
 
-function readRefusal(reader: Reader): Refusal {
+function readRefusal(reader: CborReader): Refusal {
   const start = reader.at;
   const length = reader.array();
   const tag = reader.small();

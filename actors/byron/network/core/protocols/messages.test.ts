@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { toHex } from '../../../../../wasm/bytes.ts';
-import { Reader } from '../../../chain/reader.ts';
-import { Conversation, type Message, type MiniProtocol } from '../mini-protocol.ts';
+import { CborReader } from '../../../chain/reader.ts';
+import { type Message, type MiniProtocol, ProtocolStateMachine } from '../mini-protocol.ts';
 import { blockFetch } from './block-fetch.ts';
 import { chainSync, localChainSync } from './chain-sync.ts';
 import { handshake } from './handshake.ts';
@@ -27,7 +27,7 @@ const { messages } = JSON.parse(gunzipSync(readFileSync(VECTORS)).toString()) as
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
 
 function decode(protocol: MiniProtocol<Message>, bytes: Uint8Array): Message {
-  const reader = new Reader(bytes);
+  const reader = new CborReader(bytes);
   const message = protocol.decode(reader);
   reader.end();
   return message;
@@ -57,7 +57,7 @@ test('no message is accepted in a state that it does not belong to, nor from the
       const here = { ...protocol, first: state };
       const other = speaker === 'client' ? 'server' : 'client';
       for (const type of types) {
-        const receive = (role: 'client' | 'server') => () => new Conversation(here, role).received(type);
+        const receive = (role: 'client' | 'server') => () => new ProtocolStateMachine(here, role).received(type);
         assert.throws(receive(speaker), { code: 'PEER_PROTOCOL' });
         if (type in next) {
           assert.doesNotThrow(receive(other));
@@ -72,7 +72,7 @@ test('no message is accepted in a state that it does not belong to, nor from the
 });
 
 test('requests that are sent ahead count once the answers before them came', () => {
-  const client = new Conversation(chainSync, 'client');
+  const client = new ProtocolStateMachine(chainSync, 'client');
   for (let i = 0; i < 3; i++) client.sent('next');
   assert.equal(client.unanswered, 3);
   client.received('forward');

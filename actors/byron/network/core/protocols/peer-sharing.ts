@@ -1,6 +1,6 @@
-import type { Reader } from '../../../chain/reader.ts';
+import type { CborReader } from '../../../chain/reader.ts';
 import { list, record, uint } from '../../../chain/writer.ts';
-import { groupsOf, type PeerAddress } from '../address.ts';
+import { type PeerAddress, parseIpv6Groups } from '../address.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
@@ -47,12 +47,12 @@ function encodeAddress({ host, port }: PeerAddress): Uint8Array {
     const word = host.split('.').reduceRight((sum, octet) => sum * 256 + Number(octet), 0);
     return record(uint(0), uint(word), uint(port));
   }
-  const groups = groupsOf(host);
+  const groups = parseIpv6Groups(host);
   const words = [0, 2, 4, 6].map((i) => uint((groups[i] as number) * 0x1_0000 + (groups[i + 1] as number)));
   return record(uint(1), ...words, uint(port));
 }
 
-function readAddress(reader: Reader): PeerAddress {
+function readAddress(reader: CborReader): PeerAddress {
   const start = reader.at;
   const length = reader.array();
   const tag = reader.small();

@@ -1,5 +1,5 @@
 import { equalBytes } from '../../../../../wasm/bytes.ts';
-import type { Reader } from '../../../chain/reader.ts';
+import type { CborReader } from '../../../chain/reader.ts';
 import { blob, record, uint } from '../../../chain/writer.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 
@@ -19,7 +19,7 @@ export function encodePoint(point: Point): Uint8Array {
   return isOrigin(point) ? record() : record(uint(point.slot), blob(point.hash));
 }
 
-export function readPoint(reader: Reader): Point {
+export function readPoint(reader: CborReader): Point {
   const start = reader.at;
   const length = reader.array();
   if (length === 0) return ORIGIN;
@@ -33,13 +33,13 @@ export function encodeTip({ point, blockNumber }: Tip): Uint8Array {
   return record(encodePoint(point), uint(blockNumber));
 }
 
-export function readTip(reader: Reader): Tip {
+export function readTip(reader: CborReader): Tip {
   reader.record(2);
   return { point: readPoint(reader), blockNumber: reader.uint() };
 }
 
 /** Reads an array of definite or indefinite length: clients send either. */
-export function readList<T>(reader: Reader, read: () => T): T[] {
+export function readList<T>(reader: CborReader, read: () => T): T[] {
   if (reader.bytes[reader.at] === 0x9f) return reader.list(read);
   return Array.from({ length: reader.array() }, read);
 }

@@ -1,5 +1,5 @@
 import { HASH_BYTES } from '../../../chain/hashes.ts';
-import { Reader } from '../../../chain/reader.ts';
+import { CborReader } from '../../../chain/reader.ts';
 import { blob, embedded, record, text, uint } from '../../../chain/writer.ts';
 import type { MempoolItem } from '../../../storage/protocol.ts';
 
@@ -12,11 +12,11 @@ const ERAS = ['Byron', 'Shelley', 'Allegra', 'Mary', 'Alonzo', 'Babbage', 'Conwa
  * How a peer encodes transactions and their ids. Haskell nodes include the kind, `[0, [0, transaction]]`. Some third-party
  * clients encode Byron like the later eras, `[0, 24(transaction)]`. Neither reads the other encoding.
  */
-export type Form = 'kind' | 'embedded';
+export type TxEncoding = 'kind' | 'embedded';
 
 /** The encoding that the peer of a connection used last. */
-export interface Dialect {
-  form: Form;
+export interface PeerEncoding {
+  form: TxEncoding;
 }
 
 /** The id of an item of a mempool. */
@@ -26,15 +26,15 @@ export interface ItemId {
 }
 
 /** An item of a later era. */
-export interface Foreign {
+export interface LaterEraItem {
   readonly era: number;
 }
 
-export function encodeId({ kind, id }: ItemId, form: Form): Uint8Array {
+export function encodeId({ kind, id }: ItemId, form: TxEncoding): Uint8Array {
   return record(uint(BYRON), form === 'kind' ? record(uint(kind), blob(id)) : blob(id));
 }
 
-export function decodeId(content: Uint8Array): ItemId & { readonly form: Form } {
+export function decodeId(content: Uint8Array): ItemId & { readonly form: TxEncoding } {
   return decoded(content, (reader) => {
     reader.small(BYRON);
     if (major(reader) === 2) return { kind: TRANSACTION, id: reader.blob(HASH_BYTES), form: 'embedded' };
@@ -43,12 +43,14 @@ export function decodeId(content: Uint8Array): ItemId & { readonly form: Form } 
   });
 }
 
-export function encodeItem({ kind, bytes }: MempoolItem, form: Form): Uint8Array {
+export function encodeItem({ kind, bytes }: MempoolItem, form: TxEncoding): Uint8Array {
   return record(uint(BYRON), form === 'kind' ? record(uint(kind), bytes) : embedded(bytes));
 }
 
 /** Decodes a transaction with its witnesses, a certificate, a proposal or a vote, keeping its original bytes. */
-export function decodeItem(content: Uint8Array): { readonly item: MempoolItem; readonly form: Form } | Foreign {
+export function decodeItem(
+  content: Uint8Array,
+): { readonly item: MempoolItem; readonly form: TxEncoding } | LaterEraItem {
   return decoded(content, (reader) => {
     const era = reader.small();
     if (era !== BYRON) {
@@ -65,19 +67,19 @@ export function decodeItem(content: Uint8Array): { readonly item: MempoolItem; r
 }
 
 /** Encodes the published rejection for an item of a later era. */
-export function eraMismatch({ era }: Foreign): Uint8Array {
+export function eraMismatch({ era }: LaterEraItem): Uint8Array {
   const named = (index: number): Uint8Array => record(uint(index), text(ERAS[index] ?? 'unknown'));
   return record(named(era), named(BYRON));
 }
 
-function decoded<T>(content: Uint8Array, read: (reader: Reader) => T): T {
-  const reader = new Reader(content);
+function decoded<T>(content: Uint8Array, read: (reader: CborReader) => T): T {
+  const reader = new CborReader(content);
   reader.record(2);
   const value = read(reader);
   reader.end();
   return value;
 }
 
-function major(reader: Reader): number {
+function major(reader: CborReader): number {
   return (reader.bytes[reader.at] ?? 0) >> 5;
 }

@@ -1,4 +1,4 @@
-import type { Reader } from '../../../chain/reader.ts';
+import type { CborReader } from '../../../chain/reader.ts';
 import { record, uint } from '../../../chain/writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
@@ -57,7 +57,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
         return record(uint(PLAIN.indexOf(message.type)));
     }
   },
-  decode(reader: Reader) {
+  decode(reader: CborReader) {
     const start = reader.at;
     const length = reader.array();
     const tag = reader.small();
@@ -90,7 +90,7 @@ const PLAIN = [
   'sizes',
 ] as const;
 
-function readSizes(reader: Reader): MempoolSizes {
+function readSizes(reader: CborReader): MempoolSizes {
   reader.record(3);
   return { capacity: reader.small(), bytes: reader.small(), count: reader.small() };
 }

@@ -1,4 +1,4 @@
-import type { Reader } from '../../../chain/reader.ts';
+import type { CborReader } from '../../../chain/reader.ts';
 import { list, record, uint } from '../../../chain/writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
@@ -77,12 +77,12 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   },
 };
 
-function readQuestion(reader: Reader): TxSubmissionMessage {
+function readQuestion(reader: CborReader): TxSubmissionMessage {
   const type = reader.flag() ? 'waitForIds' : 'askForIds';
   return { type, acknowledged: reader.small(0xffff), wanted: reader.small(0xffff) };
 }
 
-function readOffered(reader: Reader): OfferedId {
+function readOffered(reader: CborReader): OfferedId {
   reader.record(2);
   return { id: reader.value(), size: reader.small() };
 }

@@ -1,13 +1,13 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { STALL_ms } from '../../core/body-claims.ts';
-import { chainFault, peerFault } from '../../core/fault.ts';
-import { rangesOf } from '../../core/fetch-ranges.ts';
+import { chainError, protocolViolation } from '../../core/fault.ts';
+import { splitIntoRanges } from '../../core/fetch-ranges.ts';
 import { hasHeader, type OfferedHeader } from '../../core/header.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import type { Channel } from '../link/channel.ts';
-import type { Shared } from '../shared.ts';
-import { changed, rest } from '../wait.ts';
-import { type Followed, STRAY_ms } from './follow-headers.ts';
+import type { NetworkContext } from '../shared.ts';
+import { sleep, waitForChange } from '../wait.ts';
+import { type ChainSyncState, STRAY_ms } from './follow-headers.ts';
 
 /** Headers per validation request to storage. */
 const HEADERS_AT_ONCE = 1_000;
@@ -21,8 +21,8 @@ const FORGOTTEN_REST_ms = 180_000;
 /** Fetches and stores the missing blocks of a peer's chain until stopped. */
 export async function fetchBlocks(
   channel: Channel<BlockFetchMessage>,
-  followed: Followed,
-  shared: Shared,
+  followed: ChainSyncState,
+  shared: NetworkContext,
 ): Promise<void> {
   const { claims, claimed, clock } = shared;
   while (!followed.isStopping) {
@@ -33,11 +33,11 @@ export async function fetchBlocks(
     if (run.length > 0) {
       const isThere = await fetchRun(channel, run, followed, shared).finally(() => {
         claims.release(channel);
-        claimed.ring();
+        claimed.notify();
       });
-      if (!isThere) await changed(followed.news, count, clock, SWITCH_ms);
+      if (!isThere) await waitForChange(followed.news, count, clock, SWITCH_ms);
     } else if (missing.length > 0) {
-      await changed(claimed, claimedBefore, clock, STALL_ms);
+      await waitForChange(claimed, claimedBefore, clock, STALL_ms);
     } else if (followed.candidate.headers.length === 0) {
       await followed.news.after(count);
     }
@@ -46,7 +46,7 @@ export async function fetchBlocks(
 }
 
 /** Returns the first missing blocks of the candidate, and drops the stored headers before them. */
-async function findMissing(followed: Followed, shared: Shared): Promise<readonly OfferedHeader[]> {
+async function findMissing(followed: ChainSyncState, shared: NetworkContext): Promise<readonly OfferedHeader[]> {
   const { candidate } = followed;
   const { storage, clock } = shared;
   const headers = candidate.headers.slice(0, HEADERS_AT_ONCE);
@@ -56,10 +56,10 @@ async function findMissing(followed: Followed, shared: Shared): Promise<readonly
     .ask('wanted', { after: candidate.after, headers: offered })
     .catch((error: Error) => {
       if (!hasCode(error, 'BYRON_POINT_UNKNOWN')) throw error;
-      throw chainFault("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_ms);
+      throw chainError("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_ms);
     });
   if (refused && refused.code !== 'BYRON_FORK_TOO_DEEP')
-    throw chainFault(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+    throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
   const first = wanted.indexOf(true);
   const known = first < 0 ? wanted.length : first;
   const last = headers[known - 1];
@@ -69,19 +69,19 @@ async function findMissing(followed: Followed, shared: Shared): Promise<readonly
   if (early_ms <= 0) return missing;
   // The last header's slot has not started yet.
   if (missing.length > 1) return missing.slice(0, -1);
-  await rest(clock, early_ms);
+  await sleep(clock, early_ms);
   return missing;
 }
 
 /** Waits for the peer to leave a chain that forks too deeply to be selected. */
-async function leaveStray(followed: Followed, { clock }: Shared): Promise<readonly OfferedHeader[]> {
+async function leaveStray(followed: ChainSyncState, { clock }: NetworkContext): Promise<readonly OfferedHeader[]> {
   const { candidate, news } = followed;
   const [stray] = candidate.headers;
   const end_ms = clock.monotonic_ms() + STRAY_ms;
   while (candidate.headers[0] === stray && !followed.isStopping) {
     const left_ms = end_ms - clock.monotonic_ms();
-    if (left_ms <= 0) throw chainFault("the peer's chain forks more than k blocks back", STRAY_ms);
-    await changed(news, news.count, clock, left_ms);
+    if (left_ms <= 0) throw chainError("the peer's chain forks more than k blocks back", STRAY_ms);
+    await waitForChange(news, news.count, clock, left_ms);
   }
   return [];
 }
@@ -90,10 +90,10 @@ async function leaveStray(followed: Followed, { clock }: Shared): Promise<readon
 async function fetchRun(
   channel: Channel<BlockFetchMessage>,
   run: readonly OfferedHeader[],
-  followed: Followed,
-  shared: Shared,
+  followed: ChainSyncState,
+  shared: NetworkContext,
 ): Promise<boolean> {
-  const ranges = rangesOf(run, shared.calendar.k);
+  const ranges = splitIntoRanges(run, shared.calendar.k);
   let asked = 0;
   for (let answered = 0; answered < ranges.length; answered++) {
     for (; asked < Math.min(ranges.length, answered + RANGES_AHEAD); asked++) {
@@ -109,7 +109,7 @@ async function fetchRun(
     }
     await store(blocks, shared);
     followed.candidate.stored(last(range));
-    followed.news.ring();
+    followed.news.notify();
   }
   return true;
 }
@@ -117,7 +117,7 @@ async function fetchRun(
 async function receiveRange(
   channel: Channel<BlockFetchMessage>,
   range: readonly OfferedHeader[],
-  { claims, clock }: Shared,
+  { claims, clock }: NetworkContext,
 ): Promise<Uint8Array[] | undefined> {
   const begin = await channel.receive();
   if (begin.type === 'none') return undefined;
@@ -126,18 +126,19 @@ async function receiveRange(
     const message = await channel.receive();
     if (message.type !== 'block') break;
     const header = range[blocks.length];
-    if (!header || !hasHeader(message.bytes, header)) throw peerFault('a block that was not requested');
+    if (!header || !hasHeader(message.bytes, header)) throw protocolViolation('a block that was not requested');
     blocks.push(message.bytes);
     claims.progressed(channel, clock.monotonic_ms());
   }
-  if (blocks.length < range.length) throw peerFault(`only ${blocks.length} of the ${range.length} requested blocks`);
+  if (blocks.length < range.length)
+    throw protocolViolation(`only ${blocks.length} of the ${range.length} requested blocks`);
   return blocks;
 }
 
-async function store(blocks: Uint8Array[], { storage, metrics }: Shared): Promise<void> {
+async function store(blocks: Uint8Array[], { storage, metrics }: NetworkContext): Promise<void> {
   const { refused } = await storage.ask('add', { blocks });
   metrics.blocks.inc({ direction: 'in' }, refused?.index ?? blocks.length);
-  if (refused) throw chainFault(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+  if (refused) throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
 }
 
 const first = (range: readonly OfferedHeader[]): OfferedHeader => range[0] as OfferedHeader;

@@ -1,12 +1,12 @@
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import type { Candidate } from '../../core/candidate.ts';
-import type { Changes } from '../../core/changes.ts';
-import { chainFault } from '../../core/fault.ts';
-import { readOffered } from '../../core/header.ts';
+import type { ChangeNotifier } from '../../core/changes.ts';
+import { chainError } from '../../core/fault.ts';
+import { readOfferedHeader } from '../../core/header.ts';
 import type { ChainSyncMessage } from '../../core/protocols/chain-sync.ts';
 import type { Channel } from '../link/channel.ts';
-import type { Shared } from '../shared.ts';
-import { rest } from '../wait.ts';
+import type { NetworkContext } from '../shared.ts';
+import { sleep } from '../wait.ts';
 
 /** Pipelined requests while the peer is far ahead. Near its tip there is only one. */
 const AHEAD = 200;
@@ -22,12 +22,15 @@ const LOOK_ms = 1_000;
  * fetches this node's chain over the same connection.
  * @throws PEER_CHAIN if no intersection appears in time
  */
-export async function findIntersection(channel: Channel<ChainSyncMessage>, { storage, clock }: Shared): Promise<Point> {
+export async function findIntersection(
+  channel: Channel<ChainSyncMessage>,
+  { storage, clock }: NetworkContext,
+): Promise<Point> {
   const find = async (points: Point[]): Promise<Extract<ChainSyncMessage, { tip: Tip }>> => {
     await channel.send({ type: 'find', points });
     return (await channel.receive()) as Extract<ChainSyncMessage, { tip: Tip }>;
   };
-  for (const end_ms = clock.monotonic_ms() + STRAY_ms; clock.monotonic_ms() < end_ms; await rest(clock, LOOK_ms)) {
+  for (const end_ms = clock.monotonic_ms() + STRAY_ms; clock.monotonic_ms() < end_ms; await sleep(clock, LOOK_ms)) {
     const recent = await find((await storage.ask('checkpoints', {})).points);
     if (recent.type === 'found') return recent.point;
     // The peer may instead be far behind on the same chain.
@@ -35,22 +38,22 @@ export async function findIntersection(channel: Channel<ChainSyncMessage>, { sto
     const last = point && (await find([point]));
     if (last?.type === 'found') return last.point;
   }
-  throw chainFault("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_ms);
+  throw chainError("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_ms);
 }
 
 /** The state that chain-sync and block-fetch share for one hot peer. */
-export interface Followed {
+export interface ChainSyncState {
   readonly candidate: Candidate;
   /** Notified on new headers, stored blocks and shutdown. */
-  readonly news: Changes;
+  readonly news: ChangeNotifier;
   isStopping: boolean;
 }
 
 /** Runs chain-sync to keep the candidate up to date, until stopped. */
 export async function followHeaders(
   channel: Channel<ChainSyncMessage>,
-  followed: Followed,
-  { calendar, random }: Shared,
+  followed: ChainSyncState,
+  { calendar, random }: NetworkContext,
 ): Promise<void> {
   const { candidate, news } = followed;
   // A fork starts at most k blocks back, and is adopted once it is longer.
@@ -69,7 +72,7 @@ export async function followHeaders(
     const silence_ms = (SILENCE_SLOTS.least + SILENCE_SLOTS.more * random.fraction()) * slot_ms;
     const message = await channel.receive(silence_ms);
     if (message.type === 'forward') {
-      const header = readOffered(message.content, calendar.k);
+      const header = readOfferedHeader(message.content, calendar.k);
       candidate.extend(header);
       // A boundary block shares its predecessor's number. One extra request is harmless.
       distance = Math.max(1, Number(message.tip.blockNumber - header.blockNumber));
@@ -78,6 +81,6 @@ export async function followHeaders(
       // The next header will tell the distance to the tip.
       distance = 1;
     }
-    news.ring();
+    news.notify();
   }
 }

@@ -1,13 +1,13 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { peerFault } from '../../core/fault.ts';
+import { protocolViolation } from '../../core/fault.ts';
 import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../link/channel.ts';
-import { rest } from '../wait.ts';
+import { sleep } from '../wait.ts';
 
 const INTERVAL_ms = 10_000;
 
 /** Sends keep-alive requests for as long as the peer is connected. */
-export async function keepAsking(
+export async function runKeepAlive(
   channel: Channel<KeepAliveMessage>,
   clock: Clock,
   measured: (roundTrip_ms: number) => void,
@@ -17,8 +17,8 @@ export async function keepAsking(
     await channel.send({ type: 'ping', cookie });
     const answer = await channel.receive();
     if (answer.type !== 'pong' || answer.cookie !== cookie)
-      throw peerFault('a keep-alive response with the wrong cookie');
+      throw protocolViolation('a keep-alive response with the wrong cookie');
     measured(clock.monotonic_ms() - start_ms);
-    await rest(clock, INTERVAL_ms);
+    await sleep(clock, INTERVAL_ms);
   }
 }

@@ -1,11 +1,11 @@
 import { equalBytes } from '../../../../../wasm/bytes.ts';
 import type { MempoolEntry, MempoolItem } from '../../../storage/protocol.ts';
-import { peerFault } from '../../core/fault.ts';
-import { type Dialect, decodeId, encodeId, encodeItem } from '../../core/protocols/transaction-form.ts';
+import { protocolViolation } from '../../core/fault.ts';
+import { decodeId, encodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-form.ts';
 import { type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { Channel } from '../link/channel.ts';
-import type { Shared } from '../shared.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { NetworkContext } from '../shared.ts';
+import type { StorageClient } from '../storage-link.ts';
 
 /** Size of the two wrappers around a transaction on the wire. */
 const WRAPPER_BYTES = 4;
@@ -13,8 +13,8 @@ const WRAPPER_BYTES = 4;
 /** Offers each new mempool transaction to a peer once. */
 export async function offerTransactions(
   channel: Channel<TxSubmissionMessage>,
-  { storage, transactions, metrics }: Shared,
-  dialect: Dialect,
+  { storage, transactions, metrics }: NetworkContext,
+  dialect: PeerEncoding,
 ): Promise<void> {
   await channel.send({ type: 'init' });
   const place = { ticket: 0n, life: storage.lives };
@@ -24,7 +24,7 @@ export async function offerTransactions(
     if (message.type === 'request') {
       const ids = message.ids.map((id) => decodeId(id).id);
       const isOffered = (id: Uint8Array): boolean => offered.some((one) => equalBytes(one.id, id));
-      if (!ids.every(isOffered)) throw peerFault('a request for a transaction that was not offered');
+      if (!ids.every(isOffered)) throw protocolViolation('a request for a transaction that was not offered');
       const { items } = await storage.ask('pendingItems', { ids });
       const present = items.filter((item): item is MempoolItem => item !== null);
       metrics.transactions.inc({ direction: 'out' }, present.length);
@@ -52,7 +52,7 @@ function acknowledge(
   const isRight =
     type === 'waitForIds' ? rest.length === 0 && wanted > 0 : rest.length > 0 && acknowledged + wanted > 0;
   if (acknowledged > offered.length || rest.length + wanted > UNACKNOWLEDGED_MAX || !isRight) {
-    throw peerFault(
+    throw protocolViolation(
       `a request for ${wanted} ids that acknowledges ${acknowledged}, with ${offered.length} outstanding`,
     );
   }
@@ -61,7 +61,7 @@ function acknowledge(
 
 /** The next mempool items. @param place the last offered position; it resets when storage restarts */
 async function pending(
-  storage: StorageLink,
+  storage: StorageClient,
   place: { ticket: bigint; life: number },
   limit: number,
   isPatient: boolean,

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { Reader } from '../../../chain/reader.ts';
-import { peerFault } from '../../core/fault.ts';
-import { MessageCutter } from '../../core/message-cutter.ts';
-import { Conversation, FOREVER, type Message, type MiniProtocol, type Role } from '../../core/mini-protocol.ts';
+import { CborReader } from '../../../chain/reader.ts';
+import { protocolViolation } from '../../core/fault.ts';
+import { MessageSplitter } from '../../core/message-cutter.ts';
+import { FOREVER, type Message, type MiniProtocol, ProtocolStateMachine, type Role } from '../../core/mini-protocol.ts';
 
 /** One mini-protocol instance on a connection. It enforces agency and the protocol's limits. */
 export class Channel<M extends Message> {
@@ -11,8 +11,8 @@ export class Channel<M extends Message> {
   readonly #role: Role;
   readonly #clock: Clock;
   readonly #write: (bytes: Uint8Array) => Promise<void>;
-  readonly #conversation: Conversation<M>;
-  readonly #cutter = new MessageCutter();
+  readonly #conversation: ProtocolStateMachine<M>;
+  readonly #cutter = new MessageSplitter();
   #ended: Error | undefined;
   /** Wakes the pending receive. */
   #wake: () => void = () => undefined;
@@ -22,7 +22,7 @@ export class Channel<M extends Message> {
     this.#role = role;
     this.#clock = clock;
     this.#write = write;
-    this.#conversation = new Conversation(protocol, role);
+    this.#conversation = new ProtocolStateMachine(protocol, role);
   }
 
   /** Number of outstanding requests. */
@@ -55,7 +55,7 @@ export class Channel<M extends Message> {
       if (this.#ended) throw this.#ended;
       const bytes = this.#cutter.next(awaited.maxBytes);
       if (bytes) {
-        const reader = new Reader(bytes);
+        const reader = new CborReader(bytes);
         const message = this.#protocol.decode(reader);
         reader.end();
         this.#conversation.received(message.type);
@@ -76,9 +76,9 @@ export class Channel<M extends Message> {
   /** @throws PEER_PROTOCOL */
   push(payload: Uint8Array): void {
     const { name, queueBytes } = this.#protocol;
-    if (this.#role === 'client' && !this.#conversation.awaited) throw peerFault(`unsolicited ${name} data`);
+    if (this.#role === 'client' && !this.#conversation.awaited) throw protocolViolation(`unsolicited ${name} data`);
     if (this.#cutter.waitingBytes + payload.length > queueBytes) {
-      throw peerFault(`more than ${queueBytes} bytes of unread ${name} data`);
+      throw protocolViolation(`more than ${queueBytes} bytes of unread ${name} data`);
     }
     this.#cutter.push(payload);
     this.#wake();

@@ -8,7 +8,7 @@ import { encodeFrame } from '../../core/frame.ts';
 import { handshake } from '../../core/protocols/handshake.ts';
 import { keepAlive } from '../../core/protocols/keep-alive.ts';
 import { Connection } from './connection.ts';
-import { introduce } from './handshake.ts';
+import { initiateHandshake } from './handshake.ts';
 
 /** A connection on a virtual clock, and the raw socket of its peer. */
 async function connectPair(t: TestContext): Promise<{ connection: Connection; peer: Socket; clock: VirtualClock }> {
@@ -46,5 +46,8 @@ test("a peer's refusal is reduced to a short printable line", async (t) => {
   const payload = handshake.encode({ type: 'refuse', reason: 'refused', version: 14, text });
   peer.once('data', () => peer.write(encodeFrame({ protocol: 0, from: 'responder', payload }, 0)));
   const offer = { magic: 1, initiatorOnly: false, peerSharing: false, query: false };
-  await assert.rejects(introduce(connection, 'node', offer), { code: 'PEER_REFUSED', message: /^[ -~]{512,600}$/ });
+  await assert.rejects(initiateHandshake(connection, 'node', offer), {
+    code: 'PEER_REFUSED',
+    message: /^[ -~]{512,600}$/,
+  });
 });

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { peerFault } from '../../core/fault.ts';
+import { protocolViolation } from '../../core/fault.ts';
 import { encodeFrame, type Frame, FrameReader, type Side } from '../../core/frame.ts';
 import type { Message, MiniProtocol, Role } from '../../core/mini-protocol.ts';
-import { Outbox } from '../../core/outbox.ts';
+import { EgressQueue } from '../../core/outbox.ts';
 import { Channel } from './channel.ts';
 
 /** Timeouts for completing a partial frame, and for the peer to read. */
@@ -36,7 +36,7 @@ export class Connection {
   readonly #clock: Clock;
   readonly #traffic: Traffic;
   readonly #frames = new FrameReader();
-  readonly #outbox = new Outbox();
+  readonly #outbox = new EgressQueue();
   readonly #channels = new Map<string, Receiver>();
   /** Frames for mini-protocols that are not open yet; `undefined` once all are open. */
   #early: Frame[] | undefined = [];
@@ -106,7 +106,9 @@ export class Connection {
   close(reason: Error): void {
     if (this.#reason) return;
     // Everything decoded here came from the peer.
-    const fault = hasCode(reason, 'BYRON_MALFORMED') ? peerFault(`an undecodable message. ${reason.message}`) : reason;
+    const fault = hasCode(reason, 'BYRON_MALFORMED')
+      ? protocolViolation(`an undecodable message. ${reason.message}`)
+      : reason;
     this.#reason = this.#lastWords ?? fault;
     this.#cancelFrame?.();
     this.#cancelWrite?.();
@@ -160,7 +162,7 @@ export class Connection {
     }
     this.#earlyBytes += frame.payload.length;
     if (!this.#early || this.#earlyBytes > EARLY_BYTES || this.#early.length === EARLY_FRAMES) {
-      throw peerFault(`data for mini-protocol ${frame.protocol}, which is not running`);
+      throw protocolViolation(`data for mini-protocol ${frame.protocol}, which is not running`);
     }
     this.#early.push({ ...frame, payload: Uint8Array.from(frame.payload) });
   }

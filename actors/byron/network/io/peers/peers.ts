@@ -3,15 +3,15 @@ import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
 import { listenError } from '../../../../../runtime/listen.ts';
 import type { NetworkConfig } from '../../config.ts';
-import { idOf, keyOf, type PeerAddress, plainHost, reachOf } from '../../core/address.ts';
-import { type Action, Governor, type Phase } from '../../core/governor.ts';
-import type { Agreement, Offer } from '../../core/protocols/handshake.ts';
+import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../core/address.ts';
+import { type Action, Governor, type PeerStatus } from '../../core/governor.ts';
+import type { NegotiatedVersion, VersionData } from '../../core/protocols/handshake.ts';
 import type { Topology } from '../../core/topology.ts';
 import type { ByronPeer } from '../../protocol.ts';
 import { Connection } from '../link/connection.ts';
-import { introduce, welcome } from '../link/handshake.ts';
-import type { Shared } from '../shared.ts';
-import { rest } from '../wait.ts';
+import { initiateHandshake, respondToHandshake } from '../link/handshake.ts';
+import type { NetworkContext } from '../shared.ts';
+import { sleep } from '../wait.ts';
 import { resolveRoots } from './roots.ts';
 import { PeerSession } from './session.ts';
 
@@ -33,11 +33,11 @@ const TCP_KEEP_ALIVE_MS = 60_000;
 const FAULTS = new Set(['PEER_PROTOCOL', 'PEER_CHAIN', 'PEER_REFUSED', 'INTERNAL_ERROR']);
 
 /** Accepts and dials node-to-node connections, and carries out the governor's decisions. */
-export class Peers {
+export class ConnectionManager {
   readonly #config: NetworkConfig;
   readonly #topology: Topology;
-  readonly #offer: Offer;
-  readonly #shared: Shared;
+  readonly #offer: VersionData;
+  readonly #shared: NetworkContext;
   readonly #log: Logger;
   readonly #governor: Governor;
   readonly #server: Server;
@@ -52,7 +52,7 @@ export class Peers {
   #resolved_ms = Number.NEGATIVE_INFINITY;
   #asked_ms = Number.NEGATIVE_INFINITY;
 
-  constructor(config: NetworkConfig, topology: Topology, offer: Offer, shared: Shared, log: Logger) {
+  constructor(config: NetworkConfig, topology: Topology, offer: VersionData, shared: NetworkContext, log: Logger) {
     this.#config = config;
     this.#topology = topology;
     this.#offer = offer;
@@ -82,7 +82,7 @@ export class Peers {
 
   /** This node's listen address. */
   get address(): string {
-    return keyOf({ host: this.#config.host, port: this.#port });
+    return formatAddress({ host: this.#config.host, port: this.#port });
   }
 
   start(): void {
@@ -102,7 +102,7 @@ export class Peers {
     for (const connection of this.#connections) connection.close(reason);
   }
 
-  count(phase: Phase): number {
+  count(phase: PeerStatus): number {
     return this.#governor.count(phase);
   }
 
@@ -118,7 +118,7 @@ export class Peers {
       .filter(({ peer }) => !listed.has(idOf(peer)))
       .map(({ peer }) => ({ address: peer, phase: 'warm', isInbound: true }));
     return [...known, ...initiators].map(({ address, phase, isInbound }) => ({
-      address: keyOf(address),
+      address: formatAddress(address),
       phase,
       inbound: isInbound,
       round_trip_ms: this.#sessions.get(idOf(address))?.roundTrip_ms ?? -1,
@@ -134,16 +134,16 @@ export class Peers {
   #do({ do: what, peer }: Action): void {
     const session = this.#sessions.get(idOf(peer));
     if (what === 'dial') void this.#dial(peer);
-    else if (what === 'heat') session?.heat();
-    else session?.leave();
+    else if (what === 'heat') session?.promoteToHot();
+    else session?.closeGracefully();
   }
 
   async #dial(peer: PeerAddress): Promise<void> {
     const connection = this.#connect(connect(peer), peer);
     try {
-      const agreement = await introduce(connection, 'node', this.#offer);
+      const agreement = await initiateHandshake(connection, 'node', this.#offer);
       this.#begin(connection, agreement, peer, false);
-      this.#governor.connected(peer, this.#shared.clock.monotonic_ms());
+      this.#governor.onConnected(peer, this.#shared.clock.monotonic_ms());
       this.#govern();
     } catch (error) {
       connection.close(error as Error);
@@ -152,23 +152,23 @@ export class Peers {
 
   async #accept(socket: Socket): Promise<void> {
     const { remoteAddress = '', remotePort = 0 } = socket;
-    const peer = { host: plainHost(remoteAddress), port: remotePort, inboundId: this.#nextInboundId++ };
+    const peer = { host: unmapIpv4(remoteAddress), port: remotePort, inboundId: this.#nextInboundId++ };
     this.#accepted++;
     socket.once('close', () => this.#accepted--);
     // A peer may disconnect during the delay.
     socket.on('error', () => undefined);
-    if (this.#accepted > this.#config.max_connections * BUSY_PART) await rest(this.#shared.clock, BUSY_WAIT_ms);
+    if (this.#accepted > this.#config.max_connections * BUSY_PART) await sleep(this.#shared.clock, BUSY_WAIT_ms);
     if (socket.destroyed || this.#isStopped) {
       socket.destroy();
       return;
     }
     const connection = this.#connect(socket, peer);
     try {
-      const agreement = await welcome(connection, 'node', this.#offer);
+      const agreement = await respondToHandshake(connection, 'node', this.#offer);
       if (!agreement) return;
       if (agreement.initiatorOnly) connection.closeUnlessUsed(UNUSED_MS);
       this.#begin(connection, agreement, peer, true);
-      if (!agreement.initiatorOnly) this.#governor.joined(peer, this.#shared.clock.monotonic_ms());
+      if (!agreement.initiatorOnly) this.#governor.onInbound(peer, this.#shared.clock.monotonic_ms());
       this.#govern();
     } catch (error) {
       connection.close(error as Error);
@@ -185,12 +185,12 @@ export class Peers {
     return connection;
   }
 
-  #begin(connection: Connection, agreement: Agreement, peer: PeerAddress, isInbound: boolean): void {
+  #begin(connection: Connection, agreement: NegotiatedVersion, peer: PeerAddress, isInbound: boolean): void {
     const knownPeers = (count: number): readonly PeerAddress[] =>
       this.#governor.advertised(Math.min(count, ASKED_PEERS), () => this.#shared.random.fraction());
     const session = new PeerSession({ peer, connection, agreement, isInbound, shared: this.#shared, knownPeers });
     this.#sessions.set(idOf(peer), session);
-    this.#log.info({ peer: keyOf(peer), isInbound, version: agreement.version }, 'peer connected');
+    this.#log.info({ peer: formatAddress(peer), isInbound, version: agreement.version }, 'peer connected');
   }
 
   #ended(connection: Connection, peer: PeerAddress, reason: Error): void {
@@ -199,10 +199,10 @@ export class Peers {
     const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { rest_ms?: number } };
     this.#shared.metrics.ended.inc({ with: 'node', reason: code });
     const { clock, random } = this.#shared;
-    this.#governor.ended(peer, clock.monotonic_ms(), random.fraction(), data?.rest_ms);
+    this.#governor.onDisconnected(peer, clock.monotonic_ms(), random.fraction(), data?.rest_ms);
     if (this.#isStopped) return;
     const level = FAULTS.has(code) ? 'warn' : wasThere ? 'info' : 'debug';
-    this.#log[level]({ peer: keyOf(peer), code, reason: reason.message }, 'peer connection closed');
+    this.#log[level]({ peer: formatAddress(peer), code, reason: reason.message }, 'peer connection closed');
   }
 
   async #resolve(): Promise<void> {
@@ -221,12 +221,12 @@ export class Peers {
 
   async #askForPeers(): Promise<void> {
     const now_ms = this.#shared.clock.monotonic_ms();
-    if (!this.#config.peer_sharing || !this.#governor.isCurious || now_ms - this.#asked_ms < ASK_ms) return;
+    if (!this.#config.peer_sharing || !this.#governor.needsMorePeers || now_ms - this.#asked_ms < ASK_ms) return;
     const sharing = [...this.#sessions.values()].filter((session) => session.sharesPeers);
     const session = sharing[Math.floor(this.#shared.random.fraction() * sharing.length)];
     if (!session) return;
     this.#asked_ms = now_ms;
-    const told = await session.askForPeers(ASKED_PEERS);
+    const told = await session.requestPeers(ASKED_PEERS);
     const least = reachOf(session.peer.host) ?? 0;
     // An address with a narrower scope than its source would point to a different machine here.
     const usable = told.filter((peer) => peer.port > 0 && (reachOf(peer.host) ?? -1) >= least && !this.#isSelf(peer));

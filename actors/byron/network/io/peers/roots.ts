@@ -2,24 +2,24 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
 import type { PeerAddress } from '../../core/address.ts';
-import type { Group } from '../../core/governor.ts';
-import type { Place, Topology } from '../../core/topology.ts';
+import type { LocalRootGroup } from '../../core/governor.ts';
+import type { AccessPoint, Topology } from '../../core/topology.ts';
 
 export interface Roots {
-  readonly local: readonly Group[];
+  readonly local: readonly LocalRootGroup[];
   readonly public: readonly PeerAddress[];
 }
 
 /** Resolves every name in the topology to all its addresses. A name that fails to resolve has none. */
 export async function resolveRoots(topology: Topology, log: Logger): Promise<Roots> {
-  const addressesOf = async (places: readonly Place[]): Promise<PeerAddress[]> =>
+  const addressesOf = async (places: readonly AccessPoint[]): Promise<PeerAddress[]> =>
     (await Promise.all(places.map((place) => resolve(place, log)))).flat();
   const local = topology.local.map(async (group) => ({ ...group, peers: await addressesOf(group.places) }));
   return { local: await Promise.all(local), public: await addressesOf(topology.public) };
 }
 
 /** Uses the system resolver, which honours the hosts file and caching. */
-async function resolve({ address, port }: Place, log: Logger): Promise<PeerAddress[]> {
+async function resolve({ address, port }: AccessPoint, log: Logger): Promise<PeerAddress[]> {
   if (isIP(address)) return [{ host: address, port }];
   try {
     const found = await lookup(address, { all: true });

@@ -1,17 +1,17 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { PeerAddress } from '../../core/address.ts';
 import { Candidate } from '../../core/candidate.ts';
-import { Changes } from '../../core/changes.ts';
+import { ChangeNotifier } from '../../core/changes.ts';
 import { blockFetch } from '../../core/protocols/block-fetch.ts';
 import { chainSync } from '../../core/protocols/chain-sync.ts';
-import type { Agreement } from '../../core/protocols/handshake.ts';
+import type { NegotiatedVersion } from '../../core/protocols/handshake.ts';
 import { keepAlive } from '../../core/protocols/keep-alive.ts';
 import { type PeerSharingMessage, peerSharing } from '../../core/protocols/peer-sharing.ts';
-import type { Dialect } from '../../core/protocols/transaction-form.ts';
+import type { PeerEncoding } from '../../core/protocols/transaction-form.ts';
 import { txSubmission } from '../../core/protocols/tx-submission.ts';
 import { fetchBlocks } from '../ask/fetch-blocks.ts';
-import { type Followed, findIntersection, followHeaders } from '../ask/follow-headers.ts';
-import { keepAsking } from '../ask/keep-alive.ts';
+import { type ChainSyncState, findIntersection, followHeaders } from '../ask/follow-headers.ts';
+import { runKeepAlive } from '../ask/keep-alive.ts';
 import { offerTransactions } from '../ask/offer-transactions.ts';
 import type { Channel } from '../link/channel.ts';
 import type { Connection } from '../link/connection.ts';
@@ -20,8 +20,8 @@ import { serveBlocks } from '../serve/block-fetch.ts';
 import { followChainHeaders, serveChain } from '../serve/chain-sync.ts';
 import { serveKeepAlive } from '../serve/keep-alive.ts';
 import { servePeers } from '../serve/peer-sharing.ts';
-import { takeTransactions } from '../serve/transactions.ts';
-import type { Shared } from '../shared.ts';
+import { receiveTransactions } from '../serve/transactions.ts';
+import type { NetworkContext } from '../shared.ts';
 
 /** Time for all mini-protocols to terminate. */
 const LEAVE_ms = 10_000;
@@ -30,10 +30,10 @@ export interface SessionOptions {
   /** The peer's listen address, or the source address of an inbound connection. */
   readonly peer: PeerAddress;
   readonly connection: Connection;
-  readonly agreement: Agreement;
+  readonly agreement: NegotiatedVersion;
   /** The peer opened the connection. */
   readonly isInbound: boolean;
-  readonly shared: Shared;
+  readonly shared: NetworkContext;
   readonly knownPeers: (count: number) => readonly PeerAddress[];
 }
 
@@ -41,10 +41,10 @@ export interface SessionOptions {
 export class PeerSession {
   readonly peer: PeerAddress;
   readonly #connection: Connection;
-  readonly #shared: Shared;
-  readonly #dialect: Dialect = { form: 'kind' };
+  readonly #shared: NetworkContext;
+  readonly #dialect: PeerEncoding = { form: 'kind' };
   readonly #sharing: Channel<PeerSharingMessage> | undefined;
-  #followed: Followed | undefined;
+  #followed: ChainSyncState | undefined;
   /** Round-trip time of the last keep-alive. */
   roundTrip_ms: number | undefined;
 
@@ -55,7 +55,7 @@ export class PeerSession {
     const isDuplex = !agreement.initiatorOnly;
     if (isInbound || isDuplex) this.#serve(agreement, knownPeers);
     if (!isInbound || isDuplex) {
-      const asking = keepAsking(connection.open(keepAlive, 'client'), shared.clock, (roundTrip_ms) => {
+      const asking = runKeepAlive(connection.open(keepAlive, 'client'), shared.clock, (roundTrip_ms) => {
         this.roundTrip_ms = roundTrip_ms;
       });
       connection.run(asking);
@@ -65,7 +65,7 @@ export class PeerSession {
   }
 
   /** Promotes the peer to hot: starts chain-sync, block-fetch and tx-submission. */
-  heat(): void {
+  promoteToHot(): void {
     const connection = this.#connection;
     connection.run(this.#follow());
     connection.run(offerTransactions(connection.open(txSubmission, 'client'), this.#shared, this.#dialect));
@@ -77,7 +77,7 @@ export class PeerSession {
   }
 
   /** Sends a peer-sharing request. */
-  async askForPeers(count: number): Promise<readonly PeerAddress[]> {
+  async requestPeers(count: number): Promise<readonly PeerAddress[]> {
     try {
       await this.#sharing?.send({ type: 'ask', count });
       const answer = await this.#sharing?.receive();
@@ -89,7 +89,7 @@ export class PeerSession {
   }
 
   /** Terminates the mini-protocols, then closes the connection. */
-  leave(): void {
+  closeGracefully(): void {
     const reason = new CodedError('PEER_CLOSED', 'the peer was replaced by peer churn');
     this.#shared.clock.after(LEAVE_ms, () => this.#connection.close(reason));
     this.#stopFollowing();
@@ -100,7 +100,11 @@ export class PeerSession {
     const headers = connection.open(chainSync, 'client');
     const blocks = connection.open(blockFetch, 'client');
     const intersection = await findIntersection(headers, this.#shared);
-    const followed: Followed = { candidate: new Candidate(intersection), news: new Changes(), isStopping: false };
+    const followed: ChainSyncState = {
+      candidate: new Candidate(intersection),
+      news: new ChangeNotifier(),
+      isStopping: false,
+    };
     this.#followed = followed;
     // Tasks that wait for this peer would otherwise wait forever.
     void connection.closed.then(() => this.#stopFollowing());
@@ -111,16 +115,16 @@ export class PeerSession {
   #stopFollowing(): void {
     if (!this.#followed) return;
     this.#followed.isStopping = true;
-    this.#followed.news.ring();
+    this.#followed.news.notify();
   }
 
-  #serve(agreement: Agreement, knownPeers: SessionOptions['knownPeers']): void {
+  #serve(agreement: NegotiatedVersion, knownPeers: SessionOptions['knownPeers']): void {
     const connection = this.#connection;
     const shared = this.#shared;
     const { storage } = shared;
     serve(connection, chainSync, (channel) => serveChain(channel, storage, followChainHeaders(storage)));
     serve(connection, blockFetch, (channel) => serveBlocks(channel, shared));
-    serve(connection, txSubmission, (channel) => takeTransactions(channel, shared, this.#dialect));
+    serve(connection, txSubmission, (channel) => receiveTransactions(channel, shared, this.#dialect));
     serve(connection, keepAlive, serveKeepAlive);
     if (agreement.peerSharing) serve(connection, peerSharing, (channel) => servePeers(channel, knownPeers));
   }

@@ -2,12 +2,12 @@ import type { ReplyOf } from '../../../../../runtime/protocol.ts';
 import type { Point, StorageProtocol, StoredBlock } from '../../../storage/protocol.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import type { Channel } from '../link/channel.ts';
-import type { Shared } from '../shared.ts';
+import type { NetworkContext } from '../shared.ts';
 
 const BLOCKS_AT_ONCE = 100;
 
 /** The block-fetch responder. */
-export async function serveBlocks(channel: Channel<BlockFetchMessage>, shared: Shared): Promise<void> {
+export async function serveBlocks(channel: Channel<BlockFetchMessage>, shared: NetworkContext): Promise<void> {
   for (;;) {
     const message = await channel.receive();
     if (message.type !== 'range') return;
@@ -17,7 +17,7 @@ export async function serveBlocks(channel: Channel<BlockFetchMessage>, shared: S
 
 async function sendRange(
   channel: Channel<BlockFetchMessage>,
-  { storage, metrics }: Shared,
+  { storage, metrics }: NetworkContext,
   { from, to }: { from: Point; to: Point },
 ): Promise<void> {
   for (let after: Point | null = null; ; ) {

@@ -1,13 +1,13 @@
 import { type ChainSyncMessage, encodeBlock, encodeHeader } from '../../core/protocols/chain-sync.ts';
 import type { Channel } from '../link/channel.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { StorageClient } from '../storage-link.ts';
 import { Follower } from './follower.ts';
 
 const HEADERS_AT_ONCE = 100;
 const BLOCKS_AT_ONCE = 16;
 
 /** Follows headers, for N2N. */
-export function followChainHeaders(storage: StorageLink): Follower {
+export function followChainHeaders(storage: StorageClient): Follower {
   return new Follower(storage, async (after) => {
     const { headers, ...answer } = await storage.ask('headersAfter', { after, limit: HEADERS_AT_ONCE });
     return { ...answer, entries: headers.map((one) => ({ point: one.point, content: encodeHeader(one) })) };
@@ -15,7 +15,7 @@ export function followChainHeaders(storage: StorageLink): Follower {
 }
 
 /** Follows blocks, for N2C. */
-export function followChainBlocks(storage: StorageLink): Follower {
+export function followChainBlocks(storage: StorageClient): Follower {
   return new Follower(storage, async (after) => {
     const { blocks, ...answer } = await storage.ask('blocksAfter', { after, limit: BLOCKS_AT_ONCE });
     return { ...answer, entries: blocks.map((one) => ({ point: one.point, content: encodeBlock(one) })) };
@@ -25,7 +25,7 @@ export function followChainBlocks(storage: StorageLink): Follower {
 /** The chain-sync responder. */
 export async function serveChain(
   channel: Channel<ChainSyncMessage>,
-  storage: StorageLink,
+  storage: StorageClient,
   follower: Follower,
 ): Promise<void> {
   for (;;) {
@@ -40,7 +40,7 @@ export async function serveChain(
   }
 }
 
-async function sendNext(channel: Channel<ChainSyncMessage>, storage: StorageLink, follower: Follower): Promise<void> {
+async function sendNext(channel: Channel<ChainSyncMessage>, storage: StorageClient, follower: Follower): Promise<void> {
   for (let hasWaited = false; ; hasWaited = true) {
     const { count } = storage.chain;
     const step = await follower.next();

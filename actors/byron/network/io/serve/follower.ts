@@ -1,6 +1,6 @@
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import { ORIGIN } from '../../core/protocols/point.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { StorageClient } from '../storage-link.ts';
 
 /** The next item for a follower. */
 export interface Entry {
@@ -20,7 +20,7 @@ export type Step =
 
 /** A chain-sync client's position on the selected chain. */
 export class Follower {
-  readonly #storage: StorageLink;
+  readonly #storage: StorageClient;
   readonly #read: (after: Point) => Promise<Answer>;
   /** The last point sent. */
   #at = ORIGIN;
@@ -31,7 +31,7 @@ export class Follower {
   /** The chain's change count when `ahead` was read. */
   #readAt = 0;
 
-  constructor(storage: StorageLink, read: (after: Point) => Promise<Answer>) {
+  constructor(storage: StorageClient, read: (after: Point) => Promise<Answer>) {
     this.#storage = storage;
     this.#read = read;
   }

@@ -1,14 +1,14 @@
-import { peerFault } from '../../core/fault.ts';
+import { protocolViolation } from '../../core/fault.ts';
 import type { LocalSubmissionMessage } from '../../core/protocols/local-submission.ts';
-import { type Dialect, decodeItem, eraMismatch } from '../../core/protocols/transaction-form.ts';
+import { decodeItem, eraMismatch, type PeerEncoding } from '../../core/protocols/transaction-form.ts';
 import type { Channel } from '../link/channel.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { StorageClient } from '../storage-link.ts';
 
 /** The local tx-submission responder. The client waits while the mempool is full. */
 export async function serveSubmission(
   channel: Channel<LocalSubmissionMessage>,
-  storage: StorageLink,
-  dialect: Dialect,
+  storage: StorageClient,
+  dialect: PeerEncoding,
 ): Promise<void> {
   for (;;) {
     const message = await channel.receive();
@@ -22,7 +22,7 @@ export async function serveSubmission(
     const [verdict] = await storage.submit([sent.item], () => channel.isOpen);
     const { code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
     // The protocol has no rejection reason for undecodable items.
-    if (code !== '' && reason.length === 0) throw peerFault(`a malformed transaction. ${why}`);
+    if (code !== '' && reason.length === 0) throw protocolViolation(`a malformed transaction. ${why}`);
     await channel.send(code === '' ? { type: 'accepted' } : { type: 'rejected', reason });
   }
 }

@@ -1,15 +1,15 @@
 import type { Tip } from '../../../storage/protocol.ts';
 import { isSamePoint } from '../../core/protocols/point.ts';
 import type { StateQueryMessage, Target } from '../../core/protocols/state-query.ts';
-import { answerQuery, type Calendar } from '../../core/state-answers.ts';
+import { answerQuery, type SlotConfig } from '../../core/state-answers.ts';
 import type { Channel } from '../link/channel.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { StorageClient } from '../storage-link.ts';
 
 /** The local state-query responder. */
 export async function serveState(
   channel: Channel<StateQueryMessage>,
-  storage: StorageLink,
-  calendar: Calendar,
+  storage: StorageClient,
+  calendar: SlotConfig,
 ): Promise<void> {
   let state: Tip | undefined;
   for (;;) {
@@ -26,7 +26,7 @@ export async function serveState(
 }
 
 /** Only the states at the tip and at the immutable tip can be acquired. */
-async function acquire(target: Target, storage: StorageLink): Promise<Tip | 'tooOld' | 'notOnChain'> {
+async function acquire(target: Target, storage: StorageClient): Promise<Tip | 'tooOld' | 'notOnChain'> {
   const { tip, immutable } = await storage.ask('tips', {});
   if (target.at !== 'point') return target.at === 'tip' ? tip : immutable;
   const known = [tip, immutable].find(({ point }) => isSamePoint(point, target.point));

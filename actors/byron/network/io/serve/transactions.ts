@@ -1,17 +1,17 @@
-import { peerFault } from '../../core/fault.ts';
-import { type Dialect, decodeId, decodeItem } from '../../core/protocols/transaction-form.ts';
+import { protocolViolation } from '../../core/fault.ts';
+import { decodeId, decodeItem, type PeerEncoding } from '../../core/protocols/transaction-form.ts';
 import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { Channel } from '../link/channel.ts';
-import type { Shared } from '../shared.ts';
+import type { NetworkContext } from '../shared.ts';
 
 /**
  * The tx-submission responder: fetches the peer's transactions that this node lacks. It requests nothing while the mempool
  * is full.
  */
-export async function takeTransactions(
+export async function receiveTransactions(
   channel: Channel<TxSubmissionMessage>,
-  shared: Shared,
-  dialect: Dialect,
+  shared: NetworkContext,
+  dialect: PeerEncoding,
 ): Promise<void> {
   await channel.receive();
   for (let acknowledged = 0; ; ) {
@@ -20,7 +20,7 @@ export async function takeTransactions(
     if (answer.type !== 'ids') return;
     acknowledged = answer.ids.length;
     if (acknowledged === 0 || acknowledged > UNACKNOWLEDGED_MAX) {
-      throw peerFault(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
+      throw protocolViolation(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
     }
     await take(answer.ids, channel, shared, dialect);
   }
@@ -29,8 +29,8 @@ export async function takeTransactions(
 async function take(
   offered: readonly OfferedId[],
   channel: Channel<TxSubmissionMessage>,
-  { storage, transactions, metrics }: Shared,
-  dialect: Dialect,
+  { storage, transactions, metrics }: NetworkContext,
+  dialect: PeerEncoding,
 ): Promise<void> {
   const ids = offered.map(({ id }) => decodeId(id));
   dialect.form = ids[0]?.form ?? dialect.form;
@@ -41,7 +41,7 @@ async function take(
     await channel.send({ type: 'request', ids: missing.map(({ sent }) => sent) });
     const answer = await channel.receive();
     if (answer.type !== 'items' || answer.items.length > missing.length) {
-      throw peerFault('transactions that were not requested');
+      throw protocolViolation('transactions that were not requested');
     }
     metrics.transactions.inc({ direction: 'in' }, answer.items.length);
     const items = answer.items.map(decodeItem).flatMap((sent) => ('era' in sent ? [] : [sent.item]));

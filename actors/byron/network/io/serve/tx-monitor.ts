@@ -1,9 +1,9 @@
 import { equalBytes } from '../../../../../wasm/bytes.ts';
 import type { MempoolEntry } from '../../../storage/protocol.ts';
-import { type Dialect, decodeId, encodeItem } from '../../core/protocols/transaction-form.ts';
+import { decodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-form.ts';
 import type { MempoolSizes, TxMonitorMessage } from '../../core/protocols/tx-monitor.ts';
 import type { Channel } from '../link/channel.ts';
-import type { StorageLink } from '../storage-link.ts';
+import type { StorageClient } from '../storage-link.ts';
 
 const ENTRIES_AT_ONCE = 1_000;
 
@@ -19,8 +19,8 @@ interface Snapshot {
 /** The local tx-monitor responder. */
 export async function serveMempool(
   channel: Channel<TxMonitorMessage>,
-  storage: StorageLink,
-  dialect: Dialect,
+  storage: StorageClient,
+  dialect: PeerEncoding,
 ): Promise<void> {
   let snapshot: Snapshot | undefined;
   let seen = storage.mempool.count;
@@ -41,7 +41,7 @@ export async function serveMempool(
   }
 }
 
-async function take(storage: StorageLink): Promise<Snapshot> {
+async function take(storage: StorageClient): Promise<Snapshot> {
   const { slot, ...sizes } = await storage.ask('mempool', {});
   const entries: MempoolEntry[] = [];
   for (let ticket = 0n; ; ) {
@@ -56,8 +56,8 @@ async function take(storage: StorageLink): Promise<Snapshot> {
 async function answer(
   message: TxMonitorMessage,
   snapshot: Snapshot,
-  storage: StorageLink,
-  dialect: Dialect,
+  storage: StorageClient,
+  dialect: PeerEncoding,
 ): Promise<TxMonitorMessage> {
   if (message.type === 'sizes') return { type: 'sizesAre', sizes: snapshot.sizes };
   if (message.type === 'has') {

@@ -12,7 +12,7 @@ const SCOPE = { name: 'potoroo' };
  * Sends spans to an OpenTelemetry collector. Loaded only where there is one.
  * @param url without /v1/traces
  */
-export function otlpExporter(url: string, instance: string): Exporter {
+export function createOtlpExporter(url: string, instance: string): Exporter {
   const exporter = new OTLPTraceExporter({ url: `${url.replace(/\/+$/, '')}/v1/traces`, timeoutMillis: TIMEOUT_ms });
   const resource = resourceFromAttributes({ 'service.name': 'potoroo', 'service.instance.id': instance });
   return (spans) =>

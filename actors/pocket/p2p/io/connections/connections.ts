@@ -3,13 +3,13 @@ import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { faultOf } from '../../core/address.ts';
+import { findAddressProblem } from '../../core/address.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { Offences } from '../offences.ts';
+import type { ViolationTracker } from '../offences.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
-import { forgetStrangers } from './strangers.ts';
+import { prunePeerStore } from './strangers.ts';
 
 /** A connection is closed if its handshake is not complete in this time. Longer than a signer restart. */
 const ADMISSION_TIMEOUT_ms = 20_000;
@@ -18,17 +18,17 @@ const MAX_ADDRESSES = 16;
 /** Interval of peer store pruning. The peers seen in this time take a few megabytes at most. */
 const FORGET_ms = 60_000;
 
-export interface ConnectionsOptions {
+export interface ConnectionManagerOptions {
   readonly host: Host;
   readonly sessions: Sessions;
-  readonly offences: Offences;
+  readonly offences: ViolationTracker;
   readonly metrics: P2pMetrics;
   readonly clock: Clock;
   readonly log: Logger;
   readonly maxConnections: number;
 }
 
-export interface ConnectionsEvents {
+export interface ConnectionManagerEvents {
   /** True for a peer that is protected from eviction before its handshake: configured, or a known validator. */
   isExpected(peerId: string): boolean;
   /** The peer connected, or its current connection changed. */
@@ -38,13 +38,13 @@ export interface ConnectionsEvents {
 }
 
 /** Enforces the connection limit and closes duplicate connections. */
-export class Connections {
-  readonly #options: ConnectionsOptions;
-  readonly #events: ConnectionsEvents;
+export class ConnectionManager {
+  readonly #options: ConnectionManagerOptions;
+  readonly #events: ConnectionManagerEvents;
   #stopped = false;
   #cancelForgetting = (): void => {};
 
-  constructor(options: ConnectionsOptions, events: ConnectionsEvents) {
+  constructor(options: ConnectionManagerOptions, events: ConnectionManagerEvents) {
     this.#options = options;
     this.#events = events;
   }
@@ -57,7 +57,7 @@ export class Connections {
       const session = this.#options.sessions.get(peerId.toString());
       if (session === undefined) return;
       const addresses = listenAddrs.slice(0, MAX_ADDRESSES).map(String);
-      session.addresses = addresses.filter((address) => faultOf(address, 'dial') === undefined);
+      session.addresses = addresses.filter((address) => findAddressProblem(address, 'dial') === undefined);
     });
     // A peer may have connected before the event listeners were attached.
     for (const connection of host.getConnections()) this.#onOpen(connection);
@@ -77,7 +77,7 @@ export class Connections {
   async #forget(): Promise<void> {
     const { host, log } = this.#options;
     try {
-      await forgetStrangers(host);
+      await prunePeerStore(host);
     } catch (error) {
       log.warn({ error: toErrorRecord(error) }, 'could not prune the peer store');
     }

@@ -69,22 +69,22 @@ export class Dialer {
   }
 
   /** A peer disconnected: schedules the next dial. */
-  lost(peerId: string): void {
+  onDisconnected(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) this.#wait(one);
   }
 
   /** One side refused the other: switches to the maximum backoff. */
-  hopeless(peerId: string): void {
+  onRefused(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) one.failures = HOPELESS_FAILURES;
   }
 
   /** The peer accepted the handshake: resets the backoff. */
-  welcome(peerId: string): void {
+  onAccepted(peerId: string): void {
     for (const one of this.#targets) if (one.peerId === peerId) one.failures = 0;
   }
 
   /** Configured addresses that have no connection. */
-  unreached(): { address: string; peerId: string }[] {
+  listUnconnected(): { address: string; peerId: string }[] {
     return this.#targets
       .filter(({ peerId }) => peerId === undefined || !this.#events.connected(peerId))
       .map(({ address, peerId }) => ({ address: address.toString(), peerId: peerId ?? '' }));

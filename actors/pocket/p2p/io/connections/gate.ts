@@ -8,7 +8,7 @@ import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 const MAX_PENDING_PER_HOST = 16;
 export const MAX_PENDING = 64;
 
-export interface GateEvents {
+export interface GaterEvents {
   banned(peerId: string): boolean;
   /** An inbound connection ended before it was encrypted and multiplexed. */
   upgradeFailed(host: string): void;
@@ -19,7 +19,7 @@ export interface GateEvents {
  * Tracks inbound connections from their first byte, which libp2p does not report. At the limit it evicts the oldest pending
  * connection of the host with the most, so silent clients cannot lock others out.
  */
-export function connectionGate(events: GateEvents): ConnectionGater {
+export function createConnectionGater(events: GaterEvents): ConnectionGater {
   /** In arrival order. */
   const pending = new Map<MultiaddrConnection, string>();
   const ofHost = (host: string): MultiaddrConnection[] =>

@@ -1,9 +1,9 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import { connectionToKeep, type KnownConnection } from '../../core/duplicates.ts';
+import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
 import type { PeerInfo } from '../../protocol.ts';
 import type { InboundStream } from '../consensus/inbound-stream.ts';
-import type { OutboundLink } from '../consensus/outbound-link.ts';
+import type { OutboundStream } from '../consensus/outbound-link.ts';
 
 export interface OpenConnection extends KnownConnection {
   readonly connection: Connection;
@@ -18,7 +18,7 @@ export class Session {
   readonly #open = new Map<string, OpenConnection>();
   /** The connection that is kept if there are several. */
   current: Connection | undefined;
-  link: OutboundLink | undefined;
+  link: OutboundStream | undefined;
   inbound: InboundStream | undefined;
   /** Hex address from the peer's certificate: '' without a certificate, undefined without a hello. */
   address: string | undefined;
@@ -101,7 +101,7 @@ export class Session {
 
   #choose(): void {
     const open = [...this.#open.values()];
-    const kept = open.length === 0 ? undefined : connectionToKeep(this.#self, this.peerId, open);
+    const kept = open.length === 0 ? undefined : chooseConnection(this.#self, this.peerId, open);
     this.current = kept === undefined ? undefined : this.#open.get(kept)?.connection;
   }
 }

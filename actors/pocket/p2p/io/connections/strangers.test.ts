@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
 import { stranger } from '../../../../../test/support/stranger.ts';
 import { until } from '../testing.ts';
-import { forgetStrangers } from './strangers.ts';
+import { prunePeerStore } from './strangers.ts';
 
 it('forgets who came and went, and whom it could not reach; not who is connected', async () => {
   const own = await stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] });
@@ -17,7 +17,7 @@ it('forgets who came and went, and whom it could not reach; not who is connected
     await guest.stop();
     await until(() => own.getConnections().length === 1, 'the end of the connection');
     assert.deepEqual(await names(), everybody, 'libp2p remembers them by itself');
-    await forgetStrangers(own);
+    await prunePeerStore(own);
     assert.deepEqual(await names(), [friend.peerId.toString()]);
   } finally {
     for (const peer of [own, guest, friend, absent]) await peer.stop();

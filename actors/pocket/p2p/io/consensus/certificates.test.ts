@@ -6,7 +6,7 @@ import type { Peer } from '../../../../../runtime/actor.ts';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import type { SignerProtocol } from '../../../../host/signer/protocol.ts';
-import { Certificates } from './certificates.ts';
+import { CertificateManager } from './certificates.ts';
 
 const TTL_ms = 3_600_000;
 
@@ -22,7 +22,15 @@ test('a certificate that ends early because the clock is put forward is soon rep
   let renewals = 0;
   const renewed = () => void renewals++;
   const log = pino({ level: 'silent' });
-  const own = new Certificates({ signer, peerId: '', ttl_ms: TTL_ms, clock, random: seededRandom(1n), log, renewed });
+  const own = new CertificateManager({
+    signer,
+    peerId: '',
+    ttl_ms: TTL_ms,
+    clock,
+    random: seededRandom(1n),
+    log,
+    renewed,
+  });
   own.start();
   await turn();
   assert.ok(own.current);

@@ -24,7 +24,7 @@ export interface CertificateOptions {
 }
 
 /** Keeps this node's certificate fresh, and retries while the signer is unavailable. */
-export class Certificates {
+export class CertificateManager {
   readonly #options: CertificateOptions;
   #certificate: Uint8Array | undefined;
   #expires_ms = 0;

@@ -5,12 +5,18 @@ import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
-import { FRAME_HELLO, FRAME_MESSAGES, FRAME_PART, FRAME_VERDICT, FRAME_WANTS } from '../../core/frame-kinds.ts';
-import { encodeVerdict, type Judgement, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
+import {
+  FRAME_FORWARD_REQUEST,
+  FRAME_HELLO,
+  FRAME_MESSAGES,
+  FRAME_PART,
+  FRAME_VERDICT,
+} from '../../core/frame-kinds.ts';
+import { encodeVerdict, type HelloResult, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
 import { decodeList } from '../../core/list.ts';
-import { MessageParts } from '../../core/message-parts.ts';
+import { MessageReassembler } from '../../core/message-parts.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/outbox.ts';
-import type { Offence } from '../../core/score.ts';
+import type { Violation } from '../../core/score.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_ms = 10_000;
@@ -20,15 +26,15 @@ const REFUSAL_TIMEOUT_ms = 1_000;
 const MAX_DELAY_ms = 2 ** 31 - 1;
 
 export interface InboundEvents {
-  judge(hello: Uint8Array): Judgement;
+  judge(hello: Uint8Array): HelloResult;
   /** The peer was authenticated. Called again on every renewal. */
   accepted(address: string): void;
-  refused(code: string, reason: string, offence: Offence): void;
+  refused(code: string, reason: string, offence: Violation): void;
   /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
   /** Validators whose messages the peer wants forwarded. */
   wants(addresses: Uint8Array[]): void;
-  offence(offence: Offence, error?: unknown): void;
+  offence(offence: Violation, error?: unknown): void;
   closed(): void;
 }
 
@@ -41,7 +47,7 @@ export class InboundStream {
   /** Undefined until the hello was accepted. */
   #address: string | undefined;
   /** Reassembles a large message, which small ones may overtake. */
-  readonly #parts: MessageParts;
+  readonly #parts: MessageReassembler;
   #refused = false;
   #cancelExpiry: () => void;
 
@@ -49,7 +55,7 @@ export class InboundStream {
     this.#events = events;
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
-    this.#parts = new MessageParts(maxMessageBytes);
+    this.#parts = new MessageReassembler(maxMessageBytes);
     this.#cancelExpiry = clock.after(HELLO_TIMEOUT_ms, () => this.#stop('handshake_timeout'));
     this.#framed = new FramedStream(stream, MAX_HANDSHAKE_BYTES, clock, {
       frame: (frame) => this.#onFrame(frame),
@@ -78,7 +84,7 @@ export class InboundStream {
       this.#stop(offence);
       return;
     }
-    if (kind === FRAME_WANTS) {
+    if (kind === FRAME_FORWARD_REQUEST) {
       const limits = { maxItems: MAX_VALIDATORS, maxItemBytes: ADDRESS_BYTES };
       this.#events.wants(payload.length === 0 ? [] : decodeList(payload, limits));
       return;
@@ -92,9 +98,9 @@ export class InboundStream {
     this.#events.messages(decodeList(payload, limits), payload.length);
   }
 
-  #objection(kind: number): Offence | undefined {
+  #objection(kind: number): Violation | undefined {
     if (this.#address === undefined) return 'hello_malformed';
-    if (kind !== FRAME_MESSAGES && kind !== FRAME_PART && kind !== FRAME_WANTS) return 'frame_malformed';
+    if (kind !== FRAME_MESSAGES && kind !== FRAME_PART && kind !== FRAME_FORWARD_REQUEST) return 'frame_malformed';
     return this.#address === '' ? 'message_unproven' : undefined;
   }
 
@@ -118,7 +124,7 @@ export class InboundStream {
     this.#events.accepted(judgement.address);
   }
 
-  #stop(offence: Offence): void {
+  #stop(offence: Violation): void {
     this.#framed.abort(offence);
     this.#events.offence(offence);
   }

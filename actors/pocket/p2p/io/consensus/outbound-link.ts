@@ -5,18 +5,18 @@ import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
 import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
-import { FRAME_HELLO, FRAME_VERDICT, FRAME_WANTS } from '../../core/frame-kinds.ts';
+import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
 import { encodeList } from '../../core/list.ts';
-import { Outbox, type OutboxLimits } from '../../core/outbox.ts';
-import type { Offence } from '../../core/score.ts';
+import { SendQueue, type SendQueueLimits } from '../../core/outbox.ts';
+import type { Violation } from '../../core/score.ts';
 import { PATIENCE_ms } from '../libp2p-host.ts';
 
 export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.1.0';
 /** Version 1.0 peers do not support forwarding or its request frame. */
 export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, '/potoroo/consensus/1.0.0'];
 
-export interface LinkEvents {
+export interface OutboundEvents {
   /** The current hello, or undefined until the signer has issued a certificate. */
   hello(): Uint8Array | undefined;
   accepted(): void;
@@ -25,16 +25,16 @@ export interface LinkEvents {
   lost(): void;
   sent(bytes: number, messages: number): void;
   dropped(messages: number): void;
-  offence(offence: Offence, error: unknown): void;
+  offence(offence: Violation, error: unknown): void;
 }
 
 /** The stream on which this node sends consensus messages to one peer. It is reopened for as long as the connection is open. */
-export class OutboundLink {
+export class OutboundStream {
   readonly connection: Connection;
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #events: LinkEvents;
-  readonly #outbox: Outbox;
+  readonly #events: OutboundEvents;
+  readonly #outbox: SendQueue;
   #stream: FramedStream | undefined;
   #accepted = false;
   #closed = false;
@@ -47,12 +47,12 @@ export class OutboundLink {
   #failures = 0;
   #cancelRetry: () => void = () => undefined;
 
-  constructor(connection: Connection, limits: OutboxLimits, clock: Clock, random: Random, events: LinkEvents) {
+  constructor(connection: Connection, limits: SendQueueLimits, clock: Clock, random: Random, events: OutboundEvents) {
     this.connection = connection;
     this.#clock = clock;
     this.#random = random;
     this.#events = events;
-    this.#outbox = new Outbox(limits);
+    this.#outbox = new SendQueue(limits);
   }
 
   /** True while the peer has accepted our hello. */
@@ -159,7 +159,7 @@ export class OutboundLink {
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
       const list = this.#wants;
       this.#wants = undefined;
-      if (this.#passesOn) stream.write(encodeFrame(FRAME_WANTS, encodeList(list)));
+      if (this.#passesOn) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
     }
     while (this.#accepted && stream.writable) {
       const before = this.#outbox.size;

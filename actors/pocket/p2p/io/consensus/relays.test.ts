@@ -4,22 +4,23 @@ import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Session } from '../connections/session.ts';
 import { addressOfValidator } from '../testing.ts';
-import { Relays, type RelaysOptions } from './relays.ts';
+import { Forwarding, type ForwardingOptions } from './relays.ts';
 
 test('a peer that changes its wishes all the time, and wants strangers, costs consensus next to nothing', () => {
   const clock = new VirtualClock(0);
   const current = [0, 1, 2].map((index) => toHex(addressOfValidator(index))).sort();
   const peer = { proven: true, address: toHex(addressOfValidator(1)), wants: new Set() } as unknown as Session;
   const told: string[][] = [];
-  const relays = new Relays({
+  const relays = new Forwarding({
     sessions: { all: [peer] },
     validators: { current, isCurrent: (address: string) => current.includes(address) },
     certificates: { address: toHex(addressOfValidator(0)) },
     clock,
     wanted: (addresses: Uint8Array[]) => told.push(addresses.map(toHex)),
-  } as unknown as RelaysOptions);
+  } as unknown as ForwardingOptions);
   const strangers = Array.from({ length: 1_000 }, (_, at) => new Uint8Array(20).fill(at));
-  for (let time = 0; time < 100; time++) relays.heard(peer, time % 2 ? [...strangers, addressOfValidator(2)] : []);
+  for (let time = 0; time < 100; time++)
+    relays.onForwardRequest(peer, time % 2 ? [...strangers, addressOfValidator(2)] : []);
   assert.ok(clock.step());
   assert.ok(!clock.step(), 'one look at all lists');
   assert.deepEqual(told, [[toHex(addressOfValidator(2))]]);

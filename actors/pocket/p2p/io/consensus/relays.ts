@@ -1,19 +1,19 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { isLarge } from '../../core/outbox.ts';
-import { waysTo } from '../../core/ways.ts';
+import { selectForwarders } from '../../core/ways.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
-import type { Certificates } from './certificates.ts';
-import type { ValidatorWatch } from './validator-watch.ts';
+import type { CertificateManager } from './certificates.ts';
+import type { ValidatorTracker } from './validator-watch.ts';
 
 /** Debounce delay: peers connect and disconnect in bursts. */
 const SETTLE_ms = 100;
 
-export interface RelaysOptions {
+export interface ForwardingOptions {
   readonly sessions: Sessions;
-  readonly validators: ValidatorWatch;
-  readonly certificates: Certificates;
+  readonly validators: ValidatorTracker;
+  readonly certificates: CertificateManager;
   readonly clock: Clock;
   /** Reports the validators whose messages some peer wants this node to forward. */
   wanted(addresses: Uint8Array[]): void;
@@ -23,14 +23,14 @@ export interface RelaysOptions {
  * Forwarding between validators that are not connected. Each node sends its peers the list of validators it has no
  * connection to, and they forward those validators' messages. In a full mesh all lists are empty.
  */
-export class Relays {
-  readonly #options: RelaysOptions;
+export class Forwarding {
+  readonly #options: ForwardingOptions;
   /** Validators that this node is not connected with, by address. */
   #missed: readonly string[] = [];
   #wantedSaid = '';
   #cancel: (() => void) | undefined;
 
-  constructor(options: RelaysOptions) {
+  constructor(options: ForwardingOptions) {
     this.#options = options;
   }
 
@@ -48,17 +48,17 @@ export class Relays {
     this.#cancel ??= this.#options.clock.after(SETTLE_ms, () => {
       this.#cancel = undefined;
       this.#tellPeers();
-      this.sayWanted();
+      this.emitWanted();
     });
   }
 
   /** The peer accepted this node: sends it the list of validators to forward. */
-  greet({ link }: Session): void {
+  sendForwardRequest({ link }: Session): void {
     if (this.#missed.length > 0) link?.want(this.#missed.map(fromHex));
   }
 
   /** Records a peer's forwarding request. Consensus is notified at most ten times a second. */
-  heard(session: Session, addresses: readonly Uint8Array[]): void {
+  onForwardRequest(session: Session, addresses: readonly Uint8Array[]): void {
     session.wants = new Set(addresses.map(toHex));
     this.changed();
   }
@@ -73,19 +73,19 @@ export class Relays {
   }
 
   /** The peers that want this author's messages, except the one that delivered the message. */
-  wanting(author: Uint8Array, from: Uint8Array): Session[] {
+  findSubscribers(author: Uint8Array, from: Uint8Array): Session[] {
     const [name, bringer] = [toHex(author), toHex(from)];
     return this.#peers().filter(({ address, wants }) => wants.has(name) && address !== bringer);
   }
 
   /** The peers that can forward a message to an unconnected validator. */
-  waysTo(address: Uint8Array, message: Uint8Array): readonly Session[] {
+  findForwarders(address: Uint8Array, message: Uint8Array): readonly Session[] {
     const isOwn = toHex(address) === this.#options.certificates.address;
-    return isOwn ? [] : waysTo(this.#peers(), toHex(address), isLarge(message));
+    return isOwn ? [] : selectForwarders(this.#peers(), toHex(address), isLarge(message));
   }
 
   /** @param again emit even if nothing changed, for a new listener */
-  sayWanted(again = false): void {
+  emitWanted(again = false): void {
     const { validators, certificates } = this.#options;
     const lists = this.#peers().map(({ wants }) => wants);
     // Requested addresses that are not validators are ignored.

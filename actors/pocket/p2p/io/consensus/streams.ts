@@ -8,18 +8,18 @@ import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, fromHex } from '../../../chain/encoding/hex.ts';
 import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { Genesis } from '../../../chain/state/genesis.ts';
-import { encodeHello, type Judgement, judgeHello, P2P_VERSION, type Verdict } from '../../core/handshake.ts';
+import { encodeHello, type HelloResult, P2P_VERSION, type Verdict, validateHello } from '../../core/handshake.ts';
 import { isLarge } from '../../core/outbox.ts';
-import type { Offence } from '../../core/score.ts';
+import type { Violation } from '../../core/score.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { Offences } from '../offences.ts';
-import type { Certificates } from './certificates.ts';
+import type { ViolationTracker } from '../offences.ts';
+import type { CertificateManager } from './certificates.ts';
 import { InboundStream } from './inbound-stream.ts';
-import { OutboundLink } from './outbound-link.ts';
-import { Relays } from './relays.ts';
-import type { ValidatorWatch } from './validator-watch.ts';
+import { OutboundStream } from './outbound-link.ts';
+import { Forwarding } from './relays.ts';
+import type { ValidatorTracker } from './validator-watch.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
 const MAX_ADDRESSES = 1_000;
@@ -45,9 +45,9 @@ const MAX_PEERS_OF_ADDRESS = 4;
 
 export interface ConsensusStreamsOptions {
   readonly sessions: Sessions;
-  readonly validators: ValidatorWatch;
-  readonly certificates: Certificates;
-  readonly offences: Offences;
+  readonly validators: ValidatorTracker;
+  readonly certificates: CertificateManager;
+  readonly offences: ViolationTracker;
   readonly metrics: P2pMetrics;
   readonly genesis: Genesis;
   readonly maxObservers: number;
@@ -79,7 +79,7 @@ export class ConsensusStreams {
   readonly #helloRates = new RateLimiter(HELLO_RATE, MAX_REMEMBERED);
   /** The last message with a block. */
   #lastBlock: Uint8Array | null = null;
-  readonly #relays: Relays;
+  readonly #relays: Forwarding;
   /** The last `connected` event, initially no peers. */
   #connectedSaid = '0 ';
   #stopped = false;
@@ -88,7 +88,7 @@ export class ConsensusStreams {
     this.#options = options;
     this.#events = events;
     this.#maxMessageBytes = options.genesis.maxBlockBytes + MESSAGE_OVERHEAD_BYTES;
-    this.#relays = new Relays({ ...options, wanted: (addresses) => events.wanted(addresses) });
+    this.#relays = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
   }
 
   stop(): void {
@@ -110,14 +110,14 @@ export class ConsensusStreams {
   send(to: readonly Uint8Array[], message: Uint8Array): void {
     const ways = to.flatMap((address) => {
       const near = this.#options.sessions.ofAddress(address).filter(({ proven }) => proven);
-      return near.length > 0 ? near : this.#relays.waysTo(address, message);
+      return near.length > 0 ? near : this.#relays.findForwarders(address, message);
     });
     this.#send([...new Set(ways)], message);
   }
 
   /** Forwards a message to the peers that are not connected to its author. */
   relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    const peers = this.#relays.wanting(author, from);
+    const peers = this.#relays.findSubscribers(author, from);
     if (peers.length === 0) return;
     this.#options.metrics.relayed.inc(peers.length);
     this.#send(peers, message);
@@ -133,11 +133,11 @@ export class ConsensusStreams {
   /** The peer disconnected. */
   close(session: Session): void {
     session.link?.close();
-    this.sayConnected();
+    this.emitConnected();
   }
 
   /** Sends this node's renewed certificate to all peers. */
-  present(): void {
+  presentCertificate(): void {
     for (const { link } of this.#options.sessions.all) link?.present();
   }
 
@@ -155,7 +155,7 @@ export class ConsensusStreams {
       accepted: (address) => this.#onAccepted(session, connection, inbound, address),
       refused: (code, reason, offence) => this.#onRefused(session, connection, { code, reason, offence }),
       messages: (messages, bytes) => this.#onMessages(session, messages, bytes),
-      wants: (addresses) => this.#relays.heard(session, addresses),
+      wants: (addresses) => this.#relays.onForwardRequest(session, addresses),
       offence: (offence, error) => offences.count(peerId, offence, error),
       closed: () => {
         if (session.inbound !== inbound) return;
@@ -163,25 +163,25 @@ export class ConsensusStreams {
         session.address = undefined;
         session.isValidator = false;
         session.wants = new Set();
-        this.sayConnected();
+        this.emitConnected();
       },
     });
   }
 
   /** Reclassifies all peers after a validator set change, so none has to reconnect. */
-  rejudge(): void {
+  onValidatorSetChanged(): void {
     const { sessions, validators } = this.#options;
     for (const session of sessions.all) {
       session.isValidator = session.address !== undefined && validators.has(session.address);
     }
-    this.sayConnected();
+    this.emitConnected();
   }
 
   /** @param again emit even if nothing changed, for a new listener */
-  sayConnected(again = false): void {
+  emitConnected(again = false): void {
     if (this.#stopped) return;
     this.#relays.changed();
-    if (again) this.#relays.sayWanted(true);
+    if (again) this.#relays.emitWanted(true);
     const addresses = this.#provenAddresses().sort();
     const validators = this.provenValidators;
     const said = `${validators} ${addresses.join()}`;
@@ -194,10 +194,10 @@ export class ConsensusStreams {
     this.#events.connected(validators, addresses.slice(0, MAX_ADDRESSES).map(fromHex));
   }
 
-  #link(session: Session, connection: Connection): OutboundLink {
+  #link(session: Session, connection: Connection): OutboundStream {
     const { clock, random, genesis, certificates, metrics, offences } = this.#options;
     const limits = { maxMessages: MAX_QUEUED_MESSAGES, maxBytes: QUEUED_BLOCKS * this.#maxMessageBytes };
-    return new OutboundLink(connection, limits, clock, random, {
+    return new OutboundStream(connection, limits, clock, random, {
       hello: () => {
         const certificate = certificates.current;
         return certificate && encodeHello({ version: P2P_VERSION, networkId: genesis.networkId, certificate });
@@ -205,11 +205,11 @@ export class ConsensusStreams {
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.welcomed(session, connection);
-        this.#relays.greet(session);
-        this.sayConnected();
+        this.#relays.sendForwardRequest(session);
+        this.emitConnected();
       },
       refused: (verdict) => this.#onRefusedByPeer(session, connection, verdict),
-      lost: () => this.sayConnected(),
+      lost: () => this.emitConnected(),
       sent: (bytes, messages) => metrics.moved('consensus', 'out', bytes, messages),
       dropped: (messages) => metrics.dropped.inc({ what: 'consensus_out' }, messages),
       offence: (offence, error) => offences.count(session.peerId, offence, error),
@@ -224,7 +224,7 @@ export class ConsensusStreams {
     this.#events.refused(session, connection, 'refused by the peer');
   }
 
-  #judge(hello: Uint8Array, session: Session): Judgement {
+  #judge(hello: Uint8Array, session: Session): HelloResult {
     const { clock, genesis, maxObservers, sessions, validators } = this.#options;
     const now_ms = clock.now();
     const { peerId } = session;
@@ -239,7 +239,7 @@ export class ConsensusStreams {
     const isValidator = (address: string) => validators.has(address);
     const roomFor = (address: string) => others.filter((one) => one.address === address).length < MAX_PEERS_OF_ADDRESS;
     const judge = { networkId: genesis.networkId, peerId, now_ms, isValidator, roomFor, roomForObserver };
-    const judgement = judgeHello(hello, judge);
+    const judgement = validateHello(hello, judge);
     if (judgement.accepted) session.certificate = Uint8Array.from(judgement.certificate);
     return judgement;
   }
@@ -257,13 +257,13 @@ export class ConsensusStreams {
       former?.abort('replaced by a newer stream');
     }
     this.#events.certified(session, connection);
-    this.sayConnected();
+    this.emitConnected();
   }
 
   #onRefused(
     session: Session,
     connection: Connection,
-    { code, reason, offence }: { code: string; reason: string; offence: Offence },
+    { code, reason, offence }: { code: string; reason: string; offence: Violation },
   ): void {
     const { peerId } = session;
     const { metrics, offences } = this.#options;

@@ -8,7 +8,7 @@ import type { Validator, ValidatorSet } from '../../../chain/consensus/validator
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 
-export interface ValidatorWatchOptions {
+export interface ValidatorTrackerOptions {
   readonly persistence: Peer<PersistenceProtocol>;
   /** The genesis validators, used until persistence responds. */
   readonly genesis: ValidatorSet;
@@ -19,8 +19,8 @@ export interface ValidatorWatchOptions {
 }
 
 /** Tracks the validator set. The previous set also counts, because either side may be one block behind. */
-export class ValidatorWatch {
-  readonly #options: ValidatorWatchOptions;
+export class ValidatorTracker {
+  readonly #options: ValidatorTrackerOptions;
   #current: ReadonlySet<string>;
   #previous: ReadonlySet<string>;
   /** The last committed height seen, or null if unknown. */
@@ -30,7 +30,7 @@ export class ValidatorWatch {
   #stopped = false;
   #cancel: () => void = () => undefined;
 
-  constructor(options: ValidatorWatchOptions) {
+  constructor(options: ValidatorTrackerOptions) {
     this.#options = options;
     this.#current = new Set(options.genesis.list.map(({ address }) => toHex(address)));
     this.#previous = this.#current;

@@ -12,12 +12,12 @@ import { type KnownPeer, MET_BEFORE_START_MS, PeerBook } from '../../core/peer-b
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
-import type { Certificates } from '../consensus/certificates.ts';
-import type { ValidatorWatch } from '../consensus/validator-watch.ts';
+import type { CertificateManager } from '../consensus/certificates.ts';
+import type { ValidatorTracker } from '../consensus/validator-watch.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { Offences } from '../offences.ts';
-import { askForPeers, MAX_TOLD, MAX_WANTED, type TellablePeer, tellPeers } from './exchange.ts';
+import type { ViolationTracker } from '../offences.ts';
+import { MAX_SHARED_PEERS, MAX_WANTED, requestPeers, type SharedPeer, servePeers } from './exchange.ts';
 import { openEntry } from './peer-entry.ts';
 import { PeerFile } from './peer-file.ts';
 
@@ -44,9 +44,9 @@ const SAVE_ms = 2_000;
 export interface DiscoveryOptions {
   readonly host: Host;
   readonly sessions: Sessions;
-  readonly validators: ValidatorWatch;
-  readonly certificates: Certificates;
-  readonly offences: Offences;
+  readonly validators: ValidatorTracker;
+  readonly certificates: CertificateManager;
+  readonly offences: ViolationTracker;
   readonly metrics: P2pMetrics;
   readonly networkId: string;
   /** The addresses in `p2p.peers`, which the dialer handles. */
@@ -110,25 +110,25 @@ export class Discovery {
    * A peer was authenticated, possibly after identify. Until identify has run, the host's record is from an earlier
    * connection.
    */
-  certified({ addresses }: Session, connection: Connection): void {
+  onCertified({ addresses }: Session, connection: Connection): void {
     if (this.#started && addresses.length > 0) void this.#meet(connection);
   }
 
   /** A peer accepted this node's handshake, so it can be asked for more peers. */
-  welcomed({ peerId }: Session, connection: Connection): void {
+  onAccepted({ peerId }: Session, connection: Connection): void {
     for (const known of this.#book.entriesOf(peerId)) known.failures = 0;
     this.#asked = 0;
     if (this.#started && this.#isWanting()) void this.#ask(connection);
   }
 
   /** One side refused the other. The peer is retried after the maximum backoff. */
-  refused(peerId: string): void {
+  onRefused(peerId: string): void {
     const nextDialMs = this.#options.clock.monotonic_ms() + LONGEST_DIAL_ms;
     for (const known of this.#book.entriesOf(peerId)) known.next_ms = nextDialMs;
   }
 
   /** A peer disconnected, so it or a replacement may have to be dialled. */
-  lost(peerId: string): void {
+  onDisconnected(peerId: string): void {
     const { clock } = this.#options;
     this.#asked = 0;
     const best = this.#book.get(peerId);
@@ -141,17 +141,17 @@ export class Discovery {
   serve(stream: Stream, connection: Connection): void {
     const { clock, offences } = this.#options;
     const peerId = connection.remotePeer.toString();
-    const told = (wanted: readonly Uint8Array[]): TellablePeer[] | null =>
+    const told = (wanted: readonly Uint8Array[]): SharedPeer[] | null =>
       this.#askRates.take(peerId, 1, clock.now()) ? this.#tellable(connection, wanted.map(toHex)) : null;
-    tellPeers(stream, clock, told, (error) => offences.count(peerId, 'peers_malformed', error));
+    servePeers(stream, clock, told, (error) => offences.count(peerId, 'peers_malformed', error));
   }
 
-  #tellable(connection: Connection, wanted: readonly string[]): TellablePeer[] {
+  #tellable(connection: Connection, wanted: readonly string[]): SharedPeer[] {
     const { clock, random } = this.#options;
     const reach = reachOf(connection.remoteAddr);
     const asker = connection.remotePeer.toString();
     const peers = this.#book
-      .told(clock.now())
+      .listShareable(clock.now())
       .filter(({ entry }) => entry.peerId !== asker && dialableFrom(reach, entry.multiaddrs).length > 0)
       .map(({ entry }) => entry);
     const isWanted = new Set(wanted);
@@ -159,7 +159,7 @@ export class Discovery {
     return [
       ...peers.filter(({ address }) => isWanted.has(address)),
       ...shuffled(others, random).slice(0, MAX_UNASKED),
-    ].slice(0, MAX_TOLD);
+    ].slice(0, MAX_SHARED_PEERS);
   }
 
   /** Records a connected peer's addresses, together with the certificate from its handshake. */
@@ -180,7 +180,7 @@ export class Discovery {
    * Verifies an entry that came over the connection and adds it to the book.
    * @param metMs 0 unless the certificate is from the peer's own handshake
    */
-  async #learn({ record, certificate }: TellablePeer, from: Connection, metMs: number): Promise<void> {
+  async #learn({ record, certificate }: SharedPeer, from: Connection, metMs: number): Promise<void> {
     const { host, clock, certificates, networkId } = this.#options;
     const entry = await openEntry(record, certificate, networkId);
     const source = from.remotePeer.toString();
@@ -263,7 +263,7 @@ export class Discovery {
     this.#dialling.delete(peerId);
     if (this.#stopped) return;
     metrics.dials.inc({ outcome: isConnected ? 'connected' : 'failed' });
-    if (!isConnected) this.#book.failed(peerId, sessions.size === 0);
+    if (!isConnected) this.#book.onDialFailed(peerId, sessions.size === 0);
     const fraction = random.fraction();
     for (const known of entries) {
       known.next_ms = clock.monotonic_ms() + backoff_ms(known.failures, fraction, LONGEST_DIAL_ms);
@@ -294,7 +294,7 @@ export class Discovery {
     this.#nextAsk_ms = clock.monotonic_ms() + backoff_ms(this.#asked++, random.fraction(), LONGEST_ASK_ms);
     try {
       const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
-      const told = await askForPeers(connection, wanted.map(fromHex), clock);
+      const told = await requestPeers(connection, wanted.map(fromHex), clock);
       for (const peer of told) {
         await this.#learn(peer, connection, 0).catch((error: unknown) => {
           offences.count(peerId, 'peers_malformed', error);

@@ -12,30 +12,30 @@ export const PEERS_PROTOCOL = '/potoroo/peers/1.0.0';
 /** Validator addresses per request. A node that misses more sends another request. */
 export const MAX_WANTED = 64;
 /** Peers per response: the requested ones plus some others. */
-export const MAX_TOLD = 96;
+export const MAX_SHARED_PEERS = 96;
 const ADDRESS_BYTES = 20;
 /** Time for request and response on a busy link. */
 const TIMEOUT_ms = 20_000;
 
 /** Each peer takes two items: its record and its certificate. */
-const ANSWER = { maxItems: 2 * MAX_TOLD, maxItemBytes: MAX_RECORD_BYTES };
+const ANSWER = { maxItems: 2 * MAX_SHARED_PEERS, maxItemBytes: MAX_RECORD_BYTES };
 const QUESTION = { maxItems: MAX_WANTED, maxItemBytes: ADDRESS_BYTES };
 const MAX_QUESTION_BYTES = MAX_WANTED * (ADDRESS_BYTES + 4);
 const MAX_ANSWER_BYTES = ANSWER.maxItems * (MAX_RECORD_BYTES + 4);
 /** The placeholder in a request for no particular validator. */
 const ANYBODY = Uint8Array.of(0);
 
-export interface TellablePeer {
+export interface SharedPeer {
   readonly record: Uint8Array;
   readonly certificate: Uint8Array;
 }
 
 /** Requests peers. @throws if the stream fails or the response is malformed */
-export async function askForPeers(
+export async function requestPeers(
   connection: Connection,
   wanted: readonly Uint8Array[],
   clock: Clock,
-): Promise<TellablePeer[]> {
+): Promise<SharedPeer[]> {
   const signal = AbortSignal.timeout(TIMEOUT_ms);
   const stream = await connection.newStream(PEERS_PROTOCOL, { signal });
   const question = encodeList(wanted.length === 0 ? [ANYBODY] : wanted.slice(0, MAX_WANTED));
@@ -63,10 +63,10 @@ function exchange(stream: Stream, question: Uint8Array, clock: Clock, signal: Ab
 }
 
 /** Serves one request. @param told selects the peers, or returns null if the request exceeds the rate limit */
-export function tellPeers(
+export function servePeers(
   stream: Stream,
   clock: Clock,
-  told: (wanted: readonly Uint8Array[]) => readonly TellablePeer[] | null,
+  told: (wanted: readonly Uint8Array[]) => readonly SharedPeer[] | null,
   broken: (error: unknown) => void,
 ): void {
   const cancel = clock.after(TIMEOUT_ms, () => stream.abort(new Error('deadline')));
@@ -80,7 +80,7 @@ export function tellPeers(
         framed.abort('too many requests');
         return;
       }
-      const parts = peers.slice(0, MAX_TOLD).flatMap(({ record, certificate }) => [record, certificate]);
+      const parts = peers.slice(0, MAX_SHARED_PEERS).flatMap(({ record, certificate }) => [record, certificate]);
       framed.write(encodeFrame(FRAME_PEERS, encodeList(parts)));
     },
     writable: () => {

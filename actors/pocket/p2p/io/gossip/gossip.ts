@@ -4,10 +4,10 @@ import { RateLimiter } from '../../../../../net/rate.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { type Batch, Batcher, batchLimits } from '../../core/batcher.ts';
 import { decodeList } from '../../core/list.ts';
-import type { Offence } from '../../core/score.ts';
+import type { Violation } from '../../core/score.ts';
 import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import { limitGossipsub, reachesAnybody } from './gossipsub-limits.ts';
+import { hasRecipients, limitGossipsub } from './gossipsub-limits.ts';
 
 /**
  * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers a
@@ -39,7 +39,7 @@ export interface GossipEvents {
   transactions(transactions: Uint8Array[], peerId: string | null): void;
   /** Whether a peer is an authenticated validator. */
   isValidator(peerId: string): boolean;
-  offence(peerId: string, offence: Offence, error?: unknown): void;
+  offence(peerId: string, offence: Violation, error?: unknown): void;
   /** Whether a peer is connected with another one. */
   hears(peerId: string, other: string): boolean;
 }
@@ -134,7 +134,7 @@ export class Gossip {
   /** A batch published to no peer would still count as seen for a minute, so it waits for the first peer. */
   #publish(batch: Batch | undefined): void {
     if (batch === undefined) return;
-    if (!reachesAnybody(this.#host.services.pubsub, this.#topic)) {
+    if (!hasRecipients(this.#host.services.pubsub, this.#topic)) {
       this.#wait(batch);
       return;
     }

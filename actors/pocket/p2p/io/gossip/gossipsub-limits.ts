@@ -91,7 +91,7 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
 }
 
 /** True if a subscriber of the topic has an open stream. A subscription may arrive before the stream exists. */
-export function reachesAnybody(pubsub: GossipSub, topic: string): boolean {
+export function hasRecipients(pubsub: GossipSub, topic: string): boolean {
   const { streamsOutbound } = pubsub as unknown as Internals;
   return pubsub.getSubscribers(topic).some((peer) => streamsOutbound.has(peer.toString()));
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/blocks/sync.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
-import { decodeAnswer } from '../../core/sync-answer.ts';
+import { decodeSyncReply } from '../../core/sync-answer.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 export const SYNC_PROTOCOL = '/potoroo/sync/1.0.0';
@@ -116,7 +116,7 @@ export class SyncClient {
       cancel();
       if (stream.status === 'open' && stream.remoteWriteStatus !== 'closed') stream.abort(new Error('answered'));
     });
-    return decodeAnswer(request, answer);
+    return decodeSyncReply(request, answer);
   }
 }
 

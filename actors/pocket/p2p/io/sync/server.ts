@@ -16,8 +16,8 @@ import {
 } from '../../../chain/blocks/sync.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
-import type { Offence } from '../../core/score.ts';
-import { encodeAnswer, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
+import type { Violation } from '../../core/score.ts';
+import { encodeSyncReply, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 /** A syncing peer requests 64 blocks at a time and cannot execute them faster than this. */
@@ -39,7 +39,7 @@ export interface SyncServerOptions {
   readonly log: Logger;
   readonly metrics: P2pMetrics;
   readonly maxPeers: number;
-  offence(peerId: string, offence: Offence, error?: unknown): void;
+  offence(peerId: string, offence: Violation, error?: unknown): void;
 }
 
 /** Serves blocks, headers and snapshots to peers. */
@@ -127,7 +127,7 @@ export class SyncServer {
     if (!this.#rates.take(peerId, 1, clock.now())) {
       this.#options.offence(peerId, 'sync_rate');
       metrics.sync.inc({ side: 'served', outcome: 'busy' });
-      return encodeAnswer(undefined);
+      return encodeSyncReply(undefined);
     }
     metrics.moved('sync', 'in', frame.payload.length, 1);
     let response: Uint8Array | undefined;
@@ -138,7 +138,7 @@ export class SyncServer {
     }
     metrics.sync.inc({ side: 'served', outcome: response === undefined ? 'failed' : 'ok' });
     metrics.moved('sync', 'out', response?.length ?? 0, 1);
-    return encodeAnswer(response);
+    return encodeSyncReply(response);
   }
 
   #decode({ kind, payload }: Frame, peerId: string): SyncRequest | undefined {

@@ -22,7 +22,7 @@ import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_HELLO, FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
-import { encodeAnswer, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
+import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
 import { CONSENSUS_PROTOCOL } from '../consensus/outbound-link.ts';
 import {
   addressOfValidator,
@@ -209,9 +209,9 @@ describe('sync with a peer that does not keep to it', () => {
     const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });
     t.after(() => peer.stop());
     const answers = [
-      encodeFrame(FRAME_SYNC, encodeAnswer(Uint8Array.of(1, 2, 3))),
+      encodeFrame(FRAME_SYNC, encodeSyncReply(Uint8Array.of(1, 2, 3))),
       encodeFrame(FRAME_SYNC, Uint8Array.of(77)),
-      encodeFrame(FRAME_SYNC, encodeAnswer(encodeSyncResponse({ kind: 'block', block: null }))),
+      encodeFrame(FRAME_SYNC, encodeSyncReply(encodeSyncResponse({ kind: 'block', block: null }))),
     ];
     const left = [...answers];
     await peer.handle(SYNC_PROTOCOL, (stream) => void stream.send(left.shift()!));

@@ -1,5 +1,5 @@
 /** Keys by the height that they wait for. */
-export class Agenda {
+export class HeightIndex {
   readonly #keys = new Map<bigint, Set<string>>();
 
   add(height: bigint, key: string): void {

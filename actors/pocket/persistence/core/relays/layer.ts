@@ -6,7 +6,7 @@ import type { ActorKey, ChangeSet } from '../../protocol.ts';
 
 /** What a block wrote of what relays go by; null: it is gone. */
 export interface RelayLayer {
-  /** All but validators, by actorName. */
+  /** All but validators, by actorMapKey. */
   readonly actors: ReadonlyMap<string, Actor | null>;
   /** By first height. */
   readonly sessions: ReadonlyMap<bigint, SessionStart | null>;
@@ -14,19 +14,19 @@ export interface RelayLayer {
   readonly claims: ReadonlyMap<string, Claim | null>;
 }
 
-export function actorName({ type, address }: ActorKey): string {
+export function actorMapKey({ type, address }: ActorKey): string {
   return `${type}/${toHex(address)}`;
 }
 
 /** @throws STATE_* where a value is none */
-export function layerOf({
+export function buildRelayLayer({
   actors,
   removedActors,
   values,
 }: Pick<ChangeSet, 'actors' | 'removedActors' | 'values'>): RelayLayer {
   const written = new Map<string, Actor | null>();
-  for (const actor of actors) if (actor.type !== ACTOR_VALIDATOR) written.set(actorName(actor), actor);
-  for (const key of removedActors) if (key.type !== ACTOR_VALIDATOR) written.set(actorName(key), null);
+  for (const actor of actors) if (actor.type !== ACTOR_VALIDATOR) written.set(actorMapKey(actor), actor);
+  for (const key of removedActors) if (key.type !== ACTOR_VALIDATOR) written.set(actorMapKey(key), null);
   const sessions = new Map<bigint, SessionStart | null>();
   const claims = new Map<string, Claim | null>();
   for (const { tree, key, value } of values) {

@@ -2,7 +2,7 @@ import { LruMap } from '../../../../../wasm/lru.ts';
 import { type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
-import { Agenda } from './agenda.ts';
+import { HeightIndex } from './agenda.ts';
 import type { RelayLayer } from './layer.ts';
 
 /** Sessions whose lines are remembered: those that claims can be about, of a network with short ones. */
@@ -20,11 +20,11 @@ export class RelayState {
   readonly sessions = new Map<bigint, SessionStart>();
   readonly claims = new Map<string, Claim>();
   /** When a stake is paid out. */
-  readonly leaving = new Agenda();
+  readonly leaving = new HeightIndex();
   /** Since when somebody is paused who does not leave. */
-  readonly paused = new Agenda();
+  readonly paused = new HeightIndex();
   /** When a claim is settled. */
-  readonly settling = new Agenda();
+  readonly settling = new HeightIndex();
   /** By type of actor and seed of the session. They follow from that alone, so that branches share them. */
   readonly lines = new LruMap<string, Lines>(REMEMBERED_LINES);
 

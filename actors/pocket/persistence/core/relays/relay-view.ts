@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { lineOf, seatsOf, sessionId, startedBy } from '../../../chain/relays/session.ts';
+import { assignSeats, rankServicers, sessionId, sessionStartedAt } from '../../../chain/relays/session.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -10,11 +10,11 @@ import {
   NO_HEIGHT,
   termAt,
 } from '../../../chain/state/actor.ts';
-import { type Claim, type ClaimPlace, claimKey } from '../../../chain/state/claim.ts';
+import { type Claim, type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
-import type { ActorKey, RelayAnswer, RelayRequest, Session, SessionRequest } from '../../protocol.ts';
-import type { Agenda } from './agenda.ts';
-import { actorName, type RelayLayer } from './layer.ts';
+import type { ActorKey, RelayRequest, RelayStateReply, Session, SessionRequest } from '../../protocol.ts';
+import type { HeightIndex } from './agenda.ts';
+import { actorMapKey, type RelayLayer } from './layer.ts';
 import type { Lines, RelayState } from './relay-state.ts';
 
 /** What relays go by in one state: that of the tip, and what the staged blocks up to another one wrote. */
@@ -32,14 +32,14 @@ export class RelayView {
   answer(
     { height, pausedSince, actors, claims }: RelayRequest,
     rules: RelayRules,
-  ): Omit<RelayAnswer, 'staked' | 'blockHash'> {
+  ): Omit<RelayStateReply, 'staked' | 'blockHash'> {
     const due = this.#dueClaims(height);
     const asked = claims.flatMap((place) => this.#claim(toHex(claimKey(place))) ?? []);
     const found = new Map<string, Actor>();
     const take = (actor: Actor | undefined): void => {
-      if (actor !== undefined) found.set(actorName(actor), actor);
+      if (actor !== undefined) found.set(actorMapKey(actor), actor);
     };
-    for (const key of [...actors, ...due.flatMap(partiesOf)]) take(this.#actor(actorName(key)));
+    for (const key of [...actors, ...due.flatMap(partiesOf)]) take(this.#actor(actorMapKey(key)));
     for (const actor of this.#dueActors(this.#state.leaving, height, ({ unstakingHeight }) => unstakingHeight))
       take(actor);
     for (const { type, height: since } of pausedSince) {
@@ -67,21 +67,21 @@ export class RelayView {
     const next = tip.height + 1n;
     const at = height === 0n ? next : height;
     const sessions = this.#sessions();
-    const begun = startedBy(next, tip.hash, sessions.at(-1), rules.blocksPerSession);
+    const begun = sessionStartedAt(next, tip.hash, sessions.at(-1), rules.blocksPerSession);
     const start = [...sessions, ...(begun === null || next < rules.from ? [] : [begun])].find(
       (one) => one.height <= at && at < one.height + one.blocks,
     );
     if (start === undefined) throw unknownSession(at, sessions[0]?.height, next);
-    const application = this.#actor(actorName({ type: ACTOR_APP, address }));
+    const application = this.#actor(actorMapKey({ type: ACTOR_APP, address }));
     if (application === undefined || !termAt(application, start.height).chains.includes(service)) {
       const message = `no application ${toHex(address)} was staked for the service ${service} when the session began at height ${start.height}`;
       throw new CodedError('SESSION_APPLICATION_UNKNOWN', message, { session: start.height });
     }
     const id = sessionId(start, service, application.publicKey);
     const seated = (type: number, seats: number): Actor[] =>
-      seatsOf(this.#lines(type, start).get(service) ?? [], id, seats).map((one) =>
+      assignSeats(this.#lines(type, start).get(service) ?? [], id, seats).map((one) =>
         // Who leaves stays until the last claim on the session is settled.
-        asIn(this.#actor(actorName({ type, address: one }))!, start.height),
+        asIn(this.#actor(actorMapKey({ type, address: one }))!, start.height),
       );
     const servicers = seated(ACTOR_SERVICER, rules.servicersPerSession);
     if (servicers.length === 0) {
@@ -107,13 +107,13 @@ export class RelayView {
   }
 
   /** Servicers of a session, if the one of the claim is among them, else 0. */
-  #seats({ servicer, application: address, service, sessionHeight }: ClaimPlace, rules: RelayRules): number {
+  #seats({ servicer, application: address, service, sessionHeight }: ClaimId, rules: RelayRules): number {
     const start = this.#session(sessionHeight);
-    const application = this.#actor(actorName({ type: ACTOR_APP, address }));
+    const application = this.#actor(actorMapKey({ type: ACTOR_APP, address }));
     if (start === undefined || application === undefined) return 0;
     if (!termAt(application, sessionHeight).chains.includes(service)) return 0;
     const line = this.#lines(ACTOR_SERVICER, start).get(service) ?? [];
-    const seated = seatsOf(line, sessionId(start, service, application.publicKey), rules.servicersPerSession);
+    const seated = assignSeats(line, sessionId(start, service, application.publicKey), rules.servicersPerSession);
     return seated.some((one) => equalBytes(one, servicer)) ? seated.length : 0;
   }
 
@@ -124,7 +124,7 @@ export class RelayView {
     if (known !== undefined) return known;
     const serving = [...this.#all(type)].filter((actor) => termAt(actor, height).chains.length > 0);
     const lines = new Map<string, Uint8Array[]>();
-    for (const actor of lineOf(seed, serving)) {
+    for (const actor of rankServicers(seed, serving)) {
       for (const service of termAt(actor, height).chains) {
         const line = lines.get(service);
         if (line === undefined) lines.set(service, [actor.address]);
@@ -170,7 +170,7 @@ export class RelayView {
     return [...all.values()].filter((one) => one !== null).sort((a, b) => (a.height < b.height ? -1 : 1));
   }
 
-  #dueActors(agenda: Agenda, height: bigint, heightOf: (actor: Actor) => bigint): Actor[] {
+  #dueActors(agenda: HeightIndex, height: bigint, heightOf: (actor: Actor) => bigint): Actor[] {
     const names = new Set([...agenda.upTo(height), ...this.#layers.flatMap(({ actors }) => [...actors.keys()])]);
     const all = [...names].map((name) => this.#actor(name)).filter((actor) => actor !== undefined);
     return all.filter((actor) => heightOf(actor) !== NO_HEIGHT && heightOf(actor) <= height);

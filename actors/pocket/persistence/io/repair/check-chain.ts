@@ -1,12 +1,12 @@
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { differingTrees } from '../../core/header.ts';
+import { findDifferingTrees } from '../../core/header.ts';
 import {
   type BlockRow,
-  faultsOfBlock,
+  findBlockFaults,
   type IndexRow,
   isIndexed,
-  readable,
   type StoredHeader,
+  tryDecode,
 } from '../../core/stored-block.ts';
 import type { StateTries } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
@@ -74,9 +74,9 @@ export async function checkChain(
       if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
       const [row] = (await blocks.upTo(next)) as [BlockRow];
       const body = await index.upTo(next);
-      for (const fault of faultsOfBlock(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
+      for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
       if (!body.every(isIndexed)) faults.add('index', 'the index does not match the transactions', next);
-      parent = readable(row);
+      parent = tryDecode(row);
       const tries = await state.advance(next, body);
       if (parent !== null) checkState(parent, tries, faults);
       transactions += body.length;
@@ -93,7 +93,7 @@ export async function checkChain(
 
 function checkState({ header }: StoredHeader, tries: StateTries, faults: Faults): void {
   if (equalBytes(header.stateHash, tries.stateHash)) return;
-  const trees = differingTrees(tries.treeHashes, header.stateTreeHashes).join(', ');
+  const trees = findDifferingTrees(tries.treeHashes, header.stateTreeHashes).join(', ');
   faults.add(
     'state',
     `the rows do not match the state hash in the header (${trees || 'all tries agree'})`,

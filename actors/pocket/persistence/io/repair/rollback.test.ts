@@ -23,7 +23,7 @@ import {
 import { Database } from '../database.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { type ChainReport, checkChain } from './check-chain.ts';
-import { type RolledBack, rollBack } from './rollback.ts';
+import { type RollbackResult, rollBack } from './rollback.ts';
 
 const GENESIS = testGenesis({ window: 6 });
 
@@ -98,7 +98,7 @@ describe('a stopped chain', () => {
       await database.close();
     }
   };
-  const back = (blocks: bigint): Promise<RolledBack> =>
+  const back = (blocks: bigint): Promise<RollbackResult> =>
     withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
     withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));

@@ -11,7 +11,7 @@ import { readExtent } from '../read-chain.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 
 /** What a rollback left, and what it took away. */
-export interface RolledBack extends Pick<TipState, 'header' | 'hash'> {
+export interface RollbackResult extends Pick<TipState, 'header' | 'hash'> {
   readonly removedBlocks: bigint;
   /** Transactions of the removed blocks that wait again. */
   readonly journaled: number;
@@ -30,7 +30,7 @@ export interface RolledBack extends Pick<TipState, 'header' | 'hash'> {
 export async function rollBack(
   database: Database,
   { blocks, genesis }: { blocks: bigint; genesis: Genesis },
-): Promise<RolledBack> {
+): Promise<RollbackResult> {
   const { latest, stateFrom } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const height = latest - blocks;
   requireState(height, { latest, stateFrom });
@@ -57,7 +57,7 @@ export async function rollBack(
 }
 
 /** True if no other validator has a say in the next block, so that perhaps nobody else has those before it. */
-export async function decidesAlone(database: Database, genesis: Genesis, key: Uint8Array | null): Promise<boolean> {
+export async function hasQuorumAlone(database: Database, genesis: Genesis, key: Uint8Array | null): Promise<boolean> {
   if (key === null) return false;
   const { latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const read = database.run(Number.POSITIVE_INFINITY, (sql) => readValidators(sql, latest, validatorRules(genesis)));

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 const ANCHOR = 'anchor';
 
 /** Names of the anchor where there is nothing but the one beside the data: its home was deleted. */
-export const ADRIFT = 1;
+export const ORPHANED_LINK_COUNT = 1;
 
 /** Connects a home with the folder of its data. */
-export function anchor(home: string, folder: string): void {
+export function createAnchor(home: string, folder: string): void {
   if (isAnchored(home, folder)) return;
   const [own, other] = namesOf(home, folder);
   for (const path of [own, other]) rmSync(path, { force: true });
@@ -30,7 +30,7 @@ export function isAnchored(home: string, folder: string): boolean {
 }
 
 /** How many names the anchor in the folder has; 0 where there is none. */
-export function anchorLinks(folder: string): number {
+export function countAnchorLinks(folder: string): number {
   return lstatSync(join(folder, ANCHOR), { throwIfNoEntry: false })?.nlink ?? 0;
 }
 

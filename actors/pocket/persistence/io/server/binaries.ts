@@ -16,7 +16,7 @@ import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { MIN_POSTGRES_VERSION } from '../../../../../sql/session.ts';
-import { openStateFolder } from './place.ts';
+import { prepareStateDirectory } from './place.ts';
 import type { Identity } from './program.ts';
 
 /** PostgreSQL binaries that the server's user can run. */
@@ -96,7 +96,7 @@ function probe(folder: string, bin: string, identity: Identity | undefined): Bin
 }
 
 /** The programs of `database.programs`. @throws EMBEDDED_PROGRAMS */
-export function ownBinaries(programs: string, identity: Identity | undefined): Binaries {
+export function findConfiguredBinaries(programs: string, identity: Identity | undefined): Binaries {
   const own = probe(programs, programs, identity);
   if (own !== undefined && own.version >= MIN_POSTGRES_VERSION) return own;
   if (own !== undefined) {
@@ -150,7 +150,7 @@ function unusable(folder: string): CodedError {
 
 /** Copies beside the target and renames: another node may do the same at the same time. */
 function copyFolder(from: string, to: string): void {
-  openStateFolder(dirname(to));
+  prepareStateDirectory(dirname(to));
   const partial = `${to}.${process.pid}`;
   rmSync(partial, { recursive: true, force: true });
   cpSync(from, partial, { recursive: true, verbatimSymlinks: true });

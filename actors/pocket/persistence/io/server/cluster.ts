@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../../runtime/file-lock.ts';
-import { removeFolders } from './foreign-files.ts';
-import { openStateFolder, ownDirectory } from './place.ts';
+import { removeDirectories } from './foreign-files.ts';
+import { ensurePrivateDirectory, prepareStateDirectory } from './place.ts';
 import { runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';
 import { withUserName } from './unnamed-user.ts';
@@ -53,10 +53,10 @@ async function keptCluster(context: ServerContext, folder: string): Promise<stri
 
 async function makeKept(context: ServerContext, folder: string, data: string): Promise<void> {
   const { identity } = context;
-  if (identity !== undefined) openStateFolder(dirname(folder));
+  if (identity !== undefined) prepareStateDirectory(dirname(folder));
   const release = await whenFree(`${folder}.lock`);
   try {
-    ownDirectory(folder, identity);
+    ensurePrivateDirectory(folder, identity);
     if (!existsSync(data)) await makeWhole(data, (partial) => initialise(context, partial));
   } finally {
     release();
@@ -75,7 +75,7 @@ async function whenFree(path: string): Promise<() => void> {
 
 async function makeWhole(data: string, make: (partial: string) => Promise<void>): Promise<void> {
   const partial = `${data}.new`;
-  if (lstatSync(partial, { throwIfNoEntry: false })) removeFolders(partial);
+  if (lstatSync(partial, { throwIfNoEntry: false })) removeDirectories(partial);
   await make(partial);
   renameSync(partial, data);
 }

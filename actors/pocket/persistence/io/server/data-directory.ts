@@ -2,7 +2,7 @@ import { constants, fchmodSync, fstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import type { Binaries } from './binaries.ts';
-import { readSmall, withHandle } from './foreign-files.ts';
+import { readSmallFile, withHandle } from './foreign-files.ts';
 import type { Identity } from './program.ts';
 
 /** PostgreSQL refuses a data directory that its group can write to or that others can access. */
@@ -34,7 +34,7 @@ export function prepareDataDirectory(data: string, binaries: Binaries, identity:
 function readVersion(data: string): string {
   let advice = 'Restore it from a backup, or delete it to sync from peers.';
   try {
-    const version = withHandle(join(data, 'PG_VERSION'), constants.O_NOFOLLOW, readSmall).trim();
+    const version = withHandle(join(data, 'PG_VERSION'), constants.O_NOFOLLOW, readSmallFile).trim();
     if (/^[\d.]+$/.test(version)) return version;
   } catch (error) {
     advice = hasCode(error, 'EACCES')

@@ -5,12 +5,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../../runtime/file-lock.ts';
-import { findBinaries, ownBinaries } from './binaries.ts';
+import { findBinaries, findConfiguredBinaries } from './binaries.ts';
 import { DATABASE_NAME, DATABASE_USER, makeCluster } from './cluster.ts';
 import { prepareDataDirectory } from './data-directory.ts';
-import { orphanedPlaces, type Place, preparePlace, recordPlace, removePlace } from './place.ts';
+import {
+  findOrphanedLocations,
+  prepareLocation,
+  recordLocation,
+  removeLocation,
+  type ServerLocation,
+} from './place.ts';
 import type { Identity } from './program.ts';
-import { launch, type ServerContext, shutDown, stopLeftover } from './server.ts';
+import { launch, type ServerContext, shutDown, stopOrphanedServer } from './server.ts';
 
 /** `nobody`: PostgreSQL refuses to run as root. The number works without an entry in any table we could change. */
 const UNPRIVILEGED: Identity = { uid: 65_534, gid: 65_534 };
@@ -55,14 +61,15 @@ export async function startEmbedded(options: {
   const home = realpathSync(options.home);
   const release = claim(home);
   try {
-    const binaries = programs === '' ? findBinaries(identity, stateFolder, log) : ownBinaries(programs, identity);
-    const place = preparePlace(home, identity, stateFolder, log);
-    recordPlace(place, { url: urlOf(place), binaries: binaries.folder });
+    const binaries =
+      programs === '' ? findBinaries(identity, stateFolder, log) : findConfiguredBinaries(programs, identity);
+    const place = prepareLocation(home, identity, stateFolder, log);
+    recordLocation(place, { url: urlOf(place), binaries: binaries.folder });
     // Not before: a home that was moved to another disk has just been connected with its data again.
     if (identity !== undefined) await removeOrphans(stateFolder, log);
     const logFile = join(home, 'logs', 'postgres.log');
     const context: ServerContext = { binaries, identity, place, settings, logFile, log };
-    await stopLeftover(place, log);
+    await stopOrphanedServer(place, log);
     await makeCluster(context);
     prepareDataDirectory(place.data, binaries, identity);
     const server = new ServerSupervisor(context, await launch(context));
@@ -83,16 +90,16 @@ export async function startEmbedded(options: {
   }
 }
 
-function urlOf(place: Place): string {
+function urlOf(place: ServerLocation): string {
   return `postgresql://${DATABASE_USER}@${encodeURIComponent(place.socket)}/${DATABASE_NAME}`;
 }
 
 async function removeOrphans(stateFolder: string, log: Logger): Promise<void> {
-  for (const place of orphanedPlaces(stateFolder)) {
+  for (const place of findOrphanedLocations(stateFolder)) {
     log.info({ home: place.home, data: place.data }, 'removing the database of a deleted home');
     try {
-      await stopLeftover(place, log);
-      removePlace(place);
+      await stopOrphanedServer(place, log);
+      removeLocation(place);
     } catch (error) {
       if (!hasCode(error, 'EMBEDDED_BUSY')) throw error;
       log.warn({ error: toErrorRecord(error) }, 'keeping the database of a deleted home: a server still uses it');
@@ -155,7 +162,7 @@ class ServerSupervisor {
     try {
       await sleep(delay_ms);
       if (this.#stopping) return;
-      await stopLeftover(this.#context.place, this.#context.log);
+      await stopOrphanedServer(this.#context.place, this.#context.log);
       this.#child = await launch(this.#context);
       this.#watch();
       this.#context.log.info({ server_pid: this.pid }, 'embedded PostgreSQL is up again');

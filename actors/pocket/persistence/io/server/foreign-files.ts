@@ -18,12 +18,12 @@ export function withHandle<T>(path: string, flags: number, work: (handle: number
 }
 
 /** The text of a small file; empty for anything else that has its name. @throws ENOENT, ELOOP for a link that is not followed */
-export function readSmall(handle: number): string {
+export function readSmallFile(handle: number): string {
   const found = fstatSync(handle);
   return found.isFile() && found.size <= MAX_BYTES ? readFileSync(handle, 'utf8') : '';
 }
 
 /** Deletes folders with all that is in them. Unlike rmSync, rm cannot be led out of a folder by a link that takes its place meanwhile. */
-export function removeFolders(...paths: string[]): void {
+export function removeDirectories(...paths: string[]): void {
   execFileSync('rm', ['-rf', '--', ...paths], { stdio: 'pipe' });
 }

@@ -17,8 +17,8 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { orphanedPlaces, preparePlace, recordPlace, removePlace } from './place.ts';
-import { stopLeftover } from './server.ts';
+import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './place.ts';
+import { stopOrphanedServer } from './server.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-place-')));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -27,14 +27,14 @@ describe('a damaged record of the database', () => {
   const home = join(folder, 'home');
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line) => lines.push(line) });
-  const prepare = () => preparePlace(home, undefined, join(folder, 'state'), log);
+  const prepare = () => prepareLocation(home, undefined, join(folder, 'state'), log);
   const damage = () => writeFileSync(join(home, 'database', 'place.json'), '{"version":');
 
   it('is written anew where the database is found without it, and the log says so', () => {
     mkdirSync(home);
     const place = prepare();
     mkdirSync(place.data);
-    recordPlace(place, { url: '', binaries: '' });
+    recordLocation(place, { url: '', binaries: '' });
     damage();
     assert.deepEqual(prepare(), place);
     assert.match(lines.join(), /damaged/);
@@ -56,10 +56,10 @@ describe('what another user plants where the server may write', () => {
 
   it('is not written through', () => {
     const home = join(folder, 'written');
-    const place = preparePlace(home, undefined, join(folder, 'state'), log);
+    const place = prepareLocation(home, undefined, join(folder, 'state'), log);
     const record = join(home, 'database', 'place.json');
     symlinkSync(file, `${record}.${process.pid}.new`);
-    recordPlace(place, { url: '', binaries: '' });
+    recordLocation(place, { url: '', binaries: '' });
     assert.ok(lstatSync(record).isFile());
     assert.equal(readFileSync(file, 'utf8'), 'kept');
   });
@@ -67,11 +67,11 @@ describe('what another user plants where the server may write', () => {
   it('is not taken for a directory of the server', () => {
     const home = join(folder, 'linked');
     const state = join(folder, 'state');
-    const { socket } = preparePlace(home, undefined, state, log);
+    const { socket } = prepareLocation(home, undefined, state, log);
     rmSync(socket, { recursive: true });
     symlinkSync(kept, socket);
     assert.throws(
-      () => preparePlace(home, undefined, state, log),
+      () => prepareLocation(home, undefined, state, log),
       (error) => hasCode(error, 'EMBEDDED_PLACE'),
     );
     assert.equal(statSync(kept).mode & 0o777, 0o755);
@@ -79,12 +79,12 @@ describe('what another user plants where the server may write', () => {
 
   it('is not taken for what the server has written down', async () => {
     const home = join(folder, 'listed');
-    const place = preparePlace(home, undefined, join(folder, 'state'), log);
+    const place = prepareLocation(home, undefined, join(folder, 'state'), log);
     mkdirSync(place.data);
     const other = join(kept, 'postmaster.pid');
     writeFileSync(other, `${process.pid}\n`);
     symlinkSync(other, join(place.data, 'postmaster.pid'));
-    await stopLeftover(place, log);
+    await stopOrphanedServer(place, log);
     assert.equal(readFileSync(other, 'utf8'), `${process.pid}\n`);
   });
 
@@ -93,9 +93,9 @@ describe('what another user plants where the server may write', () => {
     const orphan = join(state, 'homes', 'abc');
     mkdirSync(orphan, { recursive: true });
     execFileSync('mkfifo', [join(orphan, 'place.json')]);
-    assert.deepEqual(orphanedPlaces(state), []);
+    assert.deepEqual(findOrphanedLocations(state), []);
     symlinkSync(kept, join(orphan, 'data'));
-    removePlace({ version: 1, home: '', data: join(orphan, 'data'), socket: join(orphan, 'socket') });
+    removeLocation({ version: 1, home: '', data: join(orphan, 'data'), socket: join(orphan, 'socket') });
     assert.ok(!existsSync(orphan));
     assert.equal(readFileSync(file, 'utf8'), 'kept');
   });

@@ -15,13 +15,13 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { writeWhole } from '../../../../../runtime/whole-file.ts';
-import { ADRIFT, anchor, anchorLinks, isAnchored } from './anchor.ts';
-import { readSmall, removeFolders, withHandle } from './foreign-files.ts';
+import { writeFileAtomically } from '../../../../../runtime/whole-file.ts';
+import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
+import { readSmallFile, removeDirectories, withHandle } from './foreign-files.ts';
 import type { Identity } from './program.ts';
 
 /** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
-export interface Place {
+export interface ServerLocation {
   readonly version: 1;
   /** The home this was made for, as a real path. */
   readonly home: string;
@@ -39,7 +39,12 @@ const MAX_SOCKET_DIRECTORY_BYTES = 85;
  * Decides where data and socket live, or reads what was decided before, and makes the directories.
  * @throws EMBEDDED_PLACE
  */
-export function preparePlace(home: string, identity: Identity | undefined, stateFolder: string, log: Logger): Place {
+export function prepareLocation(
+  home: string,
+  identity: Identity | undefined,
+  stateFolder: string,
+  log: Logger,
+): ServerLocation {
   const folder = join(home, 'database');
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   const real = realpathSync(home);
@@ -48,19 +53,19 @@ export function preparePlace(home: string, identity: Identity | undefined, state
   if (recorded !== undefined && !existsSync(place.data)) {
     log.warn({ data: place.data }, 'the data directory is missing: starting with an empty database');
   }
-  for (const directory of [dirname(place.data), place.socket]) ownDirectory(directory, identity);
-  if (!isInside(place)) anchor(real, dirname(place.data));
+  for (const directory of [dirname(place.data), place.socket]) ensurePrivateDirectory(directory, identity);
+  if (!isInside(place)) createAnchor(real, dirname(place.data));
   return place;
 }
 
 /** Writes the record into the home and, where the data is elsewhere, beside the data. */
-export function recordPlace(place: Place, connection: { url: string; binaries: string }): void {
+export function recordLocation(place: ServerLocation, connection: { url: string; binaries: string }): void {
   const record = `${JSON.stringify({ ...place, ...connection }, null, 2)}\n`;
-  writeWhole(recordOf(place.home), record);
-  if (!isInside(place)) writeWhole(join(dirname(place.data), 'place.json'), record);
+  writeFileAtomically(recordOf(place.home), record);
+  if (!isInside(place)) writeFileAtomically(join(dirname(place.data), 'place.json'), record);
 }
 
-function isInside(place: Place): boolean {
+function isInside(place: ServerLocation): boolean {
   return place.data.startsWith(`${place.home}/`);
 }
 
@@ -68,7 +73,7 @@ function recordOf(home: string): string {
   return join(home, 'database', 'place.json');
 }
 
-function newPlace(home: string, identity: Identity | undefined, stateFolder: string, log: Logger): Place {
+function newPlace(home: string, identity: Identity | undefined, stateFolder: string, log: Logger): ServerLocation {
   return existsSync(recordOf(home)) ? lostPlace(home, stateFolder, log) : choosePlace(home, identity, stateFolder);
 }
 
@@ -77,7 +82,7 @@ function newPlace(home: string, identity: Identity | undefined, stateFolder: str
  * still be elsewhere, and an empty one in its stead would look like a loss.
  * @throws EMBEDDED_PLACE
  */
-function lostPlace(home: string, stateFolder: string, log: Logger): Place {
+function lostPlace(home: string, stateFolder: string, log: Logger): ServerLocation {
   const record = recordOf(home);
   const folder = foldersIn(stateFolder).find((one) => isAnchored(home, one));
   const place = folder === undefined ? inside(home) : outside(home, folder);
@@ -97,22 +102,22 @@ function lostPlace(home: string, stateFolder: string, log: Logger): Place {
  * Elsewhere every choice is a new folder: one of the same home's path may belong to a home that was renamed, or may be
  * about to be removed by another node.
  */
-function choosePlace(home: string, identity: Identity | undefined, stateFolder: string): Place {
+function choosePlace(home: string, identity: Identity | undefined, stateFolder: string): ServerLocation {
   if (identity === undefined || canEnter(join(home, 'database'), identity)) return inside(home);
-  openStateFolder(stateFolder);
+  prepareStateDirectory(stateFolder);
   return outside(home, join(homesIn(stateFolder), randomBytes(6).toString('hex')));
 }
 
-function inside(home: string): Place {
+function inside(home: string): ServerLocation {
   return placeIn(join(home, 'database', 'server'), home, createHash('sha256').update(home).digest('hex').slice(0, 12));
 }
 
-function outside(home: string, folder: string): Place {
+function outside(home: string, folder: string): ServerLocation {
   return placeIn(folder, home, basename(folder));
 }
 
 /** @param name tells the socket from others where it must lie in the temporary directory */
-function placeIn(folder: string, home: string, name: string): Place {
+function placeIn(folder: string, home: string, name: string): ServerLocation {
   const near = join(folder, 'socket');
   const fits = Buffer.byteLength(near) <= MAX_SOCKET_DIRECTORY_BYTES;
   const socket = fits ? near : join(shortTemporary(), `potoroo-${name}`);
@@ -132,7 +137,7 @@ function foldersIn(stateFolder: string): string[] {
  * A home may be renamed: its data stays where it is, or moves with it. A copy of a home must not share data.
  * @throws EMBEDDED_PLACE
  */
-function recordedPlace(place: Place, home: string): Place {
+function recordedPlace(place: ServerLocation, home: string): ServerLocation {
   if (isInside(place)) return place.home === home ? place : inside(home);
   if (isElsewhere(place, home)) {
     throw new CodedError(
@@ -146,19 +151,19 @@ function recordedPlace(place: Place, home: string): Place {
 }
 
 /** True if the data belongs to a home that exists and is not this one. */
-function isElsewhere(place: Place, home: string): boolean {
+function isElsewhere(place: ServerLocation, home: string): boolean {
   const folder = dirname(place.data);
   if (isAnchored(home, folder)) return false;
-  return anchorLinks(folder) > ADRIFT || (place.home !== home && isClaimed(place));
+  return countAnchorLinks(folder) > ORPHANED_LINK_COUNT || (place.home !== home && isClaimed(place));
 }
 
 /** True if there is a home where this was made for one, and its record names this data. */
-function isClaimed(place: Place): boolean {
+function isClaimed(place: ServerLocation): boolean {
   return readPlace(recordOf(place.home))?.data === place.data;
 }
 
 /** The server's user must pass through it, whatever the umask of this process. */
-export function openStateFolder(stateFolder: string): void {
+export function prepareStateDirectory(stateFolder: string): void {
   try {
     for (const directory of [stateFolder, homesIn(stateFolder)]) {
       mkdirSync(directory, { recursive: true });
@@ -191,7 +196,7 @@ function canEnter(directory: string, identity: Identity): boolean {
 }
 
 /** Makes a 0700 directory of the server's user. One that is someone else's is refused, not taken over. */
-export function ownDirectory(directory: string, identity: Identity | undefined): void {
+export function ensurePrivateDirectory(directory: string, identity: Identity | undefined): void {
   const owner = identity?.uid ?? process.getuid?.();
   try {
     mkdirSync(dirname(directory), { recursive: true, mode: 0o755 });
@@ -224,9 +229,9 @@ export function ownDirectory(directory: string, identity: Identity | undefined):
 }
 
 /** The record, or undefined if there is none that can be read. */
-function readPlace(path: string): Place | undefined {
+function readPlace(path: string): ServerLocation | undefined {
   try {
-    const place = JSON.parse(withHandle(path, constants.O_RDONLY, readSmall)) as Place;
+    const place = JSON.parse(withHandle(path, constants.O_RDONLY, readSmallFile)) as ServerLocation;
     const complete = [place.home, place.data, place.socket].every((value) => typeof value === 'string');
     return place.version === 1 && complete ? place : undefined;
   } catch {
@@ -235,12 +240,12 @@ function readPlace(path: string): Place | undefined {
 }
 
 /** Data in the state folder whose home was deleted, or was given another database. */
-export function orphanedPlaces(stateFolder: string): Place[] {
-  const places: Place[] = [];
+export function findOrphanedLocations(stateFolder: string): ServerLocation[] {
+  const places: ServerLocation[] = [];
   for (const folder of foldersIn(stateFolder)) {
     const place = readPlace(join(folder, 'place.json'));
     // A home that was restored from a backup is not anchored until it is started.
-    if (place === undefined || anchorLinks(folder) !== ADRIFT || isClaimed(place)) continue;
+    if (place === undefined || countAnchorLinks(folder) !== ORPHANED_LINK_COUNT || isClaimed(place)) continue;
     // Not what the record says is removed: the server's user may write there.
     places.push(outside(place.home, folder));
   }
@@ -248,7 +253,7 @@ export function orphanedPlaces(stateFolder: string): Place[] {
 }
 
 /** Deletes what an orphaned place holds; its server must be stopped. Several nodes may do it at once. */
-export function removePlace(place: Place): void {
+export function removeLocation(place: ServerLocation): void {
   // The folder, and with it what shows that it is an orphan, comes last: a removal that is cut off is done again.
-  removeFolders(place.socket, place.data, dirname(place.data));
+  removeDirectories(place.socket, place.data, dirname(place.data));
 }

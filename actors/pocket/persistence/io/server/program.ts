@@ -53,23 +53,23 @@ export async function runProgram(
   // A program that died at once has closed its input: its exit code says so, not the pipe.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(input);
-  const code = await exitOf(child);
+  const code = await waitForExit(child);
   if (code === 0) return;
   throw new CodedError(
     'EMBEDDED_INIT',
-    `Failed to create the database (${program} exited with ${code}): ${lastLine(context.logFile)}. See ${context.logFile}.`,
+    `Failed to create the database (${program} exited with ${code}): ${readLastError(context.logFile)}. See ${context.logFile}.`,
     { code },
   );
 }
 
-export async function exitOf(child: ChildProcess): Promise<number | string> {
+export async function waitForExit(child: ChildProcess): Promise<number | string> {
   if (child.pid === undefined) return 'not started';
   if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
   return child.exitCode ?? child.signalCode ?? 'unknown';
 }
 
 /** The last line of the log that tells of an error, else the last. */
-export function lastLine(file: string): string {
+export function readLastError(file: string): string {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
   return lines.findLast((line) => /ERROR|FATAL|error|could not/.test(line)) ?? lines.at(-1) ?? '';
 }

@@ -34,7 +34,7 @@ function argumentsOf(pid: number): string[] {
 }
 
 /** True if a server listens in this directory, whoever can see its process: a socket is reached from other containers, too. */
-export async function isServed(socketDirectory: string): Promise<boolean> {
+export async function isSocketListening(socketDirectory: string): Promise<boolean> {
   const connection = connect(join(socketDirectory, '.s.PGSQL.5432'));
   try {
     await once(connection, 'connect');

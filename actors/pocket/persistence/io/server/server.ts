@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Binaries } from './binaries.ts';
-import { readSmall, withHandle } from './foreign-files.ts';
-import type { Place } from './place.ts';
-import { exitOf, lastLine, type ProgramContext, spawnProgram } from './program.ts';
-import { isServed, isServerOn } from './server-process.ts';
+import { readSmallFile, withHandle } from './foreign-files.ts';
+import type { ServerLocation } from './place.ts';
+import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';
+import { isServerOn, isSocketListening } from './server-process.ts';
 import { measureSharedMemory, serverSettings } from './settings.ts';
 
 /** A start replays at most max_wal_size of log after a crash; a slow disk needs seconds for it. */
@@ -27,7 +27,7 @@ const MAX_LOG_BYTES = 10_000_000;
 
 export interface ServerContext extends ProgramContext {
   readonly binaries: Binaries;
-  readonly place: Place;
+  readonly place: ServerLocation;
   readonly settings: Readonly<Record<string, string>>;
 }
 
@@ -41,7 +41,7 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
     const outcome = await untilReady(context, child, started + START_TIMEOUT_MS);
     if (outcome === 'ready') return child;
     // Backends of a server that was killed hold its shared memory for a moment.
-    if (performance.now() - started < FAST_STOP_MS && lastLine(context.logFile).includes('shared memory')) {
+    if (performance.now() - started < FAST_STOP_MS && readLastError(context.logFile).includes('shared memory')) {
       await sleep(100);
       continue;
     }
@@ -49,7 +49,7 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
     announced = true;
     throw new CodedError(
       'EMBEDDED_START',
-      `The embedded PostgreSQL failed to start: ${lastLine(context.logFile)}. See ${context.logFile}.`,
+      `The embedded PostgreSQL failed to start: ${readLastError(context.logFile)}. See ${context.logFile}.`,
       { log: context.logFile },
     );
   }
@@ -91,7 +91,7 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
     if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return 'ready';
     if (performance.now() > until) {
       child.kill('SIGKILL');
-      await exitOf(child);
+      await waitForExit(child);
       return 'ended';
     }
     await sleep(POLL_MS);
@@ -104,7 +104,7 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
 /** Stops a server that is our child. */
 export async function shutDown(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const ended = exitOf(child);
+  const ended = waitForExit(child);
   for (const [signal, patience_ms] of STOP_STEPS) {
     child.kill(signal);
     const timer = new AbortController();
@@ -125,7 +125,7 @@ const STOP_STEPS = [
  * Stops a server that outlived its node, and corrects a record that would keep the next one from starting.
  * @throws EMBEDDED_BUSY if one goes on that this process cannot see
  */
-export async function stopLeftover({ data, socket }: Place, log: Logger): Promise<void> {
+export async function stopOrphanedServer({ data, socket }: ServerLocation, log: Logger): Promise<void> {
   const state = readPidFile(data);
   if (state !== undefined && isServerOn(state.pid, data)) {
     log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
@@ -145,7 +145,7 @@ export async function stopLeftover({ data, socket }: Place, log: Logger): Promis
   withHandle(join(data, PID_FILE), constants.O_RDWR | constants.O_NOFOLLOW, (handle) => {
     // The folder above is the server's for sure; the data in it may be a link to those of another.
     if (fstatSync(handle).uid !== lstatSync(dirname(data)).uid) return;
-    writeSync(handle, readSmall(handle).replace(/^\d+/, String(NO_PROCESS)), 0);
+    writeSync(handle, readSmallFile(handle).replace(/^\d+/, String(NO_PROCESS)), 0);
   });
 }
 
@@ -161,7 +161,7 @@ function removeEmptyPidFile(data: string): void {
 
 /** Waits for the end of a server in another container, which was told to stop when its node died. @throws EMBEDDED_BUSY */
 async function unserved(socket: string): Promise<void> {
-  for (let waited_ms = 0; await isServed(socket); waited_ms += UNSEEN_POLL_MS) {
+  for (let waited_ms = 0; await isSocketListening(socket); waited_ms += UNSEEN_POLL_MS) {
     if (waited_ms >= FAST_STOP_MS) {
       throw new CodedError(
         'EMBEDDED_BUSY',
@@ -192,7 +192,7 @@ async function gone(pid: number, data: string, patience_ms: number): Promise<boo
 /** Process id on the first line, state on the eighth. */
 function readPidFile(data: string): { pid: number; status: string } | undefined {
   try {
-    const lines = withHandle(join(data, PID_FILE), constants.O_NOFOLLOW, readSmall).split('\n');
+    const lines = withHandle(join(data, PID_FILE), constants.O_NOFOLLOW, readSmallFile).split('\n');
     const pid = Number(lines[0]);
     return Number.isInteger(pid) && pid > 0 ? { pid, status: (lines[7] ?? '').trim() } : undefined;
   } catch {

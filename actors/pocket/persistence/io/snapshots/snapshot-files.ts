@@ -20,7 +20,7 @@ export interface SnapshotSource {
 }
 
 /** The content of a file; null where there is none. */
-export async function readIfThere(path: string): Promise<Uint8Array | null> {
+export async function readIfExists(path: string): Promise<Uint8Array | null> {
   try {
     return await readFile(path);
   } catch (error) {

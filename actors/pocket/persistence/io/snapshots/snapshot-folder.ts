@@ -11,19 +11,19 @@ import {
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
-import { keyOf } from '../../core/snapshot-keys.ts';
+import { snapshotValueKey } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import { readExtent } from '../read-chain.ts';
 import { syncDirectory } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfThere, type SnapshotSource } from './snapshot-files.ts';
-import { makeSnapshot } from './snapshot-make.ts';
+import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
+import { writeSnapshot } from './snapshot-make.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** A snapshot that people carry: a folder as those in `snapshots/` of a home. */
-export class SnapshotFolder implements SnapshotSource {
+export class SnapshotDirectory implements SnapshotSource {
   readonly manifest: SnapshotManifest;
   readonly #directory: string;
 
@@ -33,9 +33,9 @@ export class SnapshotFolder implements SnapshotSource {
   }
 
   /** @throws SNAPSHOT_MISSING, SNAPSHOT_* for a manifest whose parts do not belong together */
-  static async open(directory: string): Promise<SnapshotFolder> {
-    const bytes = await readIfThere(manifestFile(directory));
-    if (bytes !== null) return new SnapshotFolder(directory, decodeSnapshotManifest(bytes));
+  static async open(directory: string): Promise<SnapshotDirectory> {
+    const bytes = await readIfExists(manifestFile(directory));
+    if (bytes !== null) return new SnapshotDirectory(directory, decodeSnapshotManifest(bytes));
     throw new CodedError(
       'SNAPSHOT_MISSING',
       `${directory} contains no snapshot. Specify a directory with a "manifest" file.`,
@@ -49,7 +49,7 @@ export class SnapshotFolder implements SnapshotSource {
   async *chunks(): AsyncGenerator<{ info: SnapshotChunkInfo; bytes: Uint8Array }> {
     for (const [index, info] of this.manifest.chunks.entries()) {
       const file = chunkFile(this.#directory, index);
-      const bytes = await readIfThere(file);
+      const bytes = await readIfExists(file);
       if (bytes === null || !isSnapshotChunk(info, bytes)) {
         const fault = bytes === null ? 'is missing' : 'does not match the manifest';
         throw new CodedError('SNAPSHOT_INCOMPLETE', `${file} ${fault}: copy the snapshot again`, { file });
@@ -68,7 +68,7 @@ export async function createSnapshot(
   database: Database,
   folder: string,
   { height, genesis }: { height: bigint; genesis: Genesis },
-): Promise<SnapshotFolder> {
+): Promise<SnapshotDirectory> {
   const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const last = latest - 1n;
   const first = stateFrom > 1n ? stateFrom : 1n;
@@ -88,8 +88,8 @@ export async function createSnapshot(
       pause: async () => undefined,
     };
     const place = { begin: async () => new UnfinishedSnapshot(unfinished, finish) };
-    await database.transaction(Number.POSITIVE_INFINITY, (tx) => makeSnapshot(tx, place, request), LONG_ATTEMPT_MS);
-    return await SnapshotFolder.open(folder);
+    await database.transaction(Number.POSITIVE_INFINITY, (tx) => writeSnapshot(tx, place, request), LONG_ATTEMPT_MS);
+    return await SnapshotDirectory.open(folder);
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }
@@ -124,7 +124,7 @@ export async function verifyState(snapshot: SnapshotSource): Promise<void> {
   try {
     for await (const { info, bytes } of snapshot.chunks()) {
       const { tree, values } = decodeSnapshotChunk(bytes);
-      tries = tries.advance({ [tree]: values.map((value) => ({ key: keyOf(info.tree, value), value })) });
+      tries = tries.advance({ [tree]: values.map((value) => ({ key: snapshotValueKey(info.tree, value), value })) });
     }
     if (equalBytes(tries.stateHash, header.stateHash)) return;
     throw new CodedError(

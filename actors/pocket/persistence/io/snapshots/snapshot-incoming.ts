@@ -8,7 +8,7 @@ import {
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
 import { syncDirectory, writeDurable } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfThere } from './snapshot-files.ts';
+import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /**
  * The one snapshot that is being fetched. What was fetched is durable: after a restart, the same manifest goes on where it
@@ -32,7 +32,7 @@ export class IncomingSnapshot {
     const manifest = decodeSnapshotManifest(bytes);
     if (this.#begun === null || !equalBytes(this.#begun.bytes, bytes)) {
       this.#begun = null;
-      const stored = await readIfThere(manifestFile(this.#directory));
+      const stored = await readIfExists(manifestFile(this.#directory));
       const isSame = stored !== null && equalBytes(stored, bytes);
       if (!isSame) await this.#start(bytes);
       this.#begun = { bytes, manifest, missing: await this.#missing(manifest.chunks, isSame) };
@@ -68,7 +68,7 @@ export class IncomingSnapshot {
   async *chunks(): AsyncGenerator<{ info: SnapshotChunkInfo; bytes: Uint8Array }> {
     const { manifest, missing } = this.#required;
     for (const [index, info] of manifest.chunks.entries()) {
-      const bytes = await readIfThere(chunkFile(this.#directory, index));
+      const bytes = await readIfExists(chunkFile(this.#directory, index));
       if (bytes === null || !isSnapshotChunk(info, bytes)) {
         missing.add(index);
         this.requireComplete();
@@ -92,7 +92,7 @@ export class IncomingSnapshot {
 
   /** Drops what was left of a snapshot that the chain has passed, or that cannot be read. */
   async discardUnlessAbove(height: bigint): Promise<void> {
-    const stored = await readIfThere(manifestFile(this.#directory));
+    const stored = await readIfExists(manifestFile(this.#directory));
     if (stored !== null && isAbove(stored, height)) return;
     await this.discard();
   }
@@ -112,7 +112,7 @@ export class IncomingSnapshot {
   async #missing(chunks: readonly SnapshotChunkInfo[], mayBeThere: boolean): Promise<Set<number>> {
     const missing = new Set<number>();
     for (const [index, info] of chunks.entries()) {
-      const bytes = mayBeThere ? await readIfThere(chunkFile(this.#directory, index)) : null;
+      const bytes = mayBeThere ? await readIfExists(chunkFile(this.#directory, index)) : null;
       if (bytes === null || !isSnapshotChunk(info, bytes)) missing.add(index);
     }
     return missing;

@@ -16,7 +16,7 @@ import type { ValidatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
 import type { Sql } from '../client.ts';
 import type { Transaction } from '../database.ts';
-import { actorOf, actorRowsAt, readVoters, valuesAt } from '../load-state.ts';
+import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows in one slice of work: some 10 ms of the thread, which a vote may have to wait for. */
@@ -39,7 +39,7 @@ export interface SnapshotRequest {
  * @param tx in a transaction of its own, on a connection of its own
  * @returns bytes of all chunks
  */
-export async function makeSnapshot(
+export async function writeSnapshot(
   tx: Transaction,
   store: Pick<SnapshotStore, 'begin'>,
   request: SnapshotRequest,
@@ -91,12 +91,12 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
   } else if (tree === 'params') {
     yield (await paramsAt(sql, height)).map(encodeParam);
   } else if (tree === 'claim' || tree === 'session') {
-    for await (const rows of valuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
+    for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
   } else if (tree === 'transactions') {
     for await (const rows of windowAt(sql, request)) yield rows.map(({ bytes }) => bytes);
   } else {
-    const actors = actorRowsAt(sql, height, ACTOR_TYPES[tree]).cursor(SLICE_ROWS);
-    for await (const rows of actors) yield rows.map((row) => encodeActor(actorOf(row)));
+    const actors = readActorRowsAt(sql, height, ACTOR_TYPES[tree]).cursor(SLICE_ROWS);
+    for await (const rows of actors) yield rows.map((row) => encodeActor(decodeActorRow(row)));
   }
 }
 

@@ -3,13 +3,13 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
-import { makeSnapshot } from './snapshot-make.ts';
+import { writeSnapshot } from './snapshot-make.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
 /** Between two slices of work the thread is free for at least this, and for as long as the slice took. */
 const MIN_PAUSE_MS = 2;
 
-export interface MakerOptions {
+export interface SchedulerOptions {
   /** Every so many blocks; 0: never. */
   readonly interval: number;
   readonly rules: ValidatorRules;
@@ -25,15 +25,15 @@ export interface MakerOptions {
  * Makes snapshots in the background, one at a time; of heights that come meanwhile only the last one is made. A failure
  * costs the snapshot, nothing else.
  */
-export class SnapshotMaker {
+export class SnapshotScheduler {
   readonly #store: SnapshotStore;
-  readonly #options: MakerOptions;
+  readonly #options: SchedulerOptions;
   #wanted: bigint | null = null;
   #running: Promise<void> | null = null;
   #database: Database | null = null;
   #stopped = false;
 
-  constructor(store: SnapshotStore, options: MakerOptions) {
+  constructor(store: SnapshotStore, options: SchedulerOptions) {
     this.#store = store;
     this.#options = options;
   }
@@ -83,7 +83,7 @@ export class SnapshotMaker {
       const request = { ...this.#options, height, pause: this.#pacer() };
       const bytes = await database.transaction(
         Number.POSITIVE_INFINITY,
-        (tx) => makeSnapshot(tx, this.#store, request),
+        (tx) => writeSnapshot(tx, this.#store, request),
         LONG_ATTEMPT_MS,
       );
       const took_ms = clock.monotonic_ms() - began_ms;

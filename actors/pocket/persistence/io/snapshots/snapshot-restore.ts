@@ -10,7 +10,7 @@ import type { Transaction } from '../database.ts';
 import { loadState } from '../load-state.ts';
 import { lockSchema } from '../migrate.ts';
 import { STATE_TABLES } from '../state-tables.ts';
-import { writeBeginning, writeRows } from '../write-block.ts';
+import { writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
 /** What stands for blocks and state in the database. Genesis (block 0 and its file) and the journal stay. */
@@ -72,7 +72,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
   for await (const { info, bytes } of incoming.chunks()) {
     for (const rows of reader.read(info, bytes)) await writeRows(tx, header.height, rows);
   }
-  await writeBeginning(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
+  await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
 }
 

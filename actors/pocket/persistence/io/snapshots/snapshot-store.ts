@@ -10,7 +10,7 @@ import {
 } from '../../../chain/state/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
 import { syncDirectory, writeDurable } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfThere } from './snapshot-files.ts';
+import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */
 const KEPT = 2;
@@ -45,12 +45,12 @@ export class SnapshotStore {
 
   /** Canonical bytes; null where there is no such snapshot. */
   async manifest(height: bigint): Promise<Uint8Array | null> {
-    return this.#heights.includes(height) ? readIfThere(manifestFile(this.#place(height))) : null;
+    return this.#heights.includes(height) ? readIfExists(manifestFile(this.#place(height))) : null;
   }
 
   async chunk(height: bigint, index: number): Promise<Uint8Array | null> {
     const isIndex = Number.isInteger(index) && index >= 0 && index < MAX_SNAPSHOT_CHUNKS;
-    return isIndex && this.#heights.includes(height) ? readIfThere(chunkFile(this.#place(height), index)) : null;
+    return isIndex && this.#heights.includes(height) ? readIfExists(chunkFile(this.#place(height), index)) : null;
   }
 
   /** Reads a manifest; null for one that is of another version, or damaged. */

@@ -13,7 +13,7 @@ import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts
 import type { loadState } from '../load-state.ts';
 import { readExtent, readHashAt } from '../read-chain.ts';
 import { IncomingSnapshot } from './snapshot-incoming.ts';
-import { SnapshotMaker } from './snapshot-maker.ts';
+import { SnapshotScheduler } from './snapshot-maker.ts';
 import { requireBelow, restoreSnapshot } from './snapshot-restore.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
@@ -38,7 +38,7 @@ export class Snapshots {
   readonly #options: SnapshotsOptions;
   readonly #rules: ValidatorRules;
   readonly #store: SnapshotStore;
-  readonly #maker: SnapshotMaker;
+  readonly #maker: SnapshotScheduler;
   readonly #incoming: IncomingSnapshot;
   /** What is done to the incoming one is done one after the other. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -50,7 +50,7 @@ export class Snapshots {
     this.#store = new SnapshotStore(directory);
     this.#incoming = new IncomingSnapshot(join(directory, 'incoming'));
     const windowBlocks = genesis.txWindowBlocks;
-    this.#maker = new SnapshotMaker(this.#store, { ...options, rules: this.#rules, windowBlocks });
+    this.#maker = new SnapshotScheduler(this.#store, { ...options, rules: this.#rules, windowBlocks });
   }
 
   /** Finds what is on disk, and removes what is not of this chain. */

@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { consensusStateAnswer, healthAnswer, hex, integer } from '../answers.ts';
-import { actorFigures } from '../node-answers.ts';
+import { consensusStateResponse, healthResponse, hex, integer } from '../answers.ts';
+import { actorStats } from '../node-answers.ts';
 
 /** What can be subscribed to. */
 export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;
 export type EventName = (typeof EVENTS)[number];
 
 /** Diagnostic events. They describe this node, not the chain, and are not public. */
-export const ABOUT_THE_NODE: readonly EventName[] = ['actor', 'node'];
+export const DIAGNOSTIC_EVENTS: readonly EventName[] = ['actor', 'node'];
 
 const block = z
   .strictObject({
@@ -80,8 +80,8 @@ const node = z
     event: z.literal('node'),
     time_ms: integer('Clock of the node, ms since the epoch.'),
     version: z.string(),
-    health: healthAnswer,
-    consensus: consensusStateAnswer.nullable(),
+    health: healthResponse,
+    consensus: consensusStateResponse.nullable(),
     mempool: z.strictObject({ transactions: z.int(), bytes: z.int() }).nullable(),
     transactions_per_s: z
       .number()
@@ -95,7 +95,7 @@ const node = z
       .nullable()
       .describe("Time from the latest block's timestamp until this node committed it. Null during sync."),
     memory_bytes: z.int().describe('Resident memory of the process.'),
-    actors: z.array(actorFigures),
+    actors: z.array(actorStats),
   })
   .describe('Node status, sent every second. Unknown values are null.');
 
@@ -114,4 +114,4 @@ export type BlockEvent = z.infer<typeof block>;
 export type TransactionEvent = z.infer<typeof transaction>;
 export type ValidatorsEvent = z.infer<typeof validators>;
 export type NodeEvent = z.infer<typeof node>;
-export type Staked = z.infer<typeof staked>;
+export type ValidatorStake = z.infer<typeof staked>;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hexOf, queryHeight } from '../requests.ts';
+import { hexField, queryHeight } from '../requests.ts';
 import { EVENTS, type EventName } from './events.ts';
 import type { TransactionFilter } from './wish.ts';
 
@@ -16,8 +16,8 @@ export const subscribeQuery = z
   .strictObject({
     events: events.optional(),
     from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
-    sender: hexOf(20, 'Only transactions from this signer.').optional(),
-    recipient: hexOf(20, 'Only transactions to this address.').optional(),
+    sender: hexField(20, 'Only transactions from this signer.').optional(),
+    recipient: hexField(20, 'Only transactions to this address.').optional(),
     type: z
       .string()
       .regex(/^(?:[a-z]+\.)?[A-Za-z]{1,64}$/, 'must be the name of a message, such as MessageSend')

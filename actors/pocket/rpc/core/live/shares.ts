@@ -16,11 +16,11 @@ interface Used extends Reading {
 }
 
 /** Derives each actor's CPU usage, in cores, from its cumulative CPU time. */
-export class Shares {
+export class CpuUsage {
   readonly #actors = new Map<string, { incarnation: number; readings: Reading[] }>();
 
   /** Records a reading. Returns the usage over the window, or since the actor started if that is shorter. */
-  of({ name, incarnation, uptime_ms, at_ms, cpu_s }: Used): number {
+  record({ name, incarnation, uptime_ms, at_ms, cpu_s }: Used): number {
     let actor = this.#actors.get(name);
     if (actor?.incarnation !== incarnation) {
       actor = { incarnation, readings: [{ at_ms: at_ms - uptime_ms, cpu_s: 0 }] };

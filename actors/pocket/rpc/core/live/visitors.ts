@@ -3,7 +3,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 const IPV4 = /^\d+\.\d+\.\d+\.\d+$/;
 
 /** The Host and Origin headers of a request. */
-export interface Visitor {
+export interface RequestOrigin {
   readonly host: string | undefined;
   readonly origin: string | undefined;
 }
@@ -14,7 +14,7 @@ export interface Visitor {
  * @param allowed `rpc.cors_origins`
  * @throws ORIGIN_FORBIDDEN
  */
-export function checkPage({ host, origin }: Visitor, allowed: readonly string[]): void {
+export function checkOrigin({ host, origin }: RequestOrigin, allowed: readonly string[]): void {
   if (origin === undefined || allowed.includes('*') || allowed.includes(origin)) return;
   const isOwn = URL.canParse(origin) && new URL(origin).host === hostOf(host)?.host;
   if (isOwn && isKnown(host, allowed)) return;
@@ -25,7 +25,7 @@ export function checkPage({ host, origin }: Visitor, allowed: readonly string[])
  * Protects node diagnostics from DNS rebinding by checking the Host header.
  * @throws ORIGIN_FORBIDDEN
  */
-export function checkHost({ host }: Visitor, allowed: readonly string[]): void {
+export function checkHost({ host }: RequestOrigin, allowed: readonly string[]): void {
   if (allowed.includes('*') || isKnown(host, allowed)) return;
   throw forbidden(
     `Host ${host} is not allowed. Use the node's IP address, or add the page's origin to rpc.cors_origins.`,

@@ -1,7 +1,7 @@
 import type { EventName, TransactionEvent } from './events.ts';
 
 /** The events that one client subscribed to. */
-export interface Wish {
+export interface Subscription {
   readonly events: ReadonlySet<EventName>;
   /** Applies to transactions. An undefined field matches any value. */
   readonly filter: TransactionFilter;
@@ -15,11 +15,11 @@ export interface TransactionFilter {
 }
 
 /** True if the subscription has per-height events, which can be replayed. All others are transient. */
-export function isOfChain({ events }: Wish): boolean {
+export function hasChainEvents({ events }: Subscription): boolean {
   return events.has('block') || events.has('transaction') || events.has('validators');
 }
 
-export function matches(
+export function matchesFilter(
   { sender, recipient, type }: TransactionFilter,
   transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'>,
 ): boolean {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyReply } from 'fastify';
-import { framed, mark } from './frames.ts';
+import { encodeEvent, encodeEventId } from './frames.ts';
 import { isWebSocketRequest } from './upgrades.ts';
 
 /** Tells an EventSource to reconnect one second after a disconnect. */
@@ -33,7 +33,7 @@ export function startEventStream(reply: FastifyReply, resumeAfter: bigint | null
     if (value !== undefined) reply.raw.setHeader(name, value);
   }
   reply.raw.writeHead(200, HEADERS);
-  reply.raw.write(`${RETRY_LINE}${resumeAfter === null ? '\n' : mark(resumeAfter)}`);
+  reply.raw.write(`${RETRY_LINE}${resumeAfter === null ? '\n' : encodeEventId(resumeAfter)}`);
 }
 
 /**
@@ -43,7 +43,7 @@ export function startEventStream(reply: FastifyReply, resumeAfter: bigint | null
 export function sendRetryLater(reply: FastifyReply, error: { code: string; message: string }): FastifyReply {
   const last = lastEventHeight(reply.request.raw);
   const id = last === null ? '' : `id: ${last}\n`;
-  const end = framed('sse', { event: 'end', ...error, from: last === null ? null : last + 1n });
+  const end = encodeEvent('sse', { event: 'end', ...error, from: last === null ? null : last + 1n });
   return reply
     .code(200)
     .headers(HEADERS)

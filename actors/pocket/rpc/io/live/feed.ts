@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { Staked, ValidatorsEvent } from '../../core/live/events.ts';
+import type { ValidatorStake, ValidatorsEvent } from '../../core/live/events.ts';
 import type { Queries } from '../queries.ts';
 import { HeightEvents } from './height-events.ts';
 
@@ -83,7 +83,7 @@ export class Feed {
     const [before, after] = await Promise.all([this.#queries.active(height - 1n), this.#queries.active(height)]);
     const stakes = new Map(before.map((one) => [one.address, one.staked_amount]));
     const members = new Set(after.map((one) => one.address));
-    const isIn = ({ address }: Staked): boolean => stakes.has(address);
+    const isIn = ({ address }: ValidatorStake): boolean => stakes.has(address);
     return {
       event: 'validators',
       height,

@@ -7,16 +7,16 @@ import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import type { NodeEvent } from '../../core/live/events.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
-import { Shares } from '../../core/live/shares.ts';
-import type { ActorFigures } from '../../core/node-answers.ts';
-import { withoutSecrets } from '../../core/redact.ts';
+import { CpuUsage } from '../../core/live/shares.ts';
+import type { ActorStats } from '../../core/node-answers.ts';
+import { redactText } from '../../core/redact.ts';
 import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
 import type { Queries } from '../queries.ts';
 
 /** Slightly less than the one-second interval of `node` events. */
 const CACHE_MS = 900;
 
-export interface FigureParts {
+export interface NodeStatsParts {
   readonly clock: Clock;
   readonly version: string;
   readonly state: NodeState;
@@ -26,21 +26,21 @@ export interface FigureParts {
 }
 
 /** Collects the node's statistics on demand. Concurrent callers share one result. */
-export class Figures {
-  readonly actors: () => Promise<ActorFigures[]>;
+export class NodeStats {
+  readonly actors: () => Promise<ActorStats[]>;
   readonly node: () => Promise<NodeEvent>;
-  readonly #parts: FigureParts;
-  readonly #shares = new Shares();
+  readonly #parts: NodeStatsParts;
+  readonly #shares = new CpuUsage();
   #lastCommit: LastCommit = { height: -1n, seenAtMs: 0, isLive: false };
 
-  constructor(parts: FigureParts) {
+  constructor(parts: NodeStatsParts) {
     this.#parts = parts;
     this.actors = cached(parts.clock, CACHE_MS, () => this.readActors());
     this.node = cached(parts.clock, CACHE_MS, () => this.#look());
   }
 
   /** The block of this height was committed just now. */
-  heard(height: bigint): void {
+  onCommit(height: bigint): void {
     const last = this.#lastCommit.height;
     if (height > last) this.#lastCommit = { height, seenAtMs: this.#parts.clock.now(), isLive: height === last + 1n };
   }
@@ -79,12 +79,12 @@ export class Figures {
   }
 
   /** Like `actors`, without the cache. */
-  async readActors(): Promise<ActorFigures[]> {
+  async readActors(): Promise<ActorStats[]> {
     const { actors } = await this.#parts.supervisor.ask('actors', {}, { timeout_ms: HEALTH_TIMEOUT_MS });
     return actors.map((actor) => this.#figuresOf(actor));
   }
 
-  #figuresOf(actor: ActorStatus): ActorFigures {
+  #figuresOf(actor: ActorStatus): ActorStats {
     const { name, incarnation, lastDeath, uptime_ms, cpu_s, heap_bytes, external_bytes } = actor;
     const at_ms = this.#parts.clock.monotonic_ms();
     const isKnown = cpu_s !== null && uptime_ms !== null;
@@ -98,12 +98,12 @@ export class Figures {
       last_death: lastDeath && {
         time: new Date(lastDeath.at_ms).toISOString(),
         code: lastDeath.code,
-        message: withoutSecrets(lastDeath.message),
+        message: redactText(lastDeath.message),
         report: lastDeath.report?.replace(/\.json$/, '') ?? null,
       },
       mailbox: actor.waiting,
       delay_ms: actor.delay_ms === null ? null : Math.round(actor.delay_ms),
-      cpu: isKnown ? this.#shares.of({ name, incarnation, uptime_ms, at_ms, cpu_s }) : null,
+      cpu: isKnown ? this.#shares.record({ name, incarnation, uptime_ms, at_ms, cpu_s }) : null,
       memory_bytes: heap_bytes === null ? null : heap_bytes + (external_bytes ?? 0),
       heap_bytes,
       external_bytes,

@@ -11,7 +11,7 @@ const SHORT = 126;
 const MEDIUM = 127;
 
 /** Encodes an event. Server frames are not masked, so all clients can share the same bytes. */
-export function framed(transport: Transport, event: LiveEvent): Buffer {
+export function encodeEvent(transport: Transport, event: LiveEvent): Buffer {
   const json = toJson(event);
   if (transport === 'sse') {
     const id = event.event === 'block' ? idLine(event.height) : '';
@@ -22,7 +22,7 @@ export function framed(transport: Transport, event: LiveEvent): Buffer {
 }
 
 /** Sets the height at which an EventSource resumes, without dispatching an event. */
-export function mark(height: bigint | number): Buffer {
+export function encodeEventId(height: bigint | number): Buffer {
   return Buffer.from(`${idLine(height)}\n`);
 }
 

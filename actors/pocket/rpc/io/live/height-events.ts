@@ -3,9 +3,9 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../core/live/events.ts';
-import { matches, type Wish } from '../../core/live/wish.ts';
+import { matchesFilter, type Subscription } from '../../core/live/wish.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
-import { framed, mark, type Transport } from './frames.ts';
+import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
 
 /** Events are written in chunks of about this size. The next chunk waits until the socket has drained. */
 const PIECE_BYTES = 64 * 1024;
@@ -40,21 +40,21 @@ export class HeightEvents {
   }
 
   /** The encoded events for a subscription, in order. Chunks are built lazily. */
-  async pieces(wish: Wish, transport: Transport): Promise<Iterable<Buffer>> {
+  async pieces(wish: Subscription, transport: Transport): Promise<Iterable<Buffer>> {
     const transactions = wish.events.has('transaction') ? await this.#transactions() : [];
     const validators = wish.events.has('validators') ? await this.#validators() : null;
     return joined(this.#frames(wish, transport, [transactions, validators]));
   }
 
   *#frames(
-    { events, filter }: Wish,
+    { events, filter }: Subscription,
     transport: Transport,
     [transactions, validators]: [Encoded<TransactionEvent>[], Encoded<ValidatorsEvent> | null],
   ): Generator<Buffer> {
-    for (const one of transactions) if (matches(filter, one.event)) yield one.frame(transport);
+    for (const one of transactions) if (matchesFilter(filter, one.event)) yield one.frame(transport);
     if (validators !== null) yield validators.frame(transport);
     if (events.has('block')) yield this.#block.frame(transport);
-    else if (transport === 'sse') yield mark(this.block.height);
+    else if (transport === 'sse') yield encodeEventId(this.block.height);
   }
 }
 
@@ -68,7 +68,7 @@ class Encoded<Event extends LiveEvent> {
   }
 
   frame(transport: Transport): Buffer {
-    this.#frames[transport] ??= framed(transport, this.event);
+    this.#frames[transport] ??= encodeEvent(transport, this.event);
     return this.#frames[transport];
   }
 }

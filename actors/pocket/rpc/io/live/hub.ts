@@ -2,18 +2,18 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { ActorNews } from '../../../../../runtime/main-protocol.ts';
+import type { ActorEvent } from '../../../../../runtime/main-protocol.ts';
 import type { ConsensusProtocol } from '../../../consensus/protocol.ts';
 import type { EventName, LiveEvent } from '../../core/live/events.ts';
-import type { Wish } from '../../core/live/wish.ts';
+import type { Subscription } from '../../core/live/wish.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { RpcMetrics } from '../../metrics.ts';
 import type { NodeState } from '../node-state.ts';
 import type { Queries } from '../queries.ts';
 import { Feed } from './feed.ts';
-import type { Figures } from './figures.ts';
-import { framed, type Transport } from './frames.ts';
-import { type Outlet, Subscriber } from './subscriber.ts';
+import type { NodeStats } from './figures.ts';
+import { encodeEvent, type Transport } from './frames.ts';
+import { type Connection, Subscriber } from './subscriber.ts';
 
 /** Interval of liveness checks and `node` events. */
 const TICK_ms = 1_000;
@@ -26,7 +26,7 @@ interface HubParts {
   readonly metrics: RpcMetrics;
   readonly queries: Queries;
   readonly state: NodeState;
-  readonly figures: Figures;
+  readonly figures: NodeStats;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly maxWaiting_bytes: number;
   /** Time for clients to disconnect during shutdown. */
@@ -57,7 +57,7 @@ export class Hub {
   }
 
   /** Serves a client until it leaves or is cut off. @param next first height that it gets */
-  async join(wish: Wish, outlet: Outlet, next: bigint): Promise<void> {
+  async subscribe(wish: Subscription, outlet: Connection, next: bigint): Promise<void> {
     // The client disconnected during the handshake.
     if (outlet.socket.destroyed) return;
     const { clock, metrics, maxWaiting_bytes } = this.#parts;
@@ -73,7 +73,7 @@ export class Hub {
     // Shutdown started during the handshake.
     if (this.#isClosed) return this.close();
     if (this.#subscribers.size === 1) this.#tickSoon();
-    subscriber.heard(this.#tip);
+    subscriber.onCommit(this.#tip);
     await this.#greet(subscriber);
   }
 
@@ -83,7 +83,7 @@ export class Hub {
    */
   async knownTip(): Promise<bigint> {
     try {
-      this.heard(await this.#parts.queries.tip());
+      this.onCommit(await this.#parts.queries.tip());
     } catch (error) {
       if (this.#tip < 0n) throw error;
       this.#passes(error);
@@ -92,18 +92,18 @@ export class Hub {
   }
 
   /** The block of this height is committed. */
-  heard(height: bigint): void {
+  onCommit(height: bigint): void {
     if (height <= this.#tip) return;
     this.#tip = height;
-    this.#parts.figures.heard(height);
-    for (const subscriber of this.#subscribers) subscriber.heard(height);
+    this.#parts.figures.onCommit(height);
+    for (const subscriber of this.#subscribers) subscriber.onCommit(height);
   }
 
-  step({ height, round, step, leader }: Step): void {
+  onStep({ height, round, step, leader }: Step): void {
     this.#tell({ event: 'consensus', height, round, step, leader });
   }
 
-  actor({ name, group, phase, reason, restarts }: ActorNews): void {
+  onActor({ name, group, phase, reason, restarts }: ActorEvent): void {
     this.#tell({ event: 'actor', name, group, phase, reason, restarts });
   }
 
@@ -127,7 +127,7 @@ export class Hub {
   /** Sends the current state to a new subscriber. */
   async #greet(subscriber: Subscriber): Promise<void> {
     const { consensus, figures, state } = this.#parts;
-    const say = (event: LiveEvent): void => subscriber.send(framed(subscriber.transport, event));
+    const say = (event: LiveEvent): void => subscriber.send(encodeEvent(subscriber.transport, event));
     const greetings: Partial<Record<EventName, () => Promise<void>>> = {
       actor: async () => {
         for (const { name, group, phase, last_death, restarts } of await figures.actors()) {
@@ -159,7 +159,7 @@ export class Hub {
     for (const subscriber of this.#subscribers) {
       if (!subscriber.wants(event.event)) continue;
       const { transport } = subscriber;
-      frames[transport] ??= framed(transport, event);
+      frames[transport] ??= encodeEvent(transport, event);
       subscriber.send(frames[transport]);
     }
   }
@@ -178,9 +178,9 @@ export class Hub {
     let waiting_bytes = 0;
     for (const subscriber of this.#subscribers) {
       waiting_bytes += subscriber.waiting_bytes;
-      subscriber.look(isBeat);
+      subscriber.checkLiveness(isBeat);
       // Retries heights that could not be loaded while the database was unavailable.
-      subscriber.heard(this.#tip);
+      subscriber.onCommit(this.#tip);
     }
     metrics.subscriberBytes.set(waiting_bytes);
     // Consensus reports new heights. Polling the database covers lost reports.

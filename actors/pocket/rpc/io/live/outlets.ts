@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
-import type { Outlet } from './subscriber.ts';
+import type { Connection } from './subscriber.ts';
 
 /** WebSocket close codes, by reason. Codes from 4000 are application-defined. */
 const CLOSE_CODES: Readonly<Record<string, number>> = { SUBSCRIBER_TOO_SLOW: 4008, SERVER_STOPPING: 1001 };
@@ -14,7 +14,7 @@ const MAX_WAITING_BYTES = 128 * 1024;
 const SIGN_OF_LIFE = Buffer.from(':\n\n');
 
 /** Writes frames directly to the socket, because the library would encode them again for each client. They are never fragmented or compressed. */
-export function webSocketOutlet(client: WebSocket, socket: Socket): Outlet {
+export function createWebSocketConnection(client: WebSocket, socket: Socket): Connection {
   let isAlive = true;
   client.on('pong', () => {
     isAlive = true;
@@ -39,7 +39,7 @@ export function webSocketOutlet(client: WebSocket, socket: Socket): Outlet {
 }
 
 /** @param response whose head is sent */
-export function eventStreamOutlet(response: ServerResponse, socket: Socket): Outlet {
+export function createEventStreamConnection(response: ServerResponse, socket: Socket): Connection {
   return {
     transport: 'sse',
     socket,

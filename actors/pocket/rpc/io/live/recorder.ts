@@ -4,7 +4,7 @@ import { cached } from '../../core/cached.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
 import type { HistorySample } from '../../core/node-answers.ts';
 import { HEALTH_TIMEOUT_MS } from '../node-state.ts';
-import { type FigureParts, type Figures, orNull } from './figures.ts';
+import { type NodeStats, type NodeStatsParts, orNull } from './figures.ts';
 
 /** Threads report their CPU time at this interval. */
 const SAMPLE_INTERVAL_MS = 2_000;
@@ -14,8 +14,8 @@ const MAX_SAMPLES = 60;
 const MAX_BLOCKS = 2_000;
 const CACHE_MS = 900;
 
-interface RecorderParts extends Omit<FigureParts, 'version' | 'supervisor'> {
-  readonly figures: Figures;
+interface RecorderParts extends Omit<NodeStatsParts, 'version' | 'supervisor'> {
+  readonly figures: NodeStats;
   readonly p2p: Peer<P2pProtocol>;
 }
 

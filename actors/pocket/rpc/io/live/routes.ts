@@ -2,17 +2,17 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { RpcConfig } from '../../config.ts';
-import { errorAnswer } from '../../core/answers.ts';
-import { Gate } from '../../core/gate.ts';
-import { ABOUT_THE_NODE, liveEvent } from '../../core/live/events.ts';
+import { errorResponse } from '../../core/answers.ts';
+import { Limiter } from '../../core/gate.ts';
+import { DIAGNOSTIC_EVENTS, liveEvent } from '../../core/live/events.ts';
 import { subscribeQuery } from '../../core/live/request.ts';
-import { checkHost, checkPage } from '../../core/live/visitors.ts';
-import { isOfChain, type Wish } from '../../core/live/wish.ts';
+import { checkHost, checkOrigin } from '../../core/live/visitors.ts';
+import { hasChainEvents, type Subscription } from '../../core/live/wish.ts';
 import type { Queries } from '../queries.ts';
 import { lastEventHeight, startEventStream } from './event-stream.ts';
 import type { Hub } from './hub.ts';
-import { eventStreamOutlet, webSocketOutlet } from './outlets.ts';
-import type { Outlet } from './subscriber.ts';
+import { createEventStreamConnection, createWebSocketConnection } from './outlets.ts';
+import type { Connection } from './subscriber.ts';
 import { SUBSCRIBE_PATH, Upgrades } from './upgrades.ts';
 
 type Query = z.infer<typeof subscribeQuery>;
@@ -22,12 +22,12 @@ const ANSWER = {
     'Server-sent events whose data is one of these objects. A WebSocket receives each object as one text message.',
   content: { 'text/event-stream': { schema: liveEvent } },
 };
-const FAILURES = { 400: errorAnswer, 403: errorAnswer, 404: errorAnswer, 503: errorAnswer };
+const FAILURES = { 400: errorResponse, 403: errorResponse, 404: errorResponse, 503: errorResponse };
 
 /** The subscription route. */
-export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
+export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
   const upgrades = new Upgrades(app);
-  const gate = new Gate(config.max_subscribers, 'rpc.max_subscribers');
+  const gate = new Limiter(config.max_subscribers, 'rpc.max_subscribers');
   app.addHook('preClose', async () => hub.close());
   app.get<{ Querystring: Query }>(
     SUBSCRIBE_PATH,
@@ -44,24 +44,27 @@ export function liveRoutes(app: FastifyInstance, config: RpcConfig, hub: Hub, qu
     },
     async (request, reply) => {
       const wish = admitted(request, config);
-      reply.raw.once('close', gate.enter());
+      reply.raw.once('close', gate.acquire());
       // Diagnostic events do not need the database.
-      const next = isOfChain(wish) ? await beginning(request, await hub.knownTip(), queries) : 0n;
+      const next = hasChainEvents(wish) ? await beginning(request, await hub.knownTip(), queries) : 0n;
       const hasPosition = request.query.from !== undefined || lastEventHeight(request.raw) !== null;
-      const outlet = await openOutlet(reply, upgrades, isOfChain(wish) && !hasPosition ? next - 1n : null);
-      await hub.join(wish, outlet, next);
+      const outlet = await openOutlet(reply, upgrades, hasChainEvents(wish) && !hasPosition ? next - 1n : null);
+      await hub.subscribe(wish, outlet, next);
     },
   );
 }
 
 /** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
-function admitted({ headers, query }: FastifyRequest<{ Querystring: Query }>, { cors_origins, page }: RpcConfig): Wish {
+function admitted(
+  { headers, query }: FastifyRequest<{ Querystring: Query }>,
+  { cors_origins, page }: RpcConfig,
+): Subscription {
   const visitor = { host: headers.host, origin: headers.origin };
-  checkPage(visitor, cors_origins);
+  checkOrigin(visitor, cors_origins);
   const { events, from: _, ...filter } = query;
-  if (ABOUT_THE_NODE.some((event) => events.includes(event))) {
+  if (DIAGNOSTIC_EVENTS.some((event) => events.includes(event))) {
     if (!page)
-      throw new CodedError('INVALID_REQUEST', `events: ${ABOUT_THE_NODE.join(' and ')} are disabled (rpc.page)`);
+      throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (rpc.page)`);
     checkHost(visitor, cors_origins);
   }
   return { events: new Set(events), filter };
@@ -80,7 +83,7 @@ async function beginning(
   return from;
 }
 
-async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: bigint | null): Promise<Outlet> {
+async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: bigint | null): Promise<Connection> {
   const { raw } = reply.request;
   const { socket } = raw;
   reply.hijack();
@@ -88,8 +91,8 @@ async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: 
   socket.setTimeout(0);
   if (upgrades.wants(raw)) {
     reply.raw.statusCode = 101;
-    return webSocketOutlet(await upgrades.accept(raw), socket);
+    return createWebSocketConnection(await upgrades.accept(raw), socket);
   }
   startEventStream(reply, resumeAfter);
-  return eventStreamOutlet(reply.raw, socket);
+  return createEventStreamConnection(reply.raw, socket);
 }

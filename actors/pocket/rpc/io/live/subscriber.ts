@@ -2,10 +2,10 @@ import type { Socket } from 'node:net';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import type { EventName } from '../../core/live/events.ts';
-import { isOfChain, type Wish } from '../../core/live/wish.ts';
+import { hasChainEvents, type Subscription } from '../../core/live/wish.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { Feed } from './feed.ts';
-import { framed, type Transport } from './frames.ts';
+import { encodeEvent, type Transport } from './frames.ts';
 
 /** A client with unread data for this long is disconnected. */
 const PATIENCE_ms = 10_000;
@@ -13,7 +13,7 @@ const PATIENCE_ms = 10_000;
 const FAREWELL_ms = 10_000;
 
 /** The way to one client. */
-export interface Outlet {
+export interface Connection {
   readonly transport: Transport;
   readonly socket: Socket;
   write(bytes: Buffer): void;
@@ -24,8 +24,8 @@ export interface Outlet {
 }
 
 interface SubscriberParts {
-  readonly wish: Wish;
-  readonly outlet: Outlet;
+  readonly wish: Subscription;
+  readonly outlet: Connection;
   readonly feed: Feed;
   readonly clock: Clock;
   /** Maximum unsent bytes. */
@@ -41,7 +41,7 @@ interface SubscriberParts {
  * events are sent immediately, and a client that does not read them in time is disconnected.
  */
 export class Subscriber {
-  readonly wish: Wish;
+  readonly wish: Subscription;
   readonly transport: Transport;
   readonly #parts: SubscriberParts;
   readonly #isOfChain: boolean;
@@ -58,7 +58,7 @@ export class Subscriber {
     this.wish = parts.wish;
     this.transport = parts.outlet.transport;
     this.#parts = parts;
-    this.#isOfChain = isOfChain(parts.wish);
+    this.#isOfChain = hasChainEvents(parts.wish);
     this.#next = parts.next;
     this.#read_ms = parts.clock.monotonic_ms();
     parts.outlet.socket.once('close', () => this.#over('CLIENT_GONE'));
@@ -73,7 +73,7 @@ export class Subscriber {
   }
 
   /** Sends every height up to this one that the client has not received. */
-  heard(tip: bigint): void {
+  onCommit(tip: bigint): void {
     this.#tip = tip;
     if (this.#isOfChain && !this.#isSending) void this.#catchUp();
   }
@@ -87,7 +87,7 @@ export class Subscriber {
   }
 
   /** Disconnects the client if it has stopped reading. @param isBeat true if a heartbeat is due */
-  look(isBeat: boolean): void {
+  checkLiveness(isBeat: boolean): void {
     const { clock, outlet } = this.#parts;
     const now_ms = clock.monotonic_ms();
     if (this.waiting_bytes === 0) this.#read_ms = now_ms;
@@ -99,7 +99,7 @@ export class Subscriber {
     if (this.#isOver) return;
     const { clock, outlet } = this.#parts;
     const from = this.#isOfChain ? this.#next : null;
-    outlet.write(framed(outlet.transport, { event: 'end', code, message, from }));
+    outlet.write(encodeEvent(outlet.transport, { event: 'end', code, message, from }));
     outlet.close(code);
     const cancel = clock.after(farewell_ms, () => outlet.socket.destroy());
     outlet.socket.once('close', cancel);

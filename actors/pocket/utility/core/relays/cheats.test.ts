@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { sharesOf } from '../../../chain/relays/payment.ts';
-import { unitsIn } from '../../../chain/relays/relay-path.ts';
+import { splitPayment } from '../../../chain/relays/payment.ts';
+import { readUnitSum } from '../../../chain/relays/relay-path.ts';
 import { ACTOR_SERVICER, isActive } from '../../../chain/state/actor.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
@@ -92,7 +92,7 @@ test('over a hundred sessions whoever has served is paid to the last unit, and n
       `no cheat proves anything at ${session}`,
     );
     chain.next({ transactions: [proofs[0]!] });
-    earned += sharesOf(unitsIn(served.root) * 42n).servicer;
+    earned += splitPayment(readUnitSum(served.root) * 42n).servicer;
     spent += 2n * fee;
     assert.equal(chain.balance(honest), STAKE + earned - spent);
     for (const { hex } of cheats)

@@ -1,22 +1,22 @@
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash.ts';
 import { SparseMerkleTrie } from '../../../../../wasm/trie.ts';
-import { lesser } from '../../../chain/encoding/amounts.ts';
+import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { drawnPosition, drawOf, needsProof } from '../../../chain/relays/claim-draw.ts';
+import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
-import { claimCap, unitsValue } from '../../../chain/relays/payment.ts';
-import { CLAIM_TRIE, showsRelay, unitsIn } from '../../../chain/relays/relay-path.ts';
+import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
+import { CLAIM_TRIE, readUnitSum, verifyRelayPath } from '../../../chain/relays/relay-path.ts';
 import { sessionId } from '../../../chain/relays/session.ts';
-import { settlementOf } from '../../../chain/relays/windows.ts';
+import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor, termAt } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
-import type { Prepared } from '../prepared.ts';
-import { actorOf } from '../staking.ts';
-import type { RelayBook } from './relay-book.ts';
+import type { PreparedTransaction } from '../prepared.ts';
+import { requireAuthorizedActor } from '../staking.ts';
+import type { RelayOverlay } from './relay-book.ts';
 import { reserve } from './settlement.ts';
 
 /** Like evidence, an invalid claim or proof makes its block invalid, so failing ones cannot use up a block's quota. */
@@ -24,13 +24,13 @@ import { reserve } from './settlement.ts';
 const EVERY_RELAY_COUNTS = { target: null, secret: new Uint8Array(), minUnits: 1n } as const;
 
 /** Caches verified records with the session that they were verified for. Each costs two signature checks. */
-const verified = new WeakMap<Prepared, { readonly session: string; readonly shown: VerifiedRecord }>();
+const verified = new WeakMap<PreparedTransaction, { readonly session: string; readonly shown: VerifiedRecord }>();
 
 /**
  * Validates a claim or proof for a block at this height, and returns the resulting claim.
  * @throws CLAIMS_TOO_MANY, and the errors of judgeClaim and judgeProof
  */
-export function judge(book: RelayBook, prepared: Prepared, height: bigint): Claim {
+export function validateClaimOrProof(book: RelayOverlay, prepared: PreparedTransaction, height: bigint): Claim {
   const { message, validUntilHeight } = prepared.transaction;
   const key = prepared.claim!;
   if (message.type === 'utility.MessageClaim') {
@@ -42,7 +42,7 @@ export function judge(book: RelayBook, prepared: Prepared, height: bigint): Clai
 }
 
 /** @param claim the result of validating the message */
-export function applyJudged(state: BlockState, message: MessageClaim | MessageProof, claim: Claim): void {
+export function applyClaimOrProof(state: BlockState, message: MessageClaim | MessageProof, claim: Claim): void {
   const isNew = message.type === 'utility.MessageClaim';
   if (isNew) reserve(state, claim);
   state.relays!.take(claim, isNew);
@@ -53,17 +53,21 @@ export function applyJudged(state: BlockState, message: MessageClaim | MessagePr
  * @param key the claim's hex key
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, NOT_IN_SESSION, CLAIM_ROOT, CLAIM_EXISTS
  */
-function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height: bigint, until: bigint): Claim {
+function judgeClaim(book: RelayOverlay, key: string, message: MessageClaim, height: bigint, until: bigint): Claim {
   const session = sessionOf(book, message.sessionHeight);
   const windows = book.windowsOf(session);
   requireWindow('claims', { from: windows.claimOpen, to: windows.claimClose }, height, until);
-  actorOf(book.actors.get(ACTOR_SERVICER)!, { type: ACTOR_SERVICER, address: message.servicer }, message.signer);
+  requireAuthorizedActor(
+    book.actors.get(ACTOR_SERVICER)!,
+    { type: ACTOR_SERVICER, address: message.servicer },
+    message.signer,
+  );
   const seats = book.seats(key);
   if (seats === 0) {
     const text = `servicer ${toHex(message.servicer)} was not assigned to this application in the session at height ${session.height}`;
     throw new CodedError('NOT_IN_SESSION', text, { session: session.height });
   }
-  const units = unitsIn(message.root);
+  const units = readUnitSum(message.root);
   if (units === 0n) throw new CodedError('CLAIM_ROOT', 'the claim root has zero compute units');
   if (book.claim(key) !== undefined) {
     throw new CodedError('CLAIM_EXISTS', 'the servicer has already submitted its claim for this session', {
@@ -72,13 +76,13 @@ function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height:
   }
   const { stake, chains } = termAt(applicationBefore(book, message.application), session.height);
   const cap = claimCap(stake, chains.length, seats);
-  const value = unitsValue(units, book.rules);
+  const value = priceOfUnits(units, book.rules);
   const { servicer, application, service, sessionHeight, root } = message;
   return {
     ...{ servicer, application, service, sessionHeight, root },
-    amount: lesser(value, cap),
+    amount: minAmount(value, cap),
     proved: false,
-    settleHeight: settlementOf(height, windows),
+    settleHeight: settlementHeight(height, windows),
   };
 }
 
@@ -86,7 +90,13 @@ function judgeClaim(book: RelayBook, key: string, message: MessageClaim, height:
  * Validates a proof and returns the claim that it proves.
  * @throws CLAIM_UNKNOWN, PROOF_NOT_NEEDED, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, PROOF_INVALID
  */
-function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: MessageProof, height: bigint): Claim {
+function judgeProof(
+  book: RelayOverlay,
+  key: string,
+  prepared: PreparedTransaction,
+  message: MessageProof,
+  height: bigint,
+): Claim {
   const claim = book.claim(key);
   if (claim === undefined)
     throw new CodedError('CLAIM_UNKNOWN', 'the claim does not exist or is already settled', { key });
@@ -95,12 +105,12 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
   const windows = book.windowsOf(session);
   const window = { from: windows.proofOpen, to: windows.proofClose };
   requireWindow('proofs', window, height, prepared.transaction.validUntilHeight);
-  const servicer = actorOf(
+  const servicer = requireAuthorizedActor(
     book.actors.get(ACTOR_SERVICER)!,
     { type: ACTOR_SERVICER, address: message.servicer },
     message.signer,
   );
-  const draw = drawOf(claim, session.proofSeed);
+  const draw = computeDraw(claim, session.proofSeed);
   if (!needsProof(claim.amount, draw, book.rules)) {
     throw new CodedError('PROOF_NOT_NEEDED', 'the claim was not selected for a proof', { key });
   }
@@ -110,8 +120,8 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
       { ...message.path, nonMembershipLeafData: null, siblingData: null },
       CLAIM_TRIE,
     );
-    const position = drawnPosition(draw, unitsIn(claim.root));
-    if (showsRelay(claim.root, shown, sha256(message.record), sideNodes, position)) return claim;
+    const position = drawnPosition(draw, readUnitSum(claim.root));
+    if (verifyRelayPath(claim.root, shown, sha256(message.record), sideNodes, position)) return claim;
   } catch (error) {
     const { code, message: text } = toErrorRecord(error);
     if (!(error instanceof CodedError)) throw error;
@@ -124,7 +134,7 @@ function judgeProof(book: RelayBook, key: string, prepared: Prepared, message: M
  * Verifies and caches a proof's record ahead of validation, which reports any error. Returns false if there was nothing
  * to verify.
  */
-export function lookAtRecord(book: RelayBook, prepared: Prepared): boolean {
+export function preverifyRecord(book: RelayOverlay, prepared: PreparedTransaction): boolean {
   const { message } = prepared.transaction;
   if (message.type !== 'utility.MessageProof') return false;
   const session = book.session(message.sessionHeight);
@@ -141,7 +151,7 @@ export function lookAtRecord(book: RelayBook, prepared: Prepared): boolean {
 
 /** Verifies a record once per session. */
 function recordOf(
-  prepared: Prepared,
+  prepared: PreparedTransaction,
   { record }: MessageProof,
   session: SessionStart,
   servicer: Actor,
@@ -159,11 +169,11 @@ function recordOf(
 }
 
 /** Reads the parent's state, because this block's writes do not affect past sessions. */
-function applicationBefore(book: RelayBook, address: Uint8Array): Actor {
+function applicationBefore(book: RelayOverlay, address: Uint8Array): Actor {
   return book.actors.get(ACTOR_APP)!.before(toHex(address))!;
 }
 
-function sessionOf(book: RelayBook, height: bigint): SessionStart {
+function sessionOf(book: RelayOverlay, height: bigint): SessionStart {
   const session = book.session(height);
   if (session !== undefined) return session;
   throw new CodedError('SESSION_UNKNOWN', `no open session started at height ${height}`, {

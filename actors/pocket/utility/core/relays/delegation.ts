@@ -2,8 +2,8 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP, type Actor } from '../../../chain/state/actor.ts';
 import type { MessageDelegate, MessageUndelegate } from '../../../chain/transactions/messages.ts';
-import { type BlockState, bookOf } from '../block-state.ts';
-import { actorOf, requireStaying } from '../staking.ts';
+import { actorsOfType, type BlockState } from '../block-state.ts';
+import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
 
 /**
  * Lets a gateway sign for an application from the next session on.
@@ -18,7 +18,7 @@ export function delegate(state: BlockState, message: MessageDelegate): void {
     throw new CodedError('GATEWAYS_TOO_MANY', text, { max_gateways: maxGateways });
   }
   const gateways = [...others, message.gateway].sort(compareBytes);
-  bookOf(state, ACTOR_APP).put({ ...application, gateways });
+  actorsOfType(state, ACTOR_APP).put({ ...application, gateways });
 }
 
 /** @throws NOT_DELEGATED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
@@ -29,12 +29,16 @@ export function undelegate(state: BlockState, message: MessageUndelegate): void 
     const gateway = toHex(message.gateway);
     throw new CodedError('NOT_DELEGATED', `the application has not delegated to gateway ${gateway}`, { gateway });
   }
-  bookOf(state, ACTOR_APP).put({ ...application, gateways });
+  actorsOfType(state, ACTOR_APP).put({ ...application, gateways });
 }
 
 function mine(state: BlockState, { application, signer }: MessageDelegate | MessageUndelegate): Actor {
-  const actor = actorOf(bookOf(state, ACTOR_APP), { type: ACTOR_APP, address: application }, signer);
-  requireStaying(actor);
+  const actor = requireAuthorizedActor(
+    actorsOfType(state, ACTOR_APP),
+    { type: ACTOR_APP, address: application },
+    signer,
+  );
+  requireNotUnstaking(actor);
   return actor;
 }
 

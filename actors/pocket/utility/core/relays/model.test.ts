@@ -12,7 +12,7 @@ import { TestChain } from '../../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../../test-support/fixtures.ts';
 import { PlainRelays, type Verdict } from '../../test-support/plain-relays.ts';
 import { claimOf, type Served, serve } from '../../test-support/relays.ts';
-import type { Prepared } from '../prepared.ts';
+import type { PreparedTransaction } from '../prepared.ts';
 
 const BALANCE = 30_000_000n;
 const SERVICES = ['0001', '0002'];
@@ -99,7 +99,7 @@ class Pair {
   next(actions: readonly Action[], seen: Map<string, number>): void {
     const height = this.chain.height + 1n;
     this.plain.begin(height, this.chain.hashOf(height - 1n));
-    const chosen: Prepared[] = [];
+    const chosen: PreparedTransaction[] = [];
     for (const action of actions) {
       const { message, by, isSound, made } = this.#messageOf(action, height);
       const one = this.chain.sign(message, by, height);
@@ -115,7 +115,7 @@ class Pair {
     this.#compare();
   }
 
-  #try(transactions: readonly Prepared[]): Verdict {
+  #try(transactions: readonly PreparedTransaction[]): Verdict {
     try {
       const { receipts } = this.chain.execute({ transactions }).result;
       return receipts.at(-1)!.code === 0 ? 'done' : 'failed';

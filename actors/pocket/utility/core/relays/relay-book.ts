@@ -1,12 +1,12 @@
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { startedBy } from '../../../chain/relays/session.ts';
+import { sessionStartedAt } from '../../../chain/relays/session.ts';
 import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
-import { ACTOR_APP, ACTOR_SERVICER, type Actor, presentTerm, type Term } from '../../../chain/state/actor.ts';
+import { ACTOR_APP, ACTOR_SERVICER, type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
 import { type Claim, claimKey, encodeClaim } from '../../../chain/state/claim.ts';
 import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
-import { ActorBook } from '../actor-book.ts';
+import { ActorOverlay } from '../actor-book.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {
@@ -27,9 +27,9 @@ export interface RelayView {
 const NOBODY: Omit<Term, 'until'> = { chains: [], stake: 0n, gateways: [] };
 
 /** A block's changes to sessions, claims, applications and servicers, overlaid on the parent's state. */
-export class RelayBook {
+export class RelayOverlay {
   readonly rules: RelayRules;
-  readonly actors: ReadonlyMap<number, ActorBook>;
+  readonly actors: ReadonlyMap<number, ActorOverlay>;
   readonly #view: RelayView;
   readonly #sessions: Map<bigint, SessionStart>;
   readonly #claims: Map<string, Claim>;
@@ -43,14 +43,14 @@ export class RelayBook {
   constructor(view: RelayView, rules: RelayRules, height: bigint) {
     this.rules = rules;
     this.#view = view;
-    const book = (type: number): [number, ActorBook] => [
+    const book = (type: number): [number, ActorOverlay] => [
       type,
-      new ActorBook(view.actors.get(type) ?? new Map(), view.staked.get(type) ?? 0),
+      new ActorOverlay(view.actors.get(type) ?? new Map(), view.staked.get(type) ?? 0),
     ];
     this.actors = new Map([book(ACTOR_APP), book(ACTOR_SERVICER)]);
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
     this.#claims = new Map(view.claims);
-    const started = startedBy(height, view.blockHash, view.sessions.at(-1), rules.blocksPerSession);
+    const started = sessionStartedAt(height, view.blockHash, view.sessions.at(-1), rules.blocksPerSession);
     if (started !== null) this.#putSession(started);
     for (const session of view.sessions) {
       if (this.windowsOf(session).proofOpen === height) this.#putSession({ ...session, proofSeed: view.blockHash });
@@ -125,7 +125,7 @@ export class RelayBook {
     const [oldest, latest] = [heights[0]!, heights.at(-1)!];
     const kept = (before?.terms ?? []).filter(({ until }) => until >= oldest);
     if (kept.at(-1)?.until === latest) return { ...actor, terms: kept };
-    const held = before === undefined ? NOBODY : presentTerm(before);
+    const held = before === undefined ? NOBODY : currentTerm(before);
     return { ...actor, terms: [...kept, { until: latest, ...held }] };
   }
 

@@ -2,9 +2,9 @@ import { addressOf } from '../../../chain/encoding/address.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
-import { isOnClaim, type Message } from '../../../chain/transactions/messages.ts';
-import type { ActorKey, RelayAnswer, RelayRequest } from '../../../persistence/protocol.ts';
-import type { Prepared } from '../prepared.ts';
+import { isClaimOrProof, type Message } from '../../../chain/transactions/messages.ts';
+import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
+import type { PreparedTransaction } from '../prepared.ts';
 import type { LedgerRules } from '../rules.ts';
 import type { RelayView } from './relay-book.ts';
 
@@ -12,7 +12,7 @@ const TYPES = [ACTOR_APP, ACTOR_SERVICER];
 
 /** The relay state that a block with these transactions must read. */
 export function relayRequest(
-  transactions: readonly Prepared[],
+  transactions: readonly PreparedTransaction[],
   { staking }: LedgerRules,
   height: bigint,
 ): RelayRequest {
@@ -22,13 +22,13 @@ export function relayRequest(
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
     actors: messages.flatMap(actorsOf),
-    claims: messages.filter(isOnClaim).map(({ servicer, application, service, sessionHeight }) => ({
+    claims: messages.filter(isClaimOrProof).map(({ servicer, application, service, sessionHeight }) => ({
       ...{ servicer, application, service, sessionHeight },
     })),
   };
 }
 
-export function relayView({ claims: asked }: RelayRequest, answer: RelayAnswer): RelayView {
+export function relayView({ claims: asked }: RelayRequest, answer: RelayStateReply): RelayView {
   const byType = (type: number): [number, ReadonlyMap<string, Actor>] => {
     const actors = answer.actors.filter((actor) => actor.type === type);
     return [type, new Map(actors.map((actor) => [toHex(actor.address), actor]))];

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { drawOf, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { fineOf, sharesOf } from '../../../chain/relays/payment.ts';
+import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
+import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
@@ -188,7 +188,7 @@ test('a claim that is proved is paid from the stake: to the servicer, the DAO an
   chain.to(30n);
   const before = { owner: chain.balance(owner), dao: pool(chain, POOL_DAO) };
   chain.next();
-  const { servicer, dao, owner: ofService, proposer } = sharesOf(amount);
+  const { servicer, dao, owner: ofService, proposer } = splitPayment(amount);
   assert.equal(chain.balance(owner), before.owner + servicer);
   assert.equal(pool(chain, POOL_DAO), before.dao + dao + ofService);
   assert.equal(pool(chain, POOL_PROPOSER_REWARD), proposer);
@@ -204,7 +204,7 @@ test('what needed a proof and has none is given back, and costs the servicer', (
   const chain = staked().to(15n);
   const served = chain.served(first, [1_000_000n]);
   chain.to(21n).do([claimOf(served, first), first]);
-  const fine = fineOf(1_000_000n * 42n, chain.rules.relays!);
+  const fine = missingProofFine(1_000_000n * 42n, chain.rules.relays!);
   assert.equal(fine, 320_000_000n);
   chain.to(32n);
   assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount, STAKE);
@@ -219,7 +219,7 @@ test('what is not drawn is paid, if its servicer could have paid for a lie', () 
   /** A claim that chance spares: with fewer units until one is. */
   const spared = (servicer: TestKey, relays: number, units: bigint): Served => {
     const served = chain.served(servicer, new Array<bigint>(relays).fill(units));
-    const draw = drawOf({ ...served.place, root: served.root }, chain.hashOf(26n));
+    const draw = computeDraw({ ...served.place, root: served.root }, chain.hashOf(26n));
     return needsProof(0n, draw, rules) ? spared(servicer, relays, units - 1n) : served;
   };
   // The fine for twenty million units is 16,800 POKT.
@@ -229,7 +229,10 @@ test('what is not drawn is paid, if its servicer could have paid for a lie', () 
   chain.to(30n);
   const before = [chain.balance(owner), chain.balance(second)];
   chain.next();
-  assert.deepEqual([chain.balance(owner), chain.balance(second)], [before[0]! + sharesOf(amount).servicer, before[1]]);
+  assert.deepEqual(
+    [chain.balance(owner), chain.balance(second)],
+    [before[0]! + splitPayment(amount).servicer, before[1]],
+  );
   assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount, STAKE - amount, 'the rest came back');
   assert.equal(chain.actor(ACTOR_SERVICER, second)?.stakedAmount, STAKE, 'nobody is fined without a draw');
 });

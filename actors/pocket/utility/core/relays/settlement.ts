@@ -1,17 +1,17 @@
 import { sha3_256 } from '../../../../../wasm/hash.ts';
-import { lesser } from '../../../chain/encoding/amounts.ts';
+import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { drawOf, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { fineOf, sharesOf } from '../../../chain/relays/payment.ts';
+import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
+import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import { encodeParam } from '../../../chain/state/params.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import { type BlockState, bookOf } from '../block-state.ts';
+import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
-import type { RelayBook } from './relay-book.ts';
+import type { RelayOverlay } from './relay-book.ts';
 
 const [APP_STAKES, SERVICER_STAKES] = [toHex(POOL_APP_STAKE), toHex(POOL_SERVICER_STAKE)];
 const [DAO, REWARDS] = [toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
@@ -35,33 +35,33 @@ export function paramChanges({ rules, height }: BlockState): ValueChange[] {
 }
 
 /** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, { rules }: RelayBook, proposer: string): void {
+export function rewardProposer(state: BlockState, { rules }: RelayOverlay, proposer: string): void {
   const reward = state.pools.get(REWARDS) / rules.blocksPerSession;
   state.pools.add(REWARDS, -reward);
   state.accounts.add(proposer, reward);
 }
 
 /** At the end of a block, settles the claims that are due. */
-export function settleClaims(state: BlockState, book: RelayBook): void {
+export function settleClaims(state: BlockState, book: RelayOverlay): void {
   for (const claim of book.takeDue(state.height)) settle(state, book, claim);
   book.dropSettled(state.height);
 }
 
-function settle(state: BlockState, book: RelayBook, claim: Claim): void {
+function settle(state: BlockState, book: RelayOverlay, claim: Claim): void {
   const { proofSeed } = book.session(claim.sessionHeight)!;
-  const isNeeded = needsProof(claim.amount, drawOf(claim, proofSeed), book.rules);
+  const isNeeded = needsProof(claim.amount, computeDraw(claim, proofSeed), book.rules);
   const servicer = partyOf(state, ACTOR_SERVICER, claim.servicer);
-  const fine = fineOf(claim.amount, book.rules);
+  const fine = missingProofFine(claim.amount, book.rules);
   if (isNeeded && !claim.proved) {
     giveBack(state, claim);
-    const burned = lesser(fine, servicer.stakedAmount);
+    const burned = minAmount(fine, servicer.stakedAmount);
     state.pools.add(SERVICER_STAKES, -burned);
     lowerStake(state, servicer, burned);
   } else if (!isNeeded && servicer.stakedAmount < fine) {
     // An unproved claim is paid only if the servicer could have paid the fine for a false one.
     giveBack(state, claim);
   } else {
-    const { dao, proposer, owner, servicer: earned } = sharesOf(claim.amount);
+    const { dao, proposer, owner, servicer: earned } = splitPayment(claim.amount);
     state.pools.add(APP_STAKES, -claim.amount);
     // Services have no owners, so the DAO gets that share.
     state.pools.add(DAO, dao + owner);
@@ -72,17 +72,17 @@ function settle(state: BlockState, book: RelayBook, claim: Claim): void {
 
 function giveBack(state: BlockState, { application, amount }: Claim): void {
   const actor = partyOf(state, ACTOR_APP, application);
-  bookOf(state, ACTOR_APP).put({ ...actor, stakedAmount: actor.stakedAmount + amount });
+  actorsOfType(state, ACTOR_APP).put({ ...actor, stakedAmount: actor.stakedAmount + amount });
 }
 
 function lowerStake(state: BlockState, actor: Actor, amount: bigint): void {
   const lowered = { ...actor, stakedAmount: actor.stakedAmount - amount };
-  bookOf(state, actor.type).put(lowered);
+  actorsOfType(state, actor.type).put(lowered);
   const isTooLow = lowered.stakedAmount * LEAST_PART < stakingRules(state.rules, actor.type).minimumStake;
   if (isTooLow && actor.unstakingHeight === NO_HEIGHT) beginUnstaking(state, lowered);
 }
 
 /** The actor always exists, because a stake is paid out only after the last claim is settled. */
 function partyOf(state: BlockState, type: number, address: Uint8Array): Actor {
-  return bookOf(state, type).get(toHex(address))!;
+  return actorsOfType(state, type).get(toHex(address))!;
 }
