@@ -19,8 +19,8 @@ import { goProgram } from './go-program.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** Main blocks of the main network in its first epoch. */
-const EPOCH_blocks = 21_591;
-const PAYING_blocks = 100;
+const EPOCH_BLOCKS = 21_591;
+const PAYING_BLOCKS = 100;
 const PAYMENTS = 50;
 
 const { values: flags } = parseArgs({
@@ -83,8 +83,15 @@ async function measure(name: string | undefined, genesisFile: string, blocksFile
     for (const [i, candidate] of candidates.entries()) least[i] = Math.min(least[i] as number, await candidate());
   other?.end();
   const transactions = blocks.map(decodeBlock).flatMap((one) => (one.kind === 'main' ? one.transactions : [])).length;
-  const [in_bulk_us, one_by_one_us, gouroboros_us] = least.map((us) => us / (transactions || blocks.length));
-  return { chain, blocks: blocks.length, transactions, in_bulk_us, one_by_one_us, gouroboros_us } as Row;
+  const [inBulkUs, oneByOneUs, gouroborosUs] = least.map((us) => us / (transactions || blocks.length));
+  return {
+    chain,
+    blocks: blocks.length,
+    transactions,
+    in_bulk_us: inBulkUs,
+    one_by_one_us: oneByOneUs,
+    gouroboros_us: gouroborosUs,
+  } as Row;
 }
 
 function tableOf(rows: readonly Row[]): string {
@@ -102,7 +109,7 @@ function tableOf(rows: readonly Row[]): string {
 }
 
 try {
-  const epoch = files('epoch', makeChain(EPOCH_blocks, 0));
+  const epoch = files('epoch', makeChain(EPOCH_BLOCKS, 0));
   const memoryScript = fileURLToPath(new URL('./byron/memory.js', import.meta.url));
   const { objects, memory_mb } = JSON.parse(
     execFileSync(process.execPath, [memoryScript, ...epoch], { encoding: 'utf8' }),
@@ -110,7 +117,7 @@ try {
   const rows: Row[] = [];
   if (flags.blocks && flags.genesis) rows.push(await measure(undefined, flags.genesis, flags.blocks));
   rows.push(await measure('an epoch of empty blocks', ...epoch));
-  rows.push(await measure('payments', ...files('payments', makeChain(PAYING_blocks, PAYMENTS))));
+  rows.push(await measure('payments', ...files('payments', makeChain(PAYING_BLOCKS, PAYMENTS))));
   const legend = 'The figures in brackets are the speedup over gouroboros.\n\n';
   const text = `# Byron
 

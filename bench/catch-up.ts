@@ -15,9 +15,9 @@ const GENESIS = { block_interval_ms: 20, empty_block_interval_ms: 20 };
 const LATE = 4;
 /** Heights waited for at a time. */
 const STRIDE = 20;
-const LOOK_ms = 50;
+const LOOK_MS = 50;
 /** A snapshot in the background is ready by then. */
-const SNAPSHOT_ms = 30_000;
+const SNAPSHOT_MS = 30_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -53,12 +53,12 @@ interface Result {
 }
 
 function configured(config: NodeConfig): NodeConfig {
-  const snapshot_interval_blocks = Number(flags.snapshots);
-  const snapshot_threshold_blocks = snapshot_interval_blocks;
+  const snapshotIntervalBlocks = Number(flags.snapshots);
+  const snapshotThresholdBlocks = snapshotIntervalBlocks;
   return {
     ...config,
-    database: { ...config.database, snapshot_interval_blocks },
-    consensus: { ...config.consensus, snapshot_threshold_blocks },
+    database: { ...config.database, snapshot_interval_blocks: snapshotIntervalBlocks },
+    consensus: { ...config.consensus, snapshot_threshold_blocks: snapshotThresholdBlocks },
   };
 }
 
@@ -68,17 +68,17 @@ async function stateOf(network: InProcessNetwork, number: number): Promise<State
 
 /** Looks at the late node until it takes part again. */
 async function watch(network: InProcessNetwork): Promise<{ seconds: number; snapshot: number | null }> {
-  let began_ms: number | null = null;
+  let beganMs: number | null = null;
   let snapshot: number | null = null;
   for (;;) {
     const state = await stateOf(network, LATE).catch(() => null);
     if (state !== null) {
-      if (state.sync.state === 'sync_mode') began_ms ??= performance.now();
+      if (state.sync.state === 'sync_mode') beganMs ??= performance.now();
       snapshot = state.sync.snapshot ?? snapshot;
       const isBack = state.sync.state === 'pacemaker' && state.height > 1;
-      if (isBack && began_ms !== null) return { seconds: (performance.now() - began_ms) / 1_000, snapshot };
+      if (isBack && beganMs !== null) return { seconds: (performance.now() - beganMs) / 1_000, snapshot };
     }
-    await sleep(LOOK_ms);
+    await sleep(LOOK_MS);
   }
 }
 
@@ -96,17 +96,26 @@ async function measure(): Promise<Result> {
     const goal = Number(flags.blocks);
     for (let height = STRIDE; height < goal; height += STRIDE) await network.reaches(height);
     await network.reaches(goal);
-    if (Number(flags.snapshots) > 0) await sleep(SNAPSHOT_ms);
+    if (Number(flags.snapshots) > 0) await sleep(SNAPSHOT_MS);
     await network.stopNode(LATE);
     network.wipe(LATE);
-    const missed_blocks = await network.top();
+    const missedBlocks = await network.top();
     await network.startNode(LATE);
     const { seconds, snapshot } = await watch(network);
     const served = await servedBlocks(network);
-    const blocks_per_second = Math.round((10 * missed_blocks) / seconds) / 10;
+    const blocksPerSecond = Math.round((10 * missedBlocks) / seconds) / 10;
     const { blocks, load, snapshots } = flags;
     const command = `npm run bench -- catch-up --blocks ${blocks} --load ${load} --snapshots ${snapshots}`;
-    return { date: today(), machine: began, command, missed_blocks, seconds, blocks_per_second, snapshot, served };
+    return {
+      date: today(),
+      machine: began,
+      command,
+      missed_blocks: missedBlocks,
+      seconds,
+      blocks_per_second: blocksPerSecond,
+      snapshot,
+      served,
+    };
   } finally {
     await network.stop();
   }

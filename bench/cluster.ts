@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { type LocalnetStatus, localnetLayout } from '../cli/localnet/files.ts';
 import { prepareNetwork } from '../cli/localnet/network.ts';
 import { catchUp } from './cluster/catch-up.ts';
-import { type Load, measureUnderLoad, WARM_UP_s } from './cluster/loaded.ts';
+import { type Load, measureUnderLoad, WARM_UP_SECONDS } from './cluster/loaded.ts';
 import { type Accounts, accountsOf, signTransfers } from './cluster/payments.ts';
 import { computeCpuShares, formatProfile, formatTable, type Row } from './cluster/table.ts';
 import { cometBft, potoroo, type System } from './cluster/validator.ts';
@@ -81,7 +81,7 @@ async function measure(measurement: string): Promise<void> {
   const load = LOADS[measurement];
   await withGenesis(load === undefined ? QUICK : {}, async (network, accounts) => {
     const perSecond = load?.rate === 'max' ? MOST : 2 * (load?.rate ?? 0);
-    const payments = await signTransfers(accounts, perSecond * (WARM_UP_s + seconds));
+    const payments = await signTransfers(accounts, perSecond * (WARM_UP_SECONDS + seconds));
     for (const [system, validatorsOf] of measured) {
       const validators = validatorsOf(network);
       try {
@@ -103,7 +103,7 @@ const rows: Row[] = [];
 for (const measurement of wanted) await measure(measurement);
 const text = `# Cluster
 
-Four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_s} s of warm-up.
+Four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_SECONDS} s of warm-up.
 
 ${formatTable(rows)}
 The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.

@@ -76,15 +76,15 @@ class Meter {
 /** The journal, each call of it timed. */
 function metered(journal: Journal, meter: Meter): Pick<Journal, keyof Journal> {
   return {
-    recover: (start, now_ms) => journal.recover(start, now_ms),
-    append(state, input, now_ms) {
+    recover: (start, nowMs) => journal.recover(start, nowMs),
+    append(state, input, nowMs) {
       meter.records += 1;
-      meter.timed(() => journal.append(state, input, now_ms));
+      meter.timed(() => journal.append(state, input, nowMs));
     },
     follow(state) {
-      const before_ms = meter.spent_ms;
+      const beforeMs = meter.spent_ms;
       meter.timed(() => journal.follow(state));
-      meter.renewed_ms += meter.spent_ms - before_ms;
+      meter.renewed_ms += meter.spent_ms - beforeMs;
     },
     close: () => journal.close(),
   };
@@ -98,7 +98,7 @@ async function measure(folder: string, validators: number, blocks: number): Prom
   const options = { path: join(folder, `${validators}`), maxBytes: MAX_BYTES, circumstances: '', metrics };
   const open = (): Journal => Journal.open({ ...options, log: pino({ level: 'silent' }) });
   for (const [index, { address }] of keys.validators.list.entries()) {
-    const one = { address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms: 0, manual: false } as const;
+    const one = { address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false } as const;
     world.add(index > 0 ? one : { ...one, journal: () => metered(open(), meter) as Journal });
   }
   for (const node of world.nodes) node.start();
@@ -114,7 +114,7 @@ async function measure(folder: string, validators: number, blocks: number): Prom
   }
   world.run(600_000, () => first.state!.view.step === 4);
   first.crash();
-  const { ms: replay_ms } = cpuTime(() => first.start());
+  const { ms: replayMs } = cpuTime(() => first.start());
   if ((await metrics.replayed.get()).values[0]!.value === 0) throw new Error('nothing was replayed');
   const warm = heights.slice(WARM_UP);
   const median = (values: number[]): number => percentile(values, 50);
@@ -133,7 +133,7 @@ async function measure(folder: string, validators: number, blocks: number): Prom
         99,
       ),
     ),
-    replay_ms: rounded(replay_ms),
+    replay_ms: rounded(replayMs),
   };
 }
 

@@ -5,15 +5,15 @@ export const TICKS_PER_SECOND = 100;
 
 interface ProcessStat {
   readonly parent: number;
-  readonly cpu_s: number;
+  readonly cpuSeconds: number;
   /** Since the machine was started. */
-  readonly started_s: number;
+  readonly startedSeconds: number;
 }
 
 /** All processes of one moment, their CPU time with that of ended children. Linux only. */
 export class ProcessTable {
   readonly #stats = new Map<number, ProcessStat>();
-  readonly #now_s = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
+  readonly #nowSeconds = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
 
   constructor() {
     for (const name of readdirSync('/proc')) {
@@ -25,14 +25,14 @@ export class ProcessTable {
 
   /** Of the process alone. */
   cpuOf(pid: number): number {
-    return this.#stats.get(pid)?.cpu_s ?? 0;
+    return this.#stats.get(pid)?.cpuSeconds ?? 0;
   }
 
   /** Of everything that the process started: for a node, its database. */
   cpuOfDescendants(pid: number): number {
     let sum = 0;
-    for (const [child, { parent, cpu_s }] of this.#stats) {
-      if (parent === pid) sum += cpu_s + this.cpuOfDescendants(child);
+    for (const [child, { parent, cpuSeconds }] of this.#stats) {
+      if (parent === pid) sum += cpuSeconds + this.cpuOfDescendants(child);
     }
     return sum;
   }
@@ -50,7 +50,7 @@ export class ProcessTable {
   /** Time since it was started; undefined if it is gone. */
   ageOf(pid: number): number | undefined {
     const stat = this.#stats.get(pid);
-    return stat && Math.max(0, this.#now_s - stat.started_s);
+    return stat && Math.max(0, this.#nowSeconds - stat.startedSeconds);
   }
 
   /** The processes that work in a directory: a database server and its backends. */
@@ -76,8 +76,8 @@ function statOf(pid: string): ProcessStat | null {
     const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
     return {
       parent: Number(fields[1]),
-      cpu_s: ticks / TICKS_PER_SECOND,
-      started_s: Number(fields[19]) / TICKS_PER_SECOND,
+      cpuSeconds: ticks / TICKS_PER_SECOND,
+      startedSeconds: Number(fields[19]) / TICKS_PER_SECOND,
     };
   } catch {
     // It ended while we looked.

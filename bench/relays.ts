@@ -59,7 +59,7 @@ const children: ChildProcess[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
 const node = await StandInNode.start();
 // Its one block is to stay fresh.
-node.age_ms = -3_600_000;
+node.ageMs = -3_600_000;
 const servicer = testKey(1);
 
 async function child(script: string, ...parameters: string[]): Promise<ChildProcess> {
@@ -101,7 +101,7 @@ async function load(url: string, path: string, bodies: readonly Uint8Array[], ch
     while (next < bodies.length) {
       const body = bodies[next++]!;
       const begun = performance.now();
-      const answer = await origin.call({ method: 'POST', path, headers: [], body, timeout_ms: 30_000 });
+      const answer = await origin.call({ method: 'POST', path, headers: [], body, timeoutMs: 30_000 });
       took.push(performance.now() - begun);
       if (answer.status !== 200) throw new Error(`status ${answer.status}: ${Buffer.from(answer.body)}`);
       check(answer.body);
@@ -109,21 +109,21 @@ async function load(url: string, path: string, bodies: readonly Uint8Array[], ch
   };
   const begun = performance.now();
   await Promise.all(Array.from({ length: AT_ONCE }, client));
-  const all_s = (performance.now() - begun) / 1e3;
+  const allSeconds = (performance.now() - begun) / 1e3;
   await origin.close();
-  return { took: took.sort((a, b) => a - b), all_s };
+  return { took: took.sort((a, b) => a - b), allSeconds };
 }
 
 function figures(
   name: string,
   relays: number,
-  cpu_s: number,
-  { took, all_s }: { took: number[]; all_s: number },
+  cpuSeconds: number,
+  { took, allSeconds }: { took: number[]; allSeconds: number },
 ): Figures {
   const round = (value: number, digits: number): number => Number(value.toFixed(digits));
   return {
-    ...{ name, cpu_us: round((cpu_s / relays) * 1e6, 1), per_core: Math.round(relays / cpu_s) },
-    ...{ per_second: Math.round(relays / all_s), p50_ms: round(percentile(took, 50), 2) },
+    ...{ name, cpu_us: round((cpuSeconds / relays) * 1e6, 1), per_core: Math.round(relays / cpuSeconds) },
+    ...{ per_second: Math.round(relays / allSeconds), p50_ms: round(percentile(took, 50), 2) },
     p99_ms: round(percentile(took, 99), 2),
   };
 }
@@ -145,7 +145,7 @@ function batches(count: number, size: number): Uint8Array[] {
 }
 
 /** Of the threads that serve and record. */
-async function relayCpu_s(metrics: string): Promise<number> {
+async function relayCpuSeconds(metrics: string): Promise<number> {
   const samples = parseExposition(await (await fetch(`${metrics}/metrics`)).text());
   const own = samples.filter(
     ({ name, labels }) => name === 'potoroo_thread_cpu_seconds' && /servicer|miner/.test(labels.actor!),
@@ -172,11 +172,11 @@ try {
     };
     await load(serving.url, '/v1/relays', batches(Math.ceil(WARM_UP / size), size), served);
     const bodies = batches(Math.ceil(count / size), size);
-    const began = await relayCpu_s(serving.metrics);
+    const began = await relayCpuSeconds(serving.metrics);
     const run = await load(serving.url, '/v1/relays', bodies, served);
-    const cpu_s = (await relayCpu_s(serving.metrics)) - began;
+    const cpuSeconds = (await relayCpuSeconds(serving.metrics)) - began;
     results.push(
-      figures(size === 1 ? 'relays, one by one' : `relays, ${size} in a batch`, bodies.length * size, cpu_s, run),
+      figures(size === 1 ? 'relays, one by one' : `relays, ${size} in a batch`, bodies.length * size, cpuSeconds, run),
     );
   }
   const on = machine();

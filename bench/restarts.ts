@@ -12,11 +12,11 @@ import type { LocalNetwork } from '../test/support/local-network.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
 /** Code is compiled and the mesh is complete. */
-const WARM_UP_ms = 10_000;
+const WARM_UP_MS = 10_000;
 /** The longest of all: a state trie that is built anew. */
-const LIMIT_ms = 120_000;
+const LIMIT_MS = 120_000;
 /** The others have taken note of the new life. */
-const PAUSE_ms = 1_000;
+const PAUSE_MS = 1_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -49,16 +49,16 @@ async function die(network: LocalNetwork, actor: string, node: number, by: Fault
   const admin = new AdminClient(network.node(node).home);
   const { incarnation: after } = findActor(await admin.status(), actor);
   await admin.kill(actor, by);
-  const { recovery_ms } = await waitUntilRunning(admin, actor, { after, limit_ms: LIMIT_ms });
+  const { recovery_ms } = await waitUntilRunning(admin, actor, { after, limitMs: LIMIT_MS });
   if (recovery_ms === null) throw new Error(`the supervisor of node ${node} does not know how long ${actor} was away`);
   await network.until('all actors serve', async () => (await admin.status()).every(({ up }) => up));
-  await sleep(PAUSE_ms);
+  await sleep(PAUSE_MS);
   return { actor, node, by, recovery_ms };
 }
 
 async function measure(network: LocalNetwork): Promise<Death[]> {
   const nodes = await network.allRunning();
-  await sleep(WARM_UP_ms);
+  await sleep(WARM_UP_MS);
   // Not every node serves relays.
   const homes = new Map<string, number[]>();
   for (const { number, home } of nodes) {
@@ -88,8 +88,8 @@ interface Row {
 function rowsOf(deaths: readonly Death[]): Row[] {
   return [...new Set(deaths.map(({ actor }) => actor))].map((actor) => {
     const times = deaths.filter((death) => death.actor === actor).map((death) => Math.round(death.recovery_ms));
-    const [p50_ms, p99_ms] = [percentile(times, 50), percentile(times, 99)];
-    return { actor, n: times.length, p50_ms, p99_ms, max_ms: Math.max(...times) };
+    const [p50Ms, p99Ms] = [percentile(times, 50), percentile(times, 99)];
+    return { actor, n: times.length, p50_ms: p50Ms, p99_ms: p99Ms, max_ms: Math.max(...times) };
   });
 }
 

@@ -13,9 +13,9 @@ import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } fr
 import { Flood } from './siege/flood.ts';
 import { IdleConnections } from './siege/silence.ts';
 import { DoubleSpender } from './siege/spender.ts';
-import { pss_mb } from './soak/holdings.ts';
+import { pssMb } from './soak/holdings.ts';
 
-const WARM_UP_ms = 20_000;
+const WARM_UP_MS = 20_000;
 /** How often memory is looked at in the siege: what swells with its length is seen between one time and the next. */
 const LOOKS = 4;
 
@@ -35,7 +35,7 @@ const seconds = Number(flags.seconds);
 
 /** Of the besieged node, and of one that is left alone: young nodes grow, too. */
 function memory(network: LocalNetwork): { besieged: number; other: number } {
-  const mb = (number: number): number => Math.round(pss_mb(network.node(number).pid!));
+  const mb = (number: number): number => Math.round(pssMb(network.node(number).pid!));
   return { besieged: mb(1), other: mb(3) };
 }
 
@@ -53,21 +53,21 @@ async function besieged(network: LocalNetwork) {
     sleep((seconds * 1_000 * (n + 1)) / LOOKS).then(() => memory(network)),
   );
   const intervals = await measureBlockIntervals(network, seconds);
-  const memory_mb = await Promise.all(looks);
+  const memoryMb = await Promise.all(looks);
   silence.end();
   await Promise.all([flood.end(), spender.end()]);
   const { sent, lives } = flood;
-  return { intervals, memory_mb, closed: silence.closed, sent, lives, accepted: spender.accepted };
+  return { intervals, memory_mb: memoryMb, closed: silence.closed, sent, lives, accepted: spender.accepted };
 }
 
 await withNetwork(['--load', flags.load], async (network) => {
   await network.allRunning();
-  await sleep(WARM_UP_ms);
+  await sleep(WARM_UP_MS);
   const before = await measureBlockIntervals(network, seconds);
-  const before_mb = memory(network);
+  const beforeMb = memory(network);
   const siege = await besieged(network);
-  const memories = [before_mb, ...siege.memory_mb];
-  const result = { date: today(), machine: machine(), before, before_mb, siege };
+  const memories = [beforeMb, ...siege.memory_mb];
+  const result = { date: today(), machine: machine(), before, before_mb: beforeMb, siege };
   const text = `# Siege, ${result.date}
 
 \`potoroo localnet --load ${flags.load}\` on ${describeMachine(result.machine)}. The nodes, the load generator and the flood share this machine.

@@ -31,8 +31,8 @@ const { values: flags } = parseArgs({
   },
 });
 
-const every_s = Number(flags.every);
-const storm_per_minute = Number(flags.storm);
+const everySeconds = Number(flags.every);
+const stormPerMinute = Number(flags.storm);
 const chaos = flags.chaos === 'off' ? [] : ['--chaos', flags.chaos];
 const seed = flags.seed === undefined ? [] : ['--seed', flags.seed];
 const parameters = ['--validators', flags.validators, '--seconds', flags.seconds, '--load', flags.load];
@@ -40,24 +40,32 @@ const command = ['potoroo', 'localnet', ...parameters, ...chaos, ...seed].join('
 
 async function watch(network: LocalNetwork, file: string): Promise<void> {
   await network.allRunning();
-  const began_ms = performance.now();
+  const beganMs = performance.now();
   const over = network.exit.then(() => 'over' as const);
   for (let count = 1; ; count++) {
-    const at_s = Math.round((performance.now() - began_ms) / 100) / 10;
-    const sample = await takeSample(network, at_s).catch((error) => {
-      process.stderr.write(`no sample at ${at_s} s: ${error}\n`);
+    const atSeconds = Math.round((performance.now() - beganMs) / 100) / 10;
+    const sample = await takeSample(network, atSeconds).catch((error) => {
+      process.stderr.write(`no sample at ${atSeconds} s: ${error}\n`);
     });
     if (sample !== undefined) appendFileSync(file, `${JSON.stringify(sample)}\n`);
-    const wait_ms = Math.max(0, began_ms + count * every_s * 1_000 - performance.now());
-    if ((await Promise.race([over, sleep(wait_ms)])) === 'over') return;
+    const waitMs = Math.max(0, beganMs + count * everySeconds * 1_000 - performance.now());
+    if ((await Promise.race([over, sleep(waitMs)])) === 'over') return;
   }
 }
 
 function conclude(file: string, report: SoakResult['report']): void {
   const lines = readFileSync(file, 'utf8').trim().split('\n');
   const samples = lines.map((line) => JSON.parse(line) as Sample);
-  const summary = summarize(samples, storm_per_minute);
-  const result = { date: today(), machine: machine(), command, every_s, storm_per_minute, report, summary };
+  const summary = summarize(samples, stormPerMinute);
+  const result = {
+    date: today(),
+    machine: machine(),
+    command,
+    every_s: everySeconds,
+    storm_per_minute: stormPerMinute,
+    report,
+    summary,
+  };
   const name = 'soak';
   mkdirSync(flags.out, { recursive: true });
   writeFileSync(join(flags.out, `${name}.svg`), memoryChart(samples));

@@ -11,7 +11,7 @@ import { sumMetric } from '../cli/localnet/observe.ts';
 import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
 import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
-const WARM_UP_ms = 15_000;
+const WARM_UP_MS = 15_000;
 /** Everything that there is. */
 const EVENTS = 'block,transaction,validators,consensus,actor,node';
 /** A slow client reads so many bytes a second. */
@@ -60,7 +60,7 @@ class Crowd {
 
 await withNetwork(['--validators', flags.validators, '--load', flags.load], async (network) => {
   await network.allRunning();
-  await sleep(WARM_UP_ms);
+  await sleep(WARM_UP_MS);
   const without = await measureBlockIntervals(network, Number(flags.seconds));
   const crowd = new Crowd();
   const [clients, slow] = [Number(flags.clients), Number(flags.slow)];

@@ -8,7 +8,7 @@ import { resolveHome, type TargetFlags, withNode } from './places.ts';
 import { print, printJson } from './terminal.ts';
 
 /** The slowest recovery: a group that rests, or a state trie that is built anew. */
-const SERVING_LIMIT_ms = 120_000;
+const SERVING_LIMIT_MS = 120_000;
 
 interface Flags extends TargetFlags {
   json: boolean;
@@ -79,22 +79,29 @@ Examples:
 async function kill(name: string, flags: KillFlags): Promise<void> {
   const admin = client(flags);
   const { incarnation: before } = findActor(await admin.status(), name);
-  const ordered_ms = performance.now();
+  const orderedMs = performance.now();
   await admin.kill(name, flags.by);
   if (!flags.wait) {
     if (flags.json) printJson({ actor: name, by: flags.by, incarnation: before });
     else print(`${name}, incarnation ${before}: sent ${flags.by}. Use --wait to wait for the restart`);
     return;
   }
-  const actor = await waitUntilRunning(admin, name, { after: before, limit_ms: SERVING_LIMIT_ms });
-  const after_ms = Math.round(performance.now() - ordered_ms);
+  const actor = await waitUntilRunning(admin, name, { after: before, limitMs: SERVING_LIMIT_MS });
+  const afterMs = Math.round(performance.now() - orderedMs);
   const { incarnation, recovery_ms, lastDeath } = actor;
   if (flags.json) {
-    printJson({ actor: name, by: flags.by, incarnation, after_ms, recovery_ms, code: lastDeath?.code ?? null });
+    printJson({
+      actor: name,
+      by: flags.by,
+      incarnation,
+      after_ms: afterMs,
+      recovery_ms,
+      code: lastDeath?.code ?? null,
+    });
   } else {
     print(`${name} died by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
     const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after its death`;
-    print(`incarnation ${incarnation} is running ${formatDuration(after_ms)} after the command${since}`);
+    print(`incarnation ${incarnation} is running ${formatDuration(afterMs)} after the command${since}`);
   }
 }
 

@@ -6,9 +6,9 @@ import { CodedError } from '../runtime/errors.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './order-socket.ts';
 
 /** Status and faults are answered at once, unless the main thread is very busy. */
-const ANSWER_TIMEOUT_ms = 15_000;
+const ANSWER_TIMEOUT_MS = 15_000;
 /** A restart in order: the slowest start of an actor is that of persistence on a database that is coming up. */
-const RESTART_TIMEOUT_ms = 180_000;
+const RESTART_TIMEOUT_MS = 180_000;
 
 const actor = z.string().min(1).max(64);
 const orderSchema = z.discriminatedUnion('action', [
@@ -77,7 +77,7 @@ export class AdminClient {
 
   /** The actors in start order. */
   async status(): Promise<ActorStatus[]> {
-    const answer = statusesSchema.safeParse(await this.#give({ action: 'status' }, ANSWER_TIMEOUT_ms));
+    const answer = statusesSchema.safeParse(await this.#give({ action: 'status' }, ANSWER_TIMEOUT_MS));
     if (answer.success) return answer.data;
     throw new CodedError(
       'NODE_ANSWER',
@@ -87,16 +87,16 @@ export class AdminClient {
 
   /** Orders a death; the actor is replaced afterwards. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
   async kill(actor: string, by: Fault): Promise<void> {
-    await this.#give({ action: 'kill', actor, by }, ANSWER_TIMEOUT_ms);
+    await this.#give({ action: 'kill', actor, by }, ANSWER_TIMEOUT_MS);
   }
 
   /** Resolves when the actor serves again. @throws ACTOR_UNKNOWN */
   async restart(actor: string): Promise<void> {
-    await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_ms);
+    await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
   }
 
-  #give(order: AdminOrder, timeout_ms: number): Promise<unknown> {
-    return sendControlRequest(socketOf(this.#home), order, { timeout_ms, absent: () => notRunning(this.#home) });
+  #give(order: AdminOrder, timeoutMs: number): Promise<unknown> {
+    return sendControlRequest(socketOf(this.#home), order, { timeoutMs, absent: () => notRunning(this.#home) });
   }
 }
 

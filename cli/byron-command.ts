@@ -64,12 +64,12 @@ function validate(files: string[], { genesis: genesisFile, from, save, json }: F
     const saved = from && { name: from, code: 'BYRON_STATE', maxBytes: STATE_BYTES_MAX };
     const state = saved && readParsed(saved, (text) => loadState(text, genesis));
     const ledger = state ? new Ledger(genesis, state) : new Ledger(genesis);
-    const start_ms = performance.now();
+    const startMs = performance.now();
     let objects = 0;
     for (const file of files) objects = replay(ledger, readBlockFile(file), objects);
-    const time_ms = performance.now() - start_ms;
+    const timeMs = performance.now() - startMs;
     if (save !== undefined) writeFileAtomically(save, saveState(ledger));
-    show({ objects, ...factsOf(ledger), time_ms: Math.round(time_ms) }, json);
+    show({ objects, ...factsOf(ledger), time_ms: Math.round(timeMs) }, json);
   } catch (error) {
     const { code, message, data } = toErrorRecord(error);
     if (json) printJson({ valid: false, code, message, object: data.object });

@@ -4,9 +4,9 @@ import { type TargetFlags, withNode } from './places.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from './terminal.ts';
 
 /** Interval between progress lines. */
-const PROGRESS_ms = 3_000;
+const PROGRESS_MS = 3_000;
 /** Reading years of blocks takes hours. */
-const LIMIT_ms = 24 * 3_600_000;
+const LIMIT_MS = 24 * 3_600_000;
 
 interface Flags extends TargetFlags {
   json: boolean;
@@ -45,7 +45,7 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
         const report = await database.transaction(
           Number.POSITIVE_INFINITY,
           (tx) => checkChain(tx, progress()),
-          LIMIT_ms,
+          LIMIT_MS,
         );
         const advice = adviceFor(report, displayPath(layout.home));
         const { height, stateFrom, transactions, soundTo, faults } = report;
@@ -59,10 +59,10 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
 }
 
 function progress(): (height: bigint, latest: bigint) => void {
-  let told_ms = performance.now();
+  let toldMs = performance.now();
   return (height, latest) => {
-    if (performance.now() - told_ms < PROGRESS_ms) return;
-    told_ms = performance.now();
+    if (performance.now() - toldMs < PROGRESS_MS) return;
+    toldMs = performance.now();
     note(`height ${height} of ${latest}`);
   };
 }

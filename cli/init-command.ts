@@ -14,7 +14,7 @@ import { note, print, printJson, programName, usageError } from './terminal.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
-const GENESIS_TIMEOUT_ms = 300_000;
+const GENESIS_TIMEOUT_MS = 300_000;
 
 interface InitFlags {
   home?: string;
@@ -111,7 +111,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   }
   if (join === undefined) return { ...loadGenesisFile(file!), peers: [], relaysFrom: null };
   const url = resolveNodeUrl({ node: join, dir });
-  const client = new NodeClient(url, { timeout_ms: GENESIS_TIMEOUT_ms, maxBytes: MAX_GENESIS_BYTES });
+  const client = new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
   try {
     note(`Fetching the genesis file and peer addresses from ${client.url}`);
     const found = await fetchGenesis(client);

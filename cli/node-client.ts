@@ -6,12 +6,12 @@ import { withoutPassword } from '../runtime/secrets.ts';
 
 /** The largest valid response is an 8 MB block in hex. */
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
-const DEFAULT_TIMEOUT_ms = 10_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 /**
  * An idle connection is closed after this time, or a second before the server says it will close it: a request sent at that moment
  * would fail. Node heeds what the server says only if the agent has a timeout.
  */
-const IDLE_ms = 4_000;
+const IDLE_MS = 4_000;
 
 /**
  * HTTP connection to one node, or HTTPS to the proxy before it, whose certificate is checked. Requests time out, connections
@@ -21,18 +21,18 @@ export class NodeClient {
   /** For display: without the password of a proxy. */
   readonly url: string;
   readonly #base: string;
-  readonly #timeout_ms: number;
+  readonly #timeoutMs: number;
   readonly #maxBytes: number;
   readonly #scheme: typeof http | typeof https;
   readonly #agent: http.Agent;
 
-  constructor(url: string, options: { timeout_ms?: number; connections?: number; maxBytes?: number } = {}) {
+  constructor(url: string, options: { timeoutMs?: number; connections?: number; maxBytes?: number } = {}) {
     this.#base = url.replace(/\/+$/, '');
     this.url = withoutPassword(this.#base).replace(/\/+$/, '');
-    this.#timeout_ms = options.timeout_ms ?? DEFAULT_TIMEOUT_ms;
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.#maxBytes = options.maxBytes ?? MAX_ANSWER_BYTES;
     this.#scheme = /^https:/i.test(url) ? https : http;
-    this.#agent = new this.#scheme.Agent({ keepAlive: true, timeout: IDLE_ms, maxSockets: options.connections ?? 4 });
+    this.#agent = new this.#scheme.Agent({ keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 });
   }
 
   /** The body of the answer, as it came. @throws NODE_UNREACHABLE, NODE_TIMEOUT, NODE_ANSWER, the node's own codes */
@@ -79,9 +79,9 @@ export class NodeClient {
       // Covers the whole request, so that a trickling response also times out.
       const timer = setTimeout(() => {
         outgoing.destroy(
-          new CodedError('NODE_TIMEOUT', `${this.url} did not respond to ${path} within ${this.#timeout_ms} ms`),
+          new CodedError('NODE_TIMEOUT', `${this.url} did not respond to ${path} within ${this.#timeoutMs} ms`),
         );
-      }, this.#timeout_ms);
+      }, this.#timeoutMs);
       const fail = (error: unknown): void => {
         clearTimeout(timer);
         reject(error instanceof CodedError ? error : unreachable(this.url, error));

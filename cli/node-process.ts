@@ -69,7 +69,7 @@ export interface StopRequest {
 }
 
 /** A stop that takes longer is cut off: whoever waits for us promised an end in five seconds. */
-const STOP_DEADLINE_ms = 3_500;
+const STOP_DEADLINE_MS = 3_500;
 
 /** Failures that leave a thread behind which cannot be ended. */
 const STUCK = new Set(['THREAD_STUCK', 'NODE_STOP_TIMEOUT']);
@@ -221,9 +221,9 @@ function removeRunFiles({ nodeFile, rpcAddress, metricsAddress, adminSocket }: H
 }
 
 function overdue(log: Logger): CodedError {
-  const message = `the node did not stop within ${STOP_DEADLINE_ms} ms and is being killed. It recovers at the next start`;
-  log.error({ limit_ms: STOP_DEADLINE_ms }, message);
-  return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_ms });
+  const message = `the node did not stop within ${STOP_DEADLINE_MS} ms and is being killed. It recovers at the next start`;
+  log.error({ limit_ms: STOP_DEADLINE_MS }, message);
+  return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_MS });
 }
 
 function killSelf(): void {
@@ -231,7 +231,7 @@ function killSelf(): void {
 }
 
 function deadline(): Promise<undefined> {
-  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_ms).unref());
+  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS).unref());
 }
 
 /** Everything that may ask this process to stop. */

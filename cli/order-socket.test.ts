@@ -11,7 +11,7 @@ import { type ControlServer, sendControlRequest, serveControlSocket } from './or
 
 const schema = z.strictObject({ say: z.string() });
 const absent = (): CodedError => new CodedError('ABSENT', 'nobody listens');
-const options = { timeout_ms: 30_000, absent };
+const options = { timeoutMs: 30_000, absent };
 
 let directory: string;
 let server: ControlServer;

@@ -13,7 +13,7 @@ const MAX_ORDER_CHARACTERS = 1_024;
 /** The state of all actors of a node is a few thousand. */
 const MAX_ANSWER_CHARACTERS = 1_048_576;
 /** Time for a client to send its order, and to take the answer. */
-const CLIENT_TIMEOUT_ms = 5_000;
+const CLIENT_TIMEOUT_MS = 5_000;
 /** People and scripts of one owner; more at once is a mistake in a loop. */
 const MAX_CONNECTIONS = 32;
 
@@ -119,19 +119,19 @@ function parseLine<T>(schema: z.ZodType<T>, line: string, code: string): T {
 async function answerOne(socket: Socket, obey: (line: string) => Promise<unknown>): Promise<void> {
   let answer: Answer;
   try {
-    const line = await readLine(socket, MAX_ORDER_CHARACTERS, CLIENT_TIMEOUT_ms);
+    const line = await readLine(socket, MAX_ORDER_CHARACTERS, CLIENT_TIMEOUT_MS);
     answer = { ok: true, result: (await obey(line)) ?? null };
   } catch (error) {
     const { code, message } = toErrorRecord(error);
     answer = { ok: false, code, message };
   }
-  const late = setTimeout(() => socket.destroy(), CLIENT_TIMEOUT_ms);
+  const late = setTimeout(() => socket.destroy(), CLIENT_TIMEOUT_MS);
   socket.once('close', () => clearTimeout(late));
   socket.end(`${JSON.stringify(answer)}\n`);
 }
 
 /** The first line that comes. @throws ORDER_MALFORMED, ORDER_TIMEOUT, ORDER_UNANSWERED */
-function readLine(socket: Socket, max_characters: number, timeout_ms: number): Promise<string> {
+function readLine(socket: Socket, maxCharacters: number, timeoutMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';
     let timer: NodeJS.Timeout | undefined;
@@ -146,11 +146,11 @@ function readLine(socket: Socket, max_characters: number, timeout_ms: number): P
     const onData = (chunk: string): void => {
       text += chunk;
       const end = text.indexOf('\n');
-      if (end >= 0 && end <= max_characters) settle(() => resolve(text.slice(0, end)));
-      else if (text.length > max_characters) fail('ORDER_MALFORMED', `more than ${max_characters} characters`);
+      if (end >= 0 && end <= maxCharacters) settle(() => resolve(text.slice(0, end)));
+      else if (text.length > maxCharacters) fail('ORDER_MALFORMED', `more than ${maxCharacters} characters`);
     };
     // Of the whole line, not of a silence: a client that dribbles is as good as none.
-    timer = setTimeout(() => fail('ORDER_TIMEOUT', `no response within ${timeout_ms} ms`), timeout_ms);
+    timer = setTimeout(() => fail('ORDER_TIMEOUT', `no response within ${timeoutMs} ms`), timeoutMs);
     socket.setEncoding('utf8');
     socket.on('data', onData);
     socket.on('close', () => fail('ORDER_UNANSWERED', 'the process exited or has too many clients. Try again'));
@@ -158,7 +158,7 @@ function readLine(socket: Socket, max_characters: number, timeout_ms: number): P
 }
 
 export interface ControlRequestOptions {
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
   /** What is thrown where nobody listens. */
   readonly absent: () => CodedError;
 }
@@ -175,7 +175,7 @@ export async function sendControlRequest(
 ): Promise<unknown> {
   const socket = await connected(path, options);
   try {
-    const line = readLine(socket, MAX_ANSWER_CHARACTERS, options.timeout_ms);
+    const line = readLine(socket, MAX_ANSWER_CHARACTERS, options.timeoutMs);
     socket.write(`${JSON.stringify(order)}\n`);
     const answer = parseLine(answerSchema, await line, 'ORDER_UNANSWERED');
     if (!answer.ok) throw fromErrorRecord({ ...answer, data: {} });

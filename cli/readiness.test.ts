@@ -8,7 +8,7 @@ import { awaitCommit } from './await-commit.ts';
 import { NodeClient } from './node-client.ts';
 import { waitUntilReady } from './readiness.ts';
 
-const NO_WAIT = { start_ms: 0, syncing_ms: 0, wait: false };
+const NO_WAIT = { startMs: 0, syncingMs: 0, wait: false };
 
 /** A client of the real HTTP API, whose consensus responds as given. */
 async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<NodeClient> {
@@ -67,15 +67,15 @@ test('a node is waited for until it is ready, also across a restart of its API',
   const behind = { ready: false, syncing: false, reasons: ['consensus: DEADLINE_EXCEEDED'], height: 0 };
   const responses = [behind, undefined, { ...behind, ready: true }];
   const client = await scripted(context, () => responses.shift());
-  await waitUntilReady(client, { start_ms: 0, syncing_ms: 60_000, wait: true });
+  await waitUntilReady(client, { startMs: 0, syncingMs: 60_000, wait: true });
   assert.equal(responses.length, 0);
 });
 
 test('a node that does not respond is given time to start', async () => {
   const nobody = new NodeClient('http://127.0.0.1:1');
   const begun = performance.now();
-  for (const start_ms of [0, 600]) {
-    await assert.rejects(waitUntilReady(nobody, { ...NO_WAIT, start_ms }), { code: 'NODE_UNREACHABLE' });
+  for (const startMs of [0, 600]) {
+    await assert.rejects(waitUntilReady(nobody, { ...NO_WAIT, startMs }), { code: 'NODE_UNREACHABLE' });
   }
   assert.ok(performance.now() - begun >= 600);
   nobody.close();

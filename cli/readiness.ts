@@ -12,9 +12,9 @@ const stateSchema = z.object({ sync: z.object({ state: z.string(), target: z.int
 
 export interface ReadinessTimeouts {
   /** How long to wait for the node's first response. */
-  readonly start_ms: number;
+  readonly startMs: number;
   /** How long to wait for it to become ready. */
-  readonly syncing_ms: number;
+  readonly syncingMs: number;
   /** If true, that time restarts with every new block, so a sync of any length is waited for. */
   readonly wait: boolean;
 }
@@ -26,9 +26,9 @@ export interface ReadinessTimeouts {
  */
 export async function waitUntilReady(
   client: NodeClient,
-  { start_ms, syncing_ms, wait }: ReadinessTimeouts,
+  { startMs, syncingMs, wait }: ReadinessTimeouts,
 ): Promise<void> {
-  let deadline = performance.now() + start_ms;
+  let deadline = performance.now() + startMs;
   let notedAt = Number.NEGATIVE_INFINITY;
   let height: number | null = null;
   for (;;) {
@@ -37,7 +37,7 @@ export async function waitUntilReady(
       const health = await client.requestJson('/v1/health', null, healthSchema);
       if (health.ready) return;
       if (height === null || (wait && health.height > height)) {
-        deadline = performance.now() + syncing_ms;
+        deadline = performance.now() + syncingMs;
         height = health.height;
       }
       progress = await describeProgress(client, health);

@@ -42,14 +42,22 @@ Examples:
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
         if (dropped > 0)
           note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);
-        const block_hash = toHex(hash);
-        const state_hash = toHex(header.stateHash);
+        const blockHash = toHex(hash);
+        const stateHash = toHex(header.stateHash);
         const { height } = header;
-        if (json) printJson({ height, block_hash, state_hash, removed_blocks: removedBlocks, journaled, dropped });
+        if (json)
+          printJson({
+            height,
+            block_hash: blockHash,
+            state_hash: stateHash,
+            removed_blocks: removedBlocks,
+            journaled,
+            dropped,
+          });
         else {
           print(`height       ${height}, after ${removedBlocks} blocks were removed`);
-          print(`block        ${block_hash}`);
-          print(`state        ${state_hash}, matches the header`);
+          print(`block        ${blockHash}`);
+          print(`state        ${stateHash}, matches the header`);
           print(`waiting      ${journaled} transactions of the removed blocks`);
         }
       });

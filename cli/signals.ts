@@ -1,7 +1,7 @@
 import { EXIT_FAILED } from './terminal.ts';
 
 /** With npm in between, one Ctrl-C arrives twice: from the terminal and from npm. Repeats this close are one. */
-const REPEAT_ms = 1_000;
+const REPEAT_MS = 1_000;
 
 /**
  * Turns signals into decisions: the first asks for a graceful stop, repeats within a second are the same
@@ -11,7 +11,7 @@ export class StopSignals {
   readonly #onStop: () => void;
   readonly #onForce: () => void;
   readonly #now: () => number;
-  #first_ms: number | null = null;
+  #firstMs: number | null = null;
 
   constructor(handlers: { stop: () => void; force: () => void; now?: () => number }) {
     this.#onStop = handlers.stop;
@@ -21,10 +21,10 @@ export class StopSignals {
 
   receive(): void {
     const now = this.#now();
-    if (this.#first_ms === null) {
-      this.#first_ms = now;
+    if (this.#firstMs === null) {
+      this.#firstMs = now;
       this.#onStop();
-    } else if (now - this.#first_ms > REPEAT_ms) {
+    } else if (now - this.#firstMs > REPEAT_MS) {
       this.#onForce();
     }
   }

@@ -25,13 +25,13 @@ import { note, print, printJson, usageError } from './terminal.ts';
 const VALID_BLOCKS = 100;
 /** Retries send the same bytes, so the node recognises duplicates. */
 const SUBMIT_TRIES = 5;
-const SUBMIT_PAUSE_ms = 500;
+const SUBMIT_PAUSE_MS = 500;
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
-const START_ms = 60_000;
+const START_MS = 60_000;
 /** Enough for a node that is a few blocks behind. */
-const CATCH_UP_ms = 10_000;
+const CATCH_UP_MS = 10_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
-const STANDSTILL_ms = 60_000;
+const STANDSTILL_MS = 60_000;
 
 export interface SubmitFlags extends TargetFlags {
   wait: boolean;
@@ -72,8 +72,8 @@ export async function submitMessage(
   const client = new NodeClient(url);
   try {
     const key = await openKey(wanted, flags);
-    const start_ms = home === null ? 0 : START_ms;
-    await waitUntilReady(client, { start_ms, syncing_ms: flags.wait ? STANDSTILL_ms : CATCH_UP_ms, wait: flags.wait });
+    const startMs = home === null ? 0 : START_MS;
+    await waitUntilReady(client, { startMs, syncingMs: flags.wait ? STANDSTILL_MS : CATCH_UP_MS, wait: flags.wait });
     const { message, shown } = await make(key, client);
     const params = await chainParams(client);
     const warning = stakesValidator(message) ? slashWarning(message.amount, params) : null;
@@ -136,10 +136,14 @@ const EXPIRED = 202;
 const submitSchema = z.object({ code: z.int(), message: z.string() });
 
 /** @throws TX_REFUSED, NODE_TIMEOUT, NODE_UNREACHABLE, NODE_ANSWER */
-async function submit(client: NodeClient, raw_hex_bytes: string): Promise<void> {
+async function submit(client: NodeClient, rawHexBytes: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
-      const answer = await client.requestJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes }, submitSchema);
+      const answer = await client.requestJson(
+        '/v1/client/broadcast_tx_sync',
+        { raw_hex_bytes: rawHexBytes },
+        submitSchema,
+      );
       // 35 and 95: an earlier attempt succeeded, but its response was lost.
       if (answer.code === 0 || answer.code === 35 || answer.code === 95) return;
       // After a retry, an earlier attempt may have been committed.
@@ -147,7 +151,7 @@ async function submit(client: NodeClient, raw_hex_bytes: string): Promise<void> 
       throw new CodedError('TX_REFUSED', `code ${answer.code}, ${answer.message}${hint}`, answer);
     } catch (error) {
       if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
-      await sleep(SUBMIT_PAUSE_ms);
+      await sleep(SUBMIT_PAUSE_MS);
     }
   }
 }

@@ -7,13 +7,13 @@ import { VirtualClock } from '../runtime/virtual-clock.ts';
 import { ChainView } from './chain-view.ts';
 
 /** Blocks come so often. */
-const INTERVAL_ms = 250;
+const INTERVAL_MS = 250;
 
 it('misses hardly any quick block after it began, nor after the node was away', async () => {
   const clock = new VirtualClock(3_600_000);
   const seen: bigint[] = [];
   let isAway = false;
-  const height = () => Math.floor(clock.monotonic_ms() / INTERVAL_ms);
+  const height = () => Math.floor(clock.monotonicMs() / INTERVAL_MS);
   const health = () => ({ height: height(), block_time: new Date(clock.now()).toISOString() });
   const ask = async (path: string) => {
     if (isAway) throw new Error('away');

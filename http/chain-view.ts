@@ -13,10 +13,10 @@ const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_va
 /** A network that predates relays has this parameter only from the height at which relays begin. */
 const RELAYS_MARKER_PARAM = 'session_grace';
 /** The interval for polling the node's height. It is a fraction of the shortest block time. */
-const POLL_ms = 250;
-/** After a new block, polling pauses for this fraction of the last block interval, and for QUIET_MAX_ms at most. */
+const POLL_MS = 250;
+/** After a new block, polling pauses for this fraction of the last block interval, and for QUIET_MAX_MS at most. */
 const QUIET_PART = 0.75;
-const QUIET_MAX_ms = 1_000;
+const QUIET_MAX_MS = 1_000;
 /** The delay before polling again after a failure. */
 const RETRY_MS = 1_000;
 
@@ -27,9 +27,9 @@ export class ChainView {
   readonly #log: Logger;
   readonly #onHeight: (height: bigint) => void;
   #height = -1n;
-  #blockTime_ms = 0;
+  #blockTimeMs = 0;
   /** Monotonic time at which the latest block was seen; null at the start and after an outage. */
-  #seen_ms: number | null = null;
+  #seenMs: number | null = null;
   #params: ReadonlyMap<string, string> | undefined;
   readonly #waiters = new Set<{ readonly height: bigint; release(): void }>();
   #cancel: () => void = () => undefined;
@@ -50,8 +50,8 @@ export class ChainView {
   }
 
   /** The age of the latest block. */
-  get age_ms(): number {
-    return this.#clock.now() - this.#blockTime_ms;
+  get ageMs(): number {
+    return this.#clock.now() - this.#blockTimeMs;
   }
 
   /** The governance parameters; undefined until the node has responded and relays have begun. */
@@ -70,7 +70,7 @@ export class ChainView {
   }
 
   /** Resolves when the chain reaches the height or the timeout expires, whichever comes first. */
-  async reached(height: bigint, timeout_ms: number): Promise<void> {
+  async reached(height: bigint, timeoutMs: number): Promise<void> {
     if (this.#height >= height) return;
     await new Promise<void>((resolve) => {
       const release = (): void => {
@@ -79,13 +79,13 @@ export class ChainView {
         resolve();
       };
       const waiter = { height, release };
-      const cancel = this.#clock.after(timeout_ms, release);
+      const cancel = this.#clock.after(timeoutMs, release);
       this.#waiters.add(waiter);
     });
   }
 
   async #poll(): Promise<void> {
-    let delayMs = POLL_ms;
+    let delayMs = POLL_MS;
     try {
       const { height, block_time } = await this.#api.ask('/v1/health', null, healthSchema);
       this.#isUnreachable = false;
@@ -93,11 +93,11 @@ export class ChainView {
       if (height >= 0 && BigInt(height) !== this.#height) {
         this.#params ??= await this.#readParams();
         this.#advance(BigInt(height), Date.parse(block_time));
-        delayMs = this.#quiet_ms();
+        delayMs = this.#quietMs();
       }
     } catch (error) {
       delayMs = RETRY_MS;
-      this.#seen_ms = null;
+      this.#seenMs = null;
       if (this.#isStopped) return;
       if (!this.#isUnreachable) this.#log.warn({ error: toErrorRecord(error) }, 'cannot query the node; retrying');
       this.#isUnreachable = true;
@@ -105,18 +105,18 @@ export class ChainView {
     if (!this.#isStopped) this.#cancel = this.#clock.after(delayMs, () => void this.#poll());
   }
 
-  #advance(height: bigint, blockTime_ms: number): void {
+  #advance(height: bigint, blockTimeMs: number): void {
     this.#height = height;
-    this.#blockTime_ms = blockTime_ms;
+    this.#blockTimeMs = blockTimeMs;
     for (const waiter of this.#waiters) if (waiter.height <= height) waiter.release();
     this.#onHeight(height);
   }
 
-  #quiet_ms(): number {
-    const now_ms = this.#clock.monotonic_ms();
-    const gap_ms = now_ms - (this.#seen_ms ?? now_ms);
-    this.#seen_ms = now_ms;
-    return Math.max(POLL_ms, Math.min(QUIET_PART * gap_ms, QUIET_MAX_ms));
+  #quietMs(): number {
+    const nowMs = this.#clock.monotonicMs();
+    const gapMs = nowMs - (this.#seenMs ?? nowMs);
+    this.#seenMs = nowMs;
+    return Math.max(POLL_MS, Math.min(QUIET_PART * gapMs, QUIET_MAX_MS));
   }
 
   async #readParams(): Promise<ReadonlyMap<string, string> | undefined> {

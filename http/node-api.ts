@@ -6,7 +6,7 @@ import { HttpClient } from './origin.ts';
 /** Large enough for a session with a thousand servicers or a page of claims. */
 const MAX_ANSWER_BYTES = 16 * 2 ** 20;
 const CONNECTIONS = 4;
-const TIMEOUT_ms = 10_000;
+const TIMEOUT_MS = 10_000;
 
 const MAX_MESSAGE_LENGTH = 500;
 
@@ -39,7 +39,7 @@ export class NodeApi {
       path,
       headers: body === null ? [] : ['content-type', 'application/json'],
       body: body === null ? null : Buffer.from(JSON.stringify(body)),
-      timeout_ms: TIMEOUT_ms,
+      timeoutMs: TIMEOUT_MS,
     });
     const json = parsed(answer.body);
     if (answer.status !== 200) {

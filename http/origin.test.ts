@@ -24,7 +24,7 @@ async function serve(t: TestContext, reply: string): Promise<{ port: number; soc
 function clientOf(t: TestContext, url: string, guard?: AddressGuard) {
   const origin = new HttpClient(url, { connections: 1, maxBytes: 10_000, ...(guard && { guard }) });
   t.after(() => origin.close());
-  return (method = 'GET') => origin.call({ method, path: '/', headers: [], body: null, timeout_ms: 10_000 });
+  return (method = 'GET') => origin.call({ method, path: '/', headers: [], body: null, timeoutMs: 10_000 });
 }
 
 test('a tunnel or an upgrade fails the call and closes its connection', async (t) => {

@@ -12,7 +12,7 @@ export interface HttpCall {
   readonly headers: string[];
   readonly body: Uint8Array | null;
   /** Covers the whole exchange, including the wait for a connection. */
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
 }
 
 export interface HttpCallResult {
@@ -26,7 +26,7 @@ const NOT_SENT: ReadonlySet<string> = new Set([
   ...['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'],
   ...['UND_ERR_CONNECT_TIMEOUT', 'ERR_TLS_CERT_ALTNAME_INVALID', 'UND_ERR_DESTROYED'],
 ]);
-const CONNECT_TIMEOUT_ms = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
 
 export interface HttpClientOptions {
   readonly connections: number;
@@ -49,13 +49,13 @@ export class HttpClient {
     this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
     // undici's timeouts are off, because `call` times the whole exchange.
-    const timeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: CONNECT_TIMEOUT_ms };
-    const connector = guard && { connect: createGuardedConnector(parsed, guard, CONNECT_TIMEOUT_ms) };
+    const timeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: CONNECT_TIMEOUT_MS };
+    const connector = guard && { connect: createGuardedConnector(parsed, guard, CONNECT_TIMEOUT_MS) };
     this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, ...connector });
   }
 
   /** @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED, HTTP_TIMEOUT, HTTP_TOO_LARGE, HTTP_BROKEN */
-  call({ method, path, headers, body, timeout_ms }: HttpCall): Promise<HttpCallResult> {
+  call({ method, path, headers, body, timeoutMs }: HttpCall): Promise<HttpCallResult> {
     return new Promise((resolve, reject) => {
       const maxBytes = this.#maxBytes;
       const chunks = new BodyBuffer();
@@ -76,7 +76,7 @@ export class HttpClient {
         end(error);
         stop?.(error);
       };
-      const timer = setTimeout(() => fail('HTTP_TIMEOUT', `No response within ${timeout_ms} ms.`), timeout_ms);
+      const timer = setTimeout(() => fail('HTTP_TIMEOUT', `No response within ${timeoutMs} ms.`), timeoutMs);
       this.#pool.dispatch(
         { method: method as 'GET', path: this.#pathOf(path), headers, body },
         {

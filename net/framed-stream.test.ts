@@ -53,8 +53,8 @@ function framed(clock = new VirtualClock(0)) {
   return { stream, heard, framed, clock };
 }
 
-const pass = async (clock: VirtualClock, duration_ms: number): Promise<void> => {
-  const end = clock.now() + duration_ms;
+const pass = async (clock: VirtualClock, durationMs: number): Promise<void> => {
+  const end = clock.now() + durationMs;
   for (let due = clock.next(); due !== undefined && due <= end; due = clock.next()) clock.step();
   clock.moveTo(end);
 };

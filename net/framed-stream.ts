@@ -8,7 +8,7 @@ import { type Frame, FrameReader } from './frame.ts';
  * A partial frame must complete, or grow by MIN_PROGRESS_BYTES, within this time. Otherwise the peer is stalling. A 2 Mbit/s
  * link shared by a dozen peers is fast enough.
  */
-const FRAME_TIMEOUT_ms = 20_000;
+const FRAME_TIMEOUT_MS = 20_000;
 const MIN_PROGRESS_BYTES = 256 * 1024;
 /** Bytes per write. Backpressure is checked between slices. */
 const SLICE_BYTES = 64 * 1024;
@@ -83,8 +83,8 @@ export class FramedStream {
   }
 
   /** Half-closes the stream after all data is sent. */
-  finish(timeout_ms: number): void {
-    this.#stream.close({ signal: AbortSignal.timeout(timeout_ms) }).catch((error: Error) => this.#stream.abort(error));
+  finish(timeoutMs: number): void {
+    this.#stream.close({ signal: AbortSignal.timeout(timeoutMs) }).catch((error: Error) => this.#stream.abort(error));
   }
 
   abort(reason: string): void {
@@ -129,7 +129,7 @@ export class FramedStream {
     }
     if (this.#cancelTimeout !== undefined) return;
     this.#receivedThen = this.#received;
-    this.#cancelTimeout = this.#clock.after(FRAME_TIMEOUT_ms, () => {
+    this.#cancelTimeout = this.#clock.after(FRAME_TIMEOUT_MS, () => {
       this.#cancelTimeout = undefined;
       if (this.#received - this.#receivedThen >= MIN_PROGRESS_BYTES) this.#watch(true);
       else this.#break('frame_timeout', undefined);

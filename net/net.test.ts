@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { backoff_ms } from './backoff.ts';
+import { backoffMs } from './backoff.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from './frame.ts';
 import { RateLimiter } from './rate.ts';
 
@@ -52,9 +52,9 @@ describe('back-off', () => {
   it('stays between an eighth of a second and fifteen, and grows', () => {
     fc.assert(
       fc.property(fc.nat(100), fc.double({ min: 0, max: 0.999, noNaN: true }), (failures, fraction) => {
-        const delay = backoff_ms(failures, fraction);
+        const delay = backoffMs(failures, fraction);
         assert.ok(delay >= 125 && delay <= 15_000);
-        assert.ok(backoff_ms(failures + 1, fraction) >= delay);
+        assert.ok(backoffMs(failures + 1, fraction) >= delay);
       }),
     );
   });

@@ -5,7 +5,7 @@ export interface Rate {
 
 interface Bucket {
   tokens: number;
-  at_ms: number;
+  atMs: number;
 }
 
 /** A token bucket per key. When the map is full, the least recently used key is evicted and so gets a full bucket again. */
@@ -21,8 +21,8 @@ export class RateLimiter {
   }
 
   /** Takes `amount` tokens of the key if it has them. */
-  take(key: string, amount: number, now_ms: number): boolean {
-    const bucket = this.#refilled(key, now_ms);
+  take(key: string, amount: number, nowMs: number): boolean {
+    const bucket = this.#refilled(key, nowMs);
     this.#buckets.delete(key);
     this.#buckets.set(key, bucket);
     if (this.#buckets.size > this.#maxKeys) this.#buckets.delete(this.#buckets.keys().next().value!);
@@ -31,11 +31,11 @@ export class RateLimiter {
     return true;
   }
 
-  #refilled(key: string, now_ms: number): Bucket {
-    const bucket = this.#buckets.get(key) ?? { tokens: this.#rate.burst, at_ms: now_ms };
-    const passed_ms = Math.max(0, now_ms - bucket.at_ms);
-    bucket.tokens = Math.min(this.#rate.burst, bucket.tokens + (passed_ms * this.#rate.perSecond) / 1_000);
-    bucket.at_ms = now_ms;
+  #refilled(key: string, nowMs: number): Bucket {
+    const bucket = this.#buckets.get(key) ?? { tokens: this.#rate.burst, atMs: nowMs };
+    const passedMs = Math.max(0, nowMs - bucket.atMs);
+    bucket.tokens = Math.min(this.#rate.burst, bucket.tokens + (passedMs * this.#rate.perSecond) / 1_000);
+    bucket.atMs = nowMs;
     return bucket;
   }
 }

@@ -12,7 +12,7 @@ export interface Envelope {
   /** The trace context, to be propagated unchanged. Either empty or starting with a W3C trace id. */
   readonly trace: string;
   /** When the request times out, on the monotonic clock. Infinity for a one-way message. */
-  readonly deadline_ms: number;
+  readonly deadlineMs: number;
 }
 
 /** A handle for sending to another actor. Sending never blocks, and never throws because that actor is down or slow. */
@@ -29,7 +29,7 @@ export interface Peer<P extends Protocol> {
   ask<K extends keyof P['ask'] & string>(
     type: K,
     body: RequestOf<P['ask'][K]>,
-    options?: { timeout_ms?: number; trace?: string },
+    options?: { timeoutMs?: number; trace?: string },
   ): Promise<ReplyOf<P['ask'][K]>>;
   /** False while the receiver's window is full. Stop accepting work from the network until it is true again. */
   readonly ready: boolean;

@@ -17,18 +17,18 @@ test('figures of a life are there before its first beat and after each', () => {
   box.beat(5_000, 1.5);
   box.beat(5_250, 1.6);
   const figures = readThreadStats(memory);
-  assert.deepEqual([figures.beats, figures.beat_ms, figures.cpu_s], [2, 5_250, 1.6]);
-  assert.ok(figures.heap_bytes > 0 && figures.heapLimit_bytes > figures.heap_bytes);
+  assert.deepEqual([figures.beats, figures.beatMs, figures.cpuSeconds], [2, 5_250, 1.6]);
+  assert.ok(figures.heapBytes > 0 && figures.heapLimitBytes > figures.heapBytes);
 });
 
 test('memory outside of the heap is counted: buffers, and what WebAssembly has', () => {
   const { memory, box } = boxed();
   box.beat(0, 0);
-  const before = readThreadStats(memory).external_bytes;
+  const before = readThreadStats(memory).externalBytes;
   const held = [new Uint8Array(64 << 20), new WebAssembly.Memory({ initial: 1_024 })];
   box.beat(0, 0);
-  const grown_mb = (readThreadStats(memory).external_bytes - before) / 2 ** 20;
-  assert.ok(grown_mb >= 127, `${grown_mb} MiB for 128`);
+  const grownMb = (readThreadStats(memory).externalBytes - before) / 2 ** 20;
+  assert.ok(grownMb >= 127, `${grownMb} MiB for 128`);
   assert.equal(held.length, 2);
 });
 
@@ -41,8 +41,8 @@ test('the last messages are remembered in order, and which were in hand', () => 
   }
   const messages = readMessages(memory, NAMES);
   assert.equal(messages.length, 32);
-  assert.deepEqual(messages[0], { ...message(8), at_ms: 8, inHand: false });
-  assert.deepEqual(messages.at(-1), { ...message(39), at_ms: 39, inHand: true });
+  assert.deepEqual(messages[0], { ...message(8), atMs: 8, inHand: false });
+  assert.deepEqual(messages.at(-1), { ...message(39), atMs: 39, inHand: true });
 });
 
 test('the message whose handler runs is to blame for what nobody foresaw', () => {

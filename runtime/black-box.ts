@@ -12,20 +12,20 @@ const SLOTS = 32;
 /** Positions in the head of the box, in numbers of 8 bytes. */
 const HEAD = {
   beats: 0,
-  beat_ms: 1,
+  beatMs: 1,
   heap: 2,
   heapLimit: 3,
   external: 4,
-  cpu_s: 5,
+  cpuSeconds: 5,
   begun: 6,
   blamed: 7,
-  delay_ms: 8,
+  delayMs: 8,
   waiting: 9,
 };
 const HEAD_FIELDS = 10;
 
 /** Positions in a slot. */
-const SLOT = { sequence: 0, at_ms: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
+const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
 const SLOT_FIELDS = 7;
 
 /** `running` is inside of its handler's synchronous part; there is at most one. */
@@ -50,12 +50,12 @@ export interface BoxedMessage {
 /** How much a thread has to do, when it beats. */
 interface Pressure {
   /** By how much the beat is late: so long did the event loop do something else, ms. */
-  readonly late_ms: number;
+  readonly lateMs: number;
   /** Messages that wait for their handlers. */
   readonly waiting: number;
 }
 
-const NO_PRESSURE: Pressure = { late_ms: 0, waiting: 0 };
+const NO_PRESSURE: Pressure = { lateMs: 0, waiting: 0 };
 
 /** The thread's end. */
 export class FlightRecorder {
@@ -70,28 +70,28 @@ export class FlightRecorder {
     this.#names = new Map(names.map((name, index) => [name, index]));
   }
 
-  /** The event loop turned. @param cpu_s CPU time of the thread so far */
-  beat(now_ms: number, cpu_s: number, { late_ms, waiting } = NO_PRESSURE): void {
+  /** The event loop turned. @param cpuSeconds CPU time of the thread so far */
+  beat(nowMs: number, cpuSeconds: number, { lateMs, waiting } = NO_PRESSURE): void {
     const heap = getHeapStatistics();
     const box = this.#box;
-    box[HEAD.beat_ms] = now_ms;
+    box[HEAD.beatMs] = nowMs;
     box[HEAD.heap] = heap.used_heap_size;
     box[HEAD.heapLimit] = heap.heap_size_limit;
     box[HEAD.external] = heap.external_memory;
-    box[HEAD.cpu_s] = cpu_s;
+    box[HEAD.cpuSeconds] = cpuSeconds;
     // Whoever looks less often than it beats sees a long delay, too: it fades, by half with each beat.
-    box[HEAD.delay_ms] = Math.max(late_ms, box[HEAD.delay_ms]! / 2);
+    box[HEAD.delayMs] = Math.max(lateMs, box[HEAD.delayMs]! / 2);
     box[HEAD.waiting] = waiting;
     box[HEAD.beats]!++;
   }
 
   /** Its handler is called next; returns the number under which it is known here. */
-  begin(message: BoxedMessage, now_ms: number): number {
+  begin(message: BoxedMessage, nowMs: number): number {
     const sequence = ++this.#begun;
     const at = slotAt(sequence);
     const box = this.#box;
     box[at + SLOT.sequence] = sequence;
-    box[at + SLOT.at_ms] = now_ms;
+    box[at + SLOT.atMs] = nowMs;
     box[at + SLOT.from] = this.#names.get(message.from) ?? -1;
     box[at + SLOT.op] = message.op;
     box[at + SLOT.type] = message.type;
@@ -138,7 +138,7 @@ export class FlightRecorder {
 
 /** One remembered message, as it is read. */
 export interface RecordedMessage extends BoxedMessage {
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly inHand: boolean;
 }
 
@@ -147,13 +147,13 @@ export interface RecorderReading {
   /** Turns of the event loop that were counted. */
   readonly beats: number;
   /** When the last one was, ms; 0 before the first. */
-  readonly beat_ms: number;
-  readonly heap_bytes: number;
-  readonly heapLimit_bytes: number;
-  readonly external_bytes: number;
-  readonly cpu_s: number;
+  readonly beatMs: number;
+  readonly heapBytes: number;
+  readonly heapLimitBytes: number;
+  readonly externalBytes: number;
+  readonly cpuSeconds: number;
   /** The longest of the last delays of the event loop, fading. */
-  readonly delay_ms: number;
+  readonly delayMs: number;
   readonly waiting: number;
 }
 
@@ -162,12 +162,12 @@ export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
   const box = new Float64Array(memory);
   return {
     beats: box[HEAD.beats]!,
-    beat_ms: box[HEAD.beat_ms]!,
-    heap_bytes: box[HEAD.heap]!,
-    heapLimit_bytes: box[HEAD.heapLimit]!,
-    external_bytes: box[HEAD.external]!,
-    cpu_s: box[HEAD.cpu_s]!,
-    delay_ms: box[HEAD.delay_ms]!,
+    beatMs: box[HEAD.beatMs]!,
+    heapBytes: box[HEAD.heap]!,
+    heapLimitBytes: box[HEAD.heapLimit]!,
+    externalBytes: box[HEAD.external]!,
+    cpuSeconds: box[HEAD.cpuSeconds]!,
+    delayMs: box[HEAD.delayMs]!,
     waiting: box[HEAD.waiting]!,
   };
 }
@@ -211,7 +211,7 @@ function slotAt(sequence: number): number {
 function messageAt(box: Float64Array, sequence: number, names: readonly string[]): RecordedMessage {
   const at = slotAt(sequence);
   return {
-    at_ms: box[at + SLOT.at_ms]!,
+    atMs: box[at + SLOT.atMs]!,
     from: names[box[at + SLOT.from]!] ?? '?',
     op: box[at + SLOT.op]! as Op,
     type: box[at + SLOT.type]!,

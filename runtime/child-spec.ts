@@ -6,19 +6,19 @@ export type RestartPolicy = 'permanent' | 'transient' | 'temporary';
 /** The restart intensity: an actor may crash at most `restarts` times within the period. */
 export interface Intensity {
   readonly restarts: number;
-  readonly period_ms: number;
+  readonly periodMs: number;
 }
 
 /** A thread that exceeds one of these limits is restarted. */
 export interface ThreadLimits {
   /** V8 heap, old generation, MB. */
-  readonly maxHeap_mb: number;
+  readonly maxHeapMb: number;
   /** The V8 young generation, in MB. Raise it for an actor with thousands of operations in flight. */
-  readonly youngHeap_mb?: number | undefined;
+  readonly youngHeapMb?: number | undefined;
   /** ArrayBuffers and WebAssembly memory, in MB. V8's heap limit does not count them. */
-  readonly maxExternal_mb: number;
+  readonly maxExternalMb: number;
   /** The longest time for which the event loop may be blocked. */
-  readonly stall_ms: number;
+  readonly stallMs: number;
 }
 
 /** One actor of a node. */
@@ -33,22 +33,22 @@ export interface ChildSpec {
   /** Actors that hold state derived from this one and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */
-  readonly start_timeout_ms: number;
+  readonly startTimeoutMs: number;
   /** The timeout of a graceful stop. After it, the thread is terminated. */
-  readonly shutdown_ms: number;
+  readonly shutdownMs: number;
   readonly limits: ThreadLimits;
 }
 
 /**
  * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `rest` stops only
- * this group and starts it again after `rest_ms`.
+ * this group and starts it again after `restMs`.
  */
 export interface GroupSpec {
   readonly name: string;
   /** In start order; they are stopped in reverse. */
   readonly children: readonly ChildSpec[];
   readonly intensity: Intensity;
-  readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'rest'; readonly rest_ms: number };
+  readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'rest'; readonly restMs: number };
 }
 
 /** The faults that operators can inject to test a node. `terminate` ends the thread from outside. */

@@ -10,7 +10,7 @@ import type { TracingOptions } from './tracing/span.ts';
 export interface Quarantined {
   readonly fingerprint: number;
   /** When it is let through again, ms of the monotonic clock. */
-  readonly until_ms: number;
+  readonly untilMs: number;
 }
 
 /** What a thread is started with. */
@@ -27,7 +27,7 @@ export interface WorkerStart {
   readonly names: readonly string[];
   readonly quarantine: readonly Quarantined[];
   /** How often its event loop says that it turns, ms. */
-  readonly beat_ms: number;
+  readonly beatMs: number;
   /** Absent where no traces are recorded. */
   readonly tracing?: TracingOptions | undefined;
 }

@@ -2,8 +2,8 @@ import type { Fault } from './child-spec.ts';
 import { CodedError } from './errors.ts';
 
 /** Memory taken at a time, and how often: the limit of a gigabyte is reached within a second or two. */
-const GULP_bytes = 32 << 20;
-const GULP_ms = 20;
+const GULP_BYTES = 32 << 20;
+const GULP_MS = 20;
 
 /** Exit code of a thread that was told to exit: not 0, which would be an orderly end. */
 const EXIT_CODE = 7;
@@ -25,7 +25,7 @@ const DEEDS: Readonly<Record<Exclude<Fault, 'terminate'>, () => void>> = {
   },
   memory: () => {
     const hoard: Uint8Array[] = [];
-    setInterval(() => hoard.push(new Uint8Array(GULP_bytes).fill(1)), GULP_ms);
+    setInterval(() => hoard.push(new Uint8Array(GULP_BYTES).fill(1)), GULP_MS);
   },
   exit: () => process.exit(EXIT_CODE),
 };

@@ -61,13 +61,13 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
 }
 
 /** Resolution of the event-loop sampling, ms. Each sample wakes the thread: at 20 ms that would be a third of the work of an idle node. */
-const LAG_RESOLUTION_ms = 200;
+const LAG_RESOLUTION_MS = 200;
 
 /** Linux counts CPU time in ticks of a hundredth of a second, whatever the kernel's own clock. */
 const TICKS_PER_SECOND = 100;
 
 /** CPU time of the calling thread, s; 0 where the system does not tell. */
-export function threadCpu_s(): number {
+export function threadCpuSeconds(): number {
   try {
     const stat = readFileSync('/proc/thread-self/stat', 'utf8');
     // The name in parentheses may contain spaces; user and system time are the 12th and 13th field after it.
@@ -80,7 +80,7 @@ export function threadCpu_s(): number {
 
 /** Registers what one thread uses: CPU, event-loop lag, and memory of its own isolate. */
 export function threadMetrics(registry: Registry): void {
-  const delay = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_ms });
+  const delay = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_MS });
   delay.enable();
   new Gauge({
     name: 'potoroo_thread_event_loop_lag_seconds',
@@ -89,8 +89,8 @@ export function threadMetrics(registry: Registry): void {
     registers: [registry],
     collect() {
       for (const quantile of [50, 99, 100]) {
-        const late_ns = Math.max(0, delay.percentile(quantile) - LAG_RESOLUTION_ms * 1e6);
-        this.set({ quantile: String(quantile / 100) }, delay.count > 0 ? late_ns / 1e9 : 0);
+        const lateNs = Math.max(0, delay.percentile(quantile) - LAG_RESOLUTION_MS * 1e6);
+        this.set({ quantile: String(quantile / 100) }, delay.count > 0 ? lateNs / 1e9 : 0);
       }
       delay.reset();
     },
@@ -100,7 +100,7 @@ export function threadMetrics(registry: Registry): void {
     help: 'CPU time of the thread since it started, excluding garbage collection and I/O on helper threads',
     registers: [registry],
     collect() {
-      this.set(threadCpu_s());
+      this.set(threadCpuSeconds());
     },
   });
   new Gauge({

@@ -57,10 +57,10 @@ export interface Binding {
 }
 
 /** How long the other end of a new connection has to send its hello. A port posted to a dying thread never does. */
-export const BIND_DEADLINE_ms = 5_000;
+export const BIND_DEADLINE_MS = 5_000;
 
 /** Time for a thread to report its metrics, ms; a scrape waits for the slowest. */
-const OBSERVE_DEADLINE_ms = 1_000;
+const OBSERVE_DEADLINE_MS = 1_000;
 
 type Specs = Readonly<Record<string, { readonly lane: Lane }>>;
 
@@ -155,7 +155,7 @@ export class ActorHost {
     this.#links.get(binding.peer)?.link.close();
     return new Promise((resolve, reject) => {
       const { clock } = this.#environment;
-      const cancel = afterAwake(clock, BIND_DEADLINE_ms, () =>
+      const cancel = afterAwake(clock, BIND_DEADLINE_MS, () =>
         reject(
           new CodedError('BIND_TIMEOUT', `${binding.peer} did not answer a new connection`, { peer: binding.peer }),
         ),
@@ -264,10 +264,10 @@ export class ActorHost {
       ask(type, body, options) {
         const index = asks.index.get(type)!;
         const { lane } = asks.list[index]!;
-        const timeout_ms = options?.timeout_ms ?? protocol.ask[type]!.timeout_ms;
+        const timeoutMs = options?.timeoutMs ?? protocol.ask[type]!.timeoutMs;
         const target = link();
         const answer = target
-          ? target.ask(OP.ask, index, lane, body, { timeout_ms, trace: options?.trace ?? '' })
+          ? target.ask(OP.ask, index, lane, body, { timeoutMs, trace: options?.trace ?? '' })
           : Promise.reject(
               new CodedError('ACTOR_RESTARTED', `${protocol.name} is down. Retry shortly.`, { peer: protocol.name }),
             );
@@ -288,7 +288,7 @@ export class ActorHost {
 
   /** Requests metrics or spans from every other thread. Threads that are down or late are omitted. */
   async #askAll<T>(type: number): Promise<{ actor: string; incarnation: number; reply: T }[]> {
-    const options = { timeout_ms: OBSERVE_DEADLINE_ms, trace: '' };
+    const options = { timeoutMs: OBSERVE_DEADLINE_MS, trace: '' };
     const asked = [...this.#links].map(([actor, { link, incarnation }]) =>
       link.ask(OP.observe, type, 'control', {}, options).then(
         (reply) => [{ actor, incarnation, reply: reply as T }],
@@ -350,22 +350,22 @@ export class ActorHost {
 
   #handle(from: string, link: Link, { envelope: wire, weight }: Arrival, route: Route): Promise<void> | undefined {
     const { clock } = this.#environment;
-    const now_ms = clock.monotonic_ms();
-    if (wire.deadline_ms > 0 && now_ms > wire.deadline_ms) {
+    const nowMs = clock.monotonicMs();
+    if (wire.deadlineMs > 0 && nowMs > wire.deadlineMs) {
       this.#metrics.dropped(route.lane, 'asker_gave_up');
       link.finished(route.lane, weight);
       return undefined;
     }
     const boxed = { from, op: wire.op, type: wire.type, fingerprint: nameOf(wire) };
-    const refusal = this.#quarantine.refusal(boxed, wire.body, now_ms);
+    const refusal = this.#quarantine.refusal(boxed, wire.body, nowMs);
     if (refusal) {
       this.#metrics.dropped(route.lane, 'dead_letter');
       link.finished(route.lane, weight);
       if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(refusal), wire.trace);
       return undefined;
     }
-    const now_us = Number(clock.monotonic_ns() / 1000n);
-    this.#metrics.hop(from, Math.max(0, now_us - wire.sent_us) / 1e6);
+    const nowUs = Number(clock.monotonicNs() / 1000n);
+    this.#metrics.hop(from, Math.max(0, nowUs - wire.sentUs) / 1e6);
     this.#metrics.handled(route.lane);
     return this.#run(link, { envelope: wire, weight }, route, boxed);
   }
@@ -373,7 +373,7 @@ export class ActorHost {
   #run(link: Link, { envelope: wire, weight }: Arrival, route: Route, boxed: BoxedMessage): Promise<void> | undefined {
     const { clock, fail, recorder } = this.#environment;
     const entry = this.#box.begin(boxed, clock.now());
-    const span = recorder?.begin(wire.trace, route.name, wire.sent_us);
+    const span = recorder?.begin(wire.trace, route.name, wire.sentUs);
     const answer = (reply: unknown): void => {
       this.#box.ends(entry);
       span?.end('');
@@ -393,7 +393,7 @@ export class ActorHost {
       const envelope = {
         from: boxed.from,
         trace: span?.context ?? wire.trace,
-        deadline_ms: wire.deadline_ms === 0 ? Infinity : wire.deadline_ms,
+        deadlineMs: wire.deadlineMs === 0 ? Infinity : wire.deadlineMs,
       };
       const result = route.handler(wire.body as object, envelope);
       if (result instanceof Promise) {

@@ -26,6 +26,6 @@ export class RetainedFiles {
 }
 
 /** A time as it stands in a file name: sorts, and needs no quoting anywhere. */
-export function fileTime(time_ms: number): string {
-  return new Date(time_ms).toISOString().replaceAll(':', '-');
+export function fileTime(timeMs: number): string {
+  return new Date(timeMs).toISOString().replaceAll(':', '-');
 }

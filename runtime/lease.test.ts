@@ -15,7 +15,7 @@ const lock = (name: string): string => join(directory, name);
 const PERIOD_MS = 50;
 const never = (): never => assert.fail('the lease was lost');
 const take = (path: string, options: Partial<LeaseOptions> = {}) =>
-  takeLease(path, { renewal_ms: PERIOD_MS, onLost: never, ...options });
+  takeLease(path, { renewalMs: PERIOD_MS, onLost: never, ...options });
 /** The lock of a process in another container, after some renewals. */
 const hidden = (stamp: number): string =>
   JSON.stringify({ ...identityOf(process.pid), space: 'another', host: 'other-box', stamp });

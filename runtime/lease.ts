@@ -16,7 +16,7 @@ export interface LeaseOptions {
   readonly onWait?: (holder: ProcessIdentity) => void;
   /** Another process has taken over, because this one stood still: whatever the lease protects must not be touched again. */
   readonly onLost: () => void;
-  readonly renewal_ms?: number;
+  readonly renewalMs?: number;
 }
 export type LeaseAttempt =
   | { readonly taken: true; readonly release: () => void }
@@ -27,12 +27,12 @@ export type LeaseAttempt =
  * cannot see whether the holder lives watches the stamp, and takes over once that has stood still; clocks are not compared.
  */
 export async function takeLease(path: string, options: LeaseOptions): Promise<LeaseAttempt> {
-  const { onWait, onLost, renewal_ms = RENEWAL_MS } = options;
+  const { onWait, onLost, renewalMs = RENEWAL_MS } = options;
   const found = readLock(path);
   const former = parseIdentity(found);
   const isHidden = former !== undefined && !isInSight(former);
   if (isHidden) onWait?.(former);
-  const isAbandoned = isHidden && (await standsStill(path, found, renewal_ms));
+  const isAbandoned = isHidden && (await standsStill(path, found, renewalMs));
   const mayReplace = (text: string): boolean => (isAbandoned && text === found) || isOver(text);
 
   // All but the last brace: by this the holder knows its lock, whatever the stamp.
@@ -44,7 +44,7 @@ export async function takeLease(path: string, options: LeaseOptions): Promise<Le
     if (renewed(path, own, stamped())) return;
     clearInterval(timer);
     onLost();
-  }, renewal_ms);
+  }, renewalMs);
   timer.unref();
   const release = (): void => {
     clearInterval(timer);
@@ -57,18 +57,18 @@ export async function takeLease(path: string, options: LeaseOptions): Promise<Le
  * Who holds a lease; null if nobody does. Of a holder out of sight the stamp is watched: until it is renewed, or for as long as who wants
  * the lease would wait.
  */
-export async function leaseHolder(path: string, renewal_ms = RENEWAL_MS): Promise<ProcessIdentity | null> {
+export async function leaseHolder(path: string, renewalMs = RENEWAL_MS): Promise<ProcessIdentity | null> {
   const found = readLock(path);
   const holder = parseIdentity(found);
   if (holder === undefined) return null;
   if (isInSight(holder)) return isAlive(holder) ? holder : null;
-  return (await standsStill(path, found, renewal_ms)) ? null : (parseIdentity(readLock(path)) ?? null);
+  return (await standsStill(path, found, renewalMs)) ? null : (parseIdentity(readLock(path)) ?? null);
 }
 
 /** Looks are counted, not time: while this process is suspended, the holder may be, too. */
-async function standsStill(path: string, text: string, renewal_ms: number): Promise<boolean> {
+async function standsStill(path: string, text: string, renewalMs: number): Promise<boolean> {
   for (let look = 0; look < MISSED_RENEWALS * LOOKS_PER_RENEWAL; look++) {
-    await sleep(renewal_ms / LOOKS_PER_RENEWAL);
+    await sleep(renewalMs / LOOKS_PER_RENEWAL);
     if (readLock(path) !== text) return false;
   }
   return true;

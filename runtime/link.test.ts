@@ -93,7 +93,7 @@ test('both windows full, and neither end hears the other until it has finished: 
 
 test('an open ask fails when the link closes, and its timer with it', async () => {
   const { a, b, drain, clock } = pair(() => undefined);
-  const asked = a.ask(OP.ask, 0, LANE, { text: '' }, { timeout_ms: 1_000, trace: '' });
+  const asked = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
   drain();
   b.close();
   drain();

@@ -127,26 +127,20 @@ export class Link {
   }
 
   /** Sends an ask; settles with the reply, the peer's error, or the link's own. */
-  ask(
-    op: Op,
-    type: number,
-    lane: Lane,
-    body: object,
-    options: { timeout_ms: number; trace: string },
-  ): Promise<unknown> {
+  ask(op: Op, type: number, lane: Lane, body: object, options: { timeoutMs: number; trace: string }): Promise<unknown> {
     const { clock, peer } = this.#options;
     if (this.#closed) return Promise.reject(restarted(peer));
     if (this.#asks.size >= MAX_PENDING_ASKS) return Promise.reject(full(peer));
     const id = this.#nextAsk++;
-    const envelope = this.#envelope(op, type, id, options.trace, clock.monotonic_ms() + options.timeout_ms, body);
+    const envelope = this.#envelope(op, type, id, options.trace, clock.monotonicMs() + options.timeoutMs, body);
     if (!this.#enqueue(lane, envelope)) return Promise.reject(full(peer));
     return new Promise((resolve, reject) => {
-      const cancel = clock.after(options.timeout_ms, () => {
+      const cancel = clock.after(options.timeoutMs, () => {
         this.#asks.delete(id);
         reject(
-          new CodedError('DEADLINE_EXCEEDED', `${peer} did not answer within ${options.timeout_ms} ms`, {
+          new CodedError('DEADLINE_EXCEEDED', `${peer} did not answer within ${options.timeoutMs} ms`, {
             peer,
-            timeout_ms: options.timeout_ms,
+            timeout_ms: options.timeoutMs,
           }),
         );
       });
@@ -182,9 +176,9 @@ export class Link {
     this.#options.events.closed(byUs);
   }
 
-  #envelope(op: Op, type: number, id: number, trace: string, deadline_ms: number, body: unknown): WireEnvelope {
-    const sent_us = Number(this.#options.clock.monotonic_ns() / 1000n);
-    return { op, type, id, trace, sent_us, deadline_ms, body };
+  #envelope(op: Op, type: number, id: number, trace: string, deadlineMs: number, body: unknown): WireEnvelope {
+    const sentUs = Number(this.#options.clock.monotonicNs() / 1000n);
+    return { op, type, id, trace, sentUs, deadlineMs, body };
   }
 
   #enqueue(lane: Lane, envelope: WireEnvelope): boolean {

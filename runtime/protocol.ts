@@ -18,7 +18,7 @@ export interface MessageSpec<T> {
 /** A request with a response. `timeout_ms` applies if the caller sets no deadline. */
 export interface RequestSpec<Q, A> {
   readonly lane: Lane;
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
   readonly fields: readonly string[];
   readonly reply: readonly string[];
   readonly type?: [Q, A];
@@ -44,11 +44,11 @@ export function message<T extends object>(lane: Lane, fields: readonly (keyof T 
 /** Declares a request and its reply. */
 export function question<Q extends object, A extends object>(
   lane: Lane,
-  timeout_ms: number,
+  timeoutMs: number,
   fields: readonly (keyof Q & string)[],
   reply: readonly (keyof A & string)[],
 ): RequestSpec<Q, A> {
-  return { lane, timeout_ms, fields, reply };
+  return { lane, timeoutMs, fields, reply };
 }
 
 /** Declares a protocol; parts that are absent are empty. */

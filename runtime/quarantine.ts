@@ -20,21 +20,21 @@ export class Quarantine {
   readonly #told = new Set<number>();
 
   constructor(held: readonly Quarantined[], notify: (notice: Notice) => void) {
-    for (const { fingerprint, until_ms } of held) this.#until.set(fingerprint, until_ms);
+    for (const { fingerprint, untilMs } of held) this.#until.set(fingerprint, untilMs);
     this.#notify = notify;
   }
 
   /** The error that the request is refused with, or null: it may pass. */
-  refusal({ fingerprint }: BoxedMessage, body: unknown, now_ms: number): CodedError | null {
+  refusal({ fingerprint }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
     if (this.#until.size === 0) return null;
-    const until_ms = this.#until.get(fingerprint);
-    if (until_ms === undefined || now_ms >= until_ms) return null;
+    const untilMs = this.#until.get(fingerprint);
+    if (untilMs === undefined || nowMs >= untilMs) return null;
     if (!this.#told.has(fingerprint)) {
       this.#told.add(fingerprint);
       this.#notify({ notice: 'deadLetter', fingerprint, body: packed(body), text: readable(body) });
     }
     return new CodedError('DEAD_LETTER', 'This request crashed the actor twice and is temporarily refused.', {
-      wait_ms: Math.ceil(until_ms - now_ms),
+      wait_ms: Math.ceil(untilMs - nowMs),
     });
   }
 }

@@ -13,7 +13,7 @@ import { declaredActor, type Notice, type Outcome, type WorkerControl, type Work
 import { toErrorRecord, withCode } from './errors.ts';
 import { injectFault } from './fault.ts';
 import { ActorHost } from './host.ts';
-import { threadCpu_s, threadMetrics } from './host-metrics.ts';
+import { threadCpuSeconds, threadMetrics } from './host-metrics.ts';
 import { forwardedLog } from './log-relay.ts';
 import { createLog, logTo, reopenLog } from './logging.ts';
 import type { Protocol } from './protocol.ts';
@@ -51,7 +51,7 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   // The last words: the supervisor hears of the death, but only this thread knows the stack in full.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
   const thread: Thread = { log, box, host: undefined };
-  keepBeating(thread, start.beat_ms);
+  keepBeating(thread, start.beatMs);
   expose(control(start, { load, started }, thread), nodeEndpoint(parentPort!));
 }
 
@@ -74,18 +74,18 @@ function notify(notice: Notice): void {
   parentPort!.postMessage(notice);
 }
 
-function keepBeating(thread: Thread, beat_ms: number): void {
+function keepBeating(thread: Thread, beatMs: number): void {
   let beats = 0;
-  let cpu_s = 0;
-  let due_ms = Number.POSITIVE_INFINITY;
+  let cpuSeconds = 0;
+  let dueMs = Number.POSITIVE_INFINITY;
   const beat = (): void => {
-    if (beats++ % BEATS_PER_CPU_READING === 0) cpu_s = threadCpu_s();
-    const now_ms = systemClock.monotonic_ms();
-    thread.box.beat(now_ms, cpu_s, { late_ms: Math.max(0, now_ms - due_ms), waiting: thread.host?.waiting ?? 0 });
-    due_ms = now_ms + beat_ms;
+    if (beats++ % BEATS_PER_CPU_READING === 0) cpuSeconds = threadCpuSeconds();
+    const nowMs = systemClock.monotonicMs();
+    thread.box.beat(nowMs, cpuSeconds, { lateMs: Math.max(0, nowMs - dueMs), waiting: thread.host?.waiting ?? 0 });
+    dueMs = nowMs + beatMs;
   };
   beat();
-  setInterval(beat, beat_ms).unref();
+  setInterval(beat, beatMs).unref();
 }
 
 async function outcome<T>(work: () => T | Promise<T>): Promise<Outcome<T>> {

@@ -20,7 +20,7 @@ async function hosted(seed = 1n): Promise<{ host: SingleThreadHost; peer: Peer<t
     },
   });
   const actors = [echo, caller, probe].map((definition) => ({ definition, config: {} }) as unknown as HostedActor);
-  const host = new SingleThreadHost(actors, { seed, start_ms: 1_000_000 });
+  const host = new SingleThreadHost(actors, { seed, startMs: 1_000_000 });
   await host.start();
   return { host, peer: peer! };
 }

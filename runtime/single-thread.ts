@@ -54,8 +54,8 @@ export class SingleThreadHost {
   readonly #tasks: (() => void)[] = [];
   #failure: unknown;
 
-  constructor(actors: readonly HostedActor[], options: { seed: bigint; start_ms?: number }) {
-    this.clock = new VirtualClock(options.start_ms ?? 0);
+  constructor(actors: readonly HostedActor[], options: { seed: bigint; startMs?: number }) {
+    this.clock = new VirtualClock(options.startMs ?? 0);
     this.#seed = options.seed;
     this.#members = actors.map((actor) => {
       const definition = actor.definition as unknown as ActorDefinition<Protocol, unknown>;
@@ -69,9 +69,9 @@ export class SingleThreadHost {
     await this.#bringUp(this.#members);
   }
 
-  /** Lets `duration_ms` of virtual time pass. @throws what an actor failed with. */
-  async advance(duration_ms: number): Promise<void> {
-    const end = this.clock.now() + duration_ms;
+  /** Lets `durationMs` of virtual time pass. @throws what an actor failed with. */
+  async advance(durationMs: number): Promise<void> {
+    const end = this.clock.now() + durationMs;
     await this.#drain();
     for (let due = this.clock.next(); due !== undefined && due <= end; due = this.clock.next()) {
       this.clock.step();

@@ -12,8 +12,8 @@ function frame(bodies: unknown[]): Frame {
     type: 0,
     id: i,
     trace: 't',
-    sent_us: i,
-    deadline_ms: 0,
+    sentUs: i,
+    deadlineMs: 0,
     body,
   }));
   return { from: 1, to: 2, hello: null, handled: [0, 1, 2, 3], weight: [0, 0, 0, 0], envelopes };

@@ -23,9 +23,9 @@ export interface WireEnvelope {
   id: number;
   trace: string;
   /** Process-wide monotonic clock at sending, µs. */
-  sent_us: number;
+  sentUs: number;
   /** When the asker gives up, ms of the clock; 0 for never. */
-  deadline_ms: number;
+  deadlineMs: number;
   /** Message, reply, or error record. */
   body: unknown;
 }
@@ -46,7 +46,7 @@ export interface Frame {
   envelopes: WireEnvelope[];
 }
 
-const ENVELOPE_FIELDS = ['op', 'type', 'id', 'trace', 'sent_us', 'deadline_ms', 'body'];
+const ENVELOPE_FIELDS = ['op', 'type', 'id', 'trace', 'sentUs', 'deadlineMs', 'body'];
 const FRAME_FIELDS = ['from', 'to', 'hello', 'handled', 'weight', 'envelopes'];
 const ERROR_FIELDS = ['code', 'message', 'data'];
 

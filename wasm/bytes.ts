@@ -1,17 +1,17 @@
 /** V8 keeps arrays up to this length on the heap, until native code asks for their memory. */
-const SHORT_bytes = 64;
+const SHORT_BYTES = 64;
 
 /** True if both hold the same bytes. Native where they are long: what is compared may be a whole block. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false;
-  return (a.length > SHORT_bytes ? Buffer.compare(a, b) : compareBytes(a, b)) === 0;
+  return (a.length > SHORT_BYTES ? Buffer.compare(a, b) : compareBytes(a, b)) === 0;
 }
 
 /**
  * Hashes and addresses, of which there are dozens a transaction, are turned into hex here: an object each would cost more than the
  * text. The mark lets bundles for browsers, which have no Buffer, leave it out where nobody needs it.
  */
-const short = /* @__PURE__ */ Buffer.alloc(SHORT_bytes);
+const short = /* @__PURE__ */ Buffer.alloc(SHORT_BYTES);
 
 /** Lower-case, no prefix. Native: certificates are looked up by their bytes, and have a kilobyte. */
 export function toHex(bytes: Uint8Array): string {

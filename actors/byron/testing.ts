@@ -42,11 +42,11 @@ const schedule = (task: () => void): void => void setImmediate(task);
 export async function startNode(options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
   const { peers = [], port = 0, genesis = genesisText(), blocks = [] } = options;
   const folder = mkdtempSync(join(tmpdir(), 'byron-'));
-  const topology_file = join(folder, 'topology.json');
+  const topologyFile = join(folder, 'topology.json');
   const accessPoints = peers.map((port) => ({ address: '127.0.0.1', port }));
-  writeFileSync(topology_file, JSON.stringify({ localRoots: [{ accessPoints }] }));
+  writeFileSync(topologyFile, JSON.stringify({ localRoots: [{ accessPoints }] }));
   const socket = join(folder, 'node.socket');
-  const config = networkConfigSchema.parse({ port, socket, topology_file, retry_ms: 100 });
+  const config = networkConfigSchema.parse({ port, socket, topology_file: topologyFile, retry_ms: 100 });
 
   const asker = new Asker();
   const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22 });

@@ -6,19 +6,19 @@ import type { ChildSpec, GroupSpec } from '../../runtime/child-spec.ts';
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /** Time for an actor to start and become ready. Persistence may have to wait for its database. */
-const START_TIMEOUT_ms = 120_000;
+const START_TIMEOUT_MS = 120_000;
 
 /** Time for an actor to shut down gracefully. Ctrl-C must stop a node within seconds. */
-const SHUTDOWN_ms = 2_500;
+const SHUTDOWN_MS = 2_500;
 
 /** Back-off of a non-critical group, long enough for a busy port to be released. */
-const REST_ms = 30_000;
+const REST_MS = 30_000;
 
 /**
  * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation, and
  * only then frees the frames that it has read.
  */
-const YOUNG_HEAP_mb: Readonly<Record<string, number>> = { signer: 3, telemetry: 3, consensus: 3, p2p: 6, rpc: 6 };
+const YOUNG_HEAP_MB: Readonly<Record<string, number>> = { signer: 3, telemetry: 3, consensus: 3, p2p: 6, rpc: 6 };
 
 /** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
 export function childSpec(
@@ -37,13 +37,13 @@ export function childSpec(
     config,
     restart: 'permanent',
     dependents,
-    start_timeout_ms: START_TIMEOUT_ms,
-    shutdown_ms: SHUTDOWN_ms,
+    startTimeoutMs: START_TIMEOUT_MS,
+    shutdownMs: SHUTDOWN_MS,
     limits: {
-      maxHeap_mb: max_heap_mb,
-      youngHeap_mb: YOUNG_HEAP_mb[name],
-      maxExternal_mb: max_external_mb,
-      stall_ms: stall_timeout_ms,
+      maxHeapMb: max_heap_mb,
+      youngHeapMb: YOUNG_HEAP_MB[name],
+      maxExternalMb: max_external_mb,
+      stallMs: stall_timeout_ms,
     },
   };
 }
@@ -54,12 +54,12 @@ export function backoffGroup(
   name: string,
   children: readonly ChildSpec[],
 ): GroupSpec {
-  return { name, children, intensity: restartIntensity(supervision), exceeded: { action: 'rest', rest_ms: REST_ms } };
+  return { name, children, intensity: restartIntensity(supervision), exceeded: { action: 'rest', restMs: REST_MS } };
 }
 
 export function restartIntensity({
   max_restarts,
   restart_period_ms,
 }: NodeConfig['supervision']): GroupSpec['intensity'] {
-  return { restarts: max_restarts, period_ms: restart_period_ms };
+  return { restarts: max_restarts, periodMs: restart_period_ms };
 }

@@ -23,8 +23,8 @@ export interface ProcessContext {
 /** Returns undefined if tracing is off. No tracing code is loaded in that case. */
 function tracingOptions({ trace_sample }: NodeConfig['telemetry']): TracingOptions | undefined {
   if (trace_sample === 0) return undefined;
-  const epoch_us = (performance.timeOrigin + performance.now()) * 1_000 - Number(process.hrtime.bigint() / 1_000n);
-  return { sample: trace_sample, process: randomBytes(4).toString('hex'), epoch_us };
+  const epochUs = (performance.timeOrigin + performance.now()) * 1_000 - Number(process.hrtime.bigint() / 1_000n);
+  return { sample: trace_sample, process: randomBytes(4).toString('hex'), epochUs };
 }
 
 /** Creates a node's supervisor, which writes its crash reports to the home. */

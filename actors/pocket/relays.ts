@@ -14,7 +14,7 @@ import type { ServicerStart } from './servicer/config.ts';
  * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a thousand
  * relays in progress, this size saves a tenth of a servicer's CPU time.
  */
-const YOUNG_HEAP_mb = 96;
+const YOUNG_HEAP_MB = 96;
 
 /** A relay role. Its actors run inside a node or in a separate process. */
 export type RelayRole = 'servicer' | 'gateway';
@@ -48,7 +48,7 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
   const intakeSpec = childSpec(supervision, 'pocket/servicer', intake);
   return backoffGroup(config, part, [
     childSpec(supervision, 'pocket/miner', miner),
-    { ...intakeSpec, limits: { ...intakeSpec.limits, youngHeap_mb: YOUNG_HEAP_mb } },
+    { ...intakeSpec, limits: { ...intakeSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
   ]);
 }
 

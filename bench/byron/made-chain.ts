@@ -35,7 +35,7 @@ export function makeChain(count: number, payments: number): ChainFiles {
     ];
   });
   const text = makeGenesis({
-    ...{ magic: MAGIC, k: K, startTime_s: 1_500_000_000, slotDuration_ms: 20_000, redeemable: [] },
+    ...{ magic: MAGIC, k: K, startTimeSeconds: 1_500_000_000, slotDurationMs: 20_000, redeemable: [] },
     makers: makers.map(([maker]) => maker),
     balances: accounts.map(({ key }) => ({ address: addressOfKey(key, MAGIC), lovelace: BALANCE })),
   });

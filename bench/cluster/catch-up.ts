@@ -8,7 +8,7 @@ import type { Validator } from './validator.ts';
 
 /** Payments a second while the chain is made. */
 const RATE = 50;
-const CHAIN_ms = 600_000;
+const CHAIN_MS = 600_000;
 
 /**
  * Makes a chain, has the last validator lose everything, and starts it again while the others go on. Blocks a second, from its
@@ -25,14 +25,14 @@ export async function catchUp(
   const client = new NodeClient(late.url);
   try {
     await driver.start();
-    await until(`${blocks} blocks`, () => driver.height >= blocks, CHAIN_ms);
+    await until(`${blocks} blocks`, () => driver.height >= blocks, CHAIN_MS);
     await late.stop();
     late.wipe();
     const missed = Number(driver.height);
     // From its first block: it may have many before it says that it is up.
     const [first] = await Promise.all([heightFrom(client, 1), late.start()]);
     const last = await heightFrom(client, missed);
-    return { blocks_per_s: (1_000 * (last.height - first.height)) / (last.at_ms - first.at_ms) };
+    return { blocks_per_s: (1_000 * (last.height - first.height)) / (last.atMs - first.atMs) };
   } finally {
     driver.close();
     client.close();
@@ -40,10 +40,10 @@ export async function catchUp(
 }
 
 /** The first height from there on that a validator is seen with. */
-function heightFrom(client: NodeClient, least: number): Promise<{ height: number; at_ms: number }> {
-  const look = async (): Promise<{ height: number; at_ms: number } | undefined> => {
+function heightFrom(client: NodeClient, least: number): Promise<{ height: number; atMs: number }> {
+  const look = async (): Promise<{ height: number; atMs: number } | undefined> => {
     const height = await latestHeight(client).catch(() => 0);
-    return height >= least ? { height, at_ms: performance.now() } : undefined;
+    return height >= least ? { height, atMs: performance.now() } : undefined;
   };
-  return until(`height ${least}`, look, CHAIN_ms);
+  return until(`height ${least}`, look, CHAIN_MS);
 }

@@ -6,7 +6,7 @@ import type { SignedTransaction } from '../../cli/load/transactions.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../processes.ts';
-import { pss_mb } from '../soak/holdings.ts';
+import { pssMb } from '../soak/holdings.ts';
 import { type Accounts, supplyOf } from './payments.ts';
 import { coresBetween, threadTimes } from './threads.ts';
 import type { Validator } from './validator.ts';
@@ -15,14 +15,14 @@ import type { Validator } from './validator.ts';
  * Until caches are warm, the mempools have found their level, and V8 has compiled what runs often: validators run for months. On two
  * cores that takes Potoroo two minutes, and longest where there is little to do.
  */
-export const WARM_UP_s = 120;
+export const WARM_UP_SECONDS = 120;
 /** Uncommitted payments at most; a mempool of CometBFT takes 5,000. */
 const OPEN = 4_000;
 /** How exactly a time without blocks is known. */
-const TICK_ms = 50;
+const TICK_MS = 50;
 /** Reading the memory of a process holds it up for some ms. */
-const MEMORY_EVERY_ms = 5_000;
-const START_ms = 60_000;
+const MEMORY_EVERY_MS = 5_000;
+const START_MS = 60_000;
 
 export interface Load {
   /** Payments a second; 0: none. */
@@ -55,7 +55,7 @@ export async function startCluster(validators: readonly Validator[]): Promise<vo
   await Promise.all(validators.map((validator) => validator.start()));
   const client = new NodeClient(validators[0]!.url);
   const hasBlocks = async (): Promise<boolean> => (await latestHeight(client).catch(() => 0)) > 0;
-  await until('the first block', hasBlocks, START_ms);
+  await until('the first block', hasBlocks, START_MS);
   client.close();
 }
 
@@ -72,7 +72,7 @@ export async function measureUnderLoad(
   const busy = Array.from({ length: others }, endlessLoop);
   try {
     if (rate !== 0) await driver.start();
-    await sleep(WARM_UP_s * 1_000);
+    await sleep(WARM_UP_SECONDS * 1_000);
     return await look(validators, driver, seconds);
   } finally {
     driver.close();
@@ -103,17 +103,17 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   client.close();
   const { latency_ms, refused, submitted } = driver.figures();
   if (Object.keys(refused).length > 0) process.stderr.write(`refused: ${JSON.stringify(refused)}\n`);
-  const window_s = (after.at_ms - before.at_ms) / 1_000;
-  const cpu_s = after.cpu_s - before.cpu_s;
+  const windowSeconds = (after.at_ms - before.at_ms) / 1_000;
+  const cpuSeconds = after.cpu_s - before.cpu_s;
   const payments = after.payments - before.payments;
   return {
-    blocks_per_s: (after.height - before.height) / window_s,
-    cores: cpu_s / window_s,
+    blocks_per_s: (after.height - before.height) / windowSeconds,
+    cores: cpuSeconds / windowSeconds,
     largest_node_mb: memory_mb,
-    threads: coresBetween(before.threads, after.threads, window_s),
+    threads: coresBetween(before.threads, after.threads, windowSeconds),
     ...(submitted > 0 && {
-      payments_per_s: payments / window_s,
-      cpu_us_per_payment: (cpu_s * 1e6) / payments,
+      payments_per_s: payments / windowSeconds,
+      cpu_us_per_payment: (cpuSeconds * 1e6) / payments,
       latency_ms,
       pause_s: pause_ms / 1_000,
     }),
@@ -121,23 +121,23 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
 }
 
 /** Until then: the longest time without a block that the load generator saw, and the most memory that one node had. */
-async function watch(driver: LoadDriver, pids: readonly number[], end_ms: number) {
-  let [pause_ms, memory_mb, height] = [0, 0, driver.height];
-  let [changed_ms, measured_ms] = [performance.now(), 0];
-  while (performance.now() < end_ms) {
-    await sleep(TICK_ms);
-    const now_ms = performance.now();
-    pause_ms = Math.max(pause_ms, now_ms - changed_ms);
-    if (driver.height > height) [height, changed_ms] = [driver.height, now_ms];
-    if (now_ms - measured_ms < MEMORY_EVERY_ms) continue;
-    measured_ms = now_ms;
-    memory_mb = Math.max(memory_mb, ...withDatabases(pids).map(memoryOf));
+async function watch(driver: LoadDriver, pids: readonly number[], endMs: number) {
+  let [pauseMs, memoryMb, height] = [0, 0, driver.height];
+  let [changedMs, measuredMs] = [performance.now(), 0];
+  while (performance.now() < endMs) {
+    await sleep(TICK_MS);
+    const nowMs = performance.now();
+    pauseMs = Math.max(pauseMs, nowMs - changedMs);
+    if (driver.height > height) [height, changedMs] = [driver.height, nowMs];
+    if (nowMs - measuredMs < MEMORY_EVERY_MS) continue;
+    measuredMs = nowMs;
+    memoryMb = Math.max(memoryMb, ...withDatabases(pids).map(memoryOf));
   }
-  return { pause_ms, memory_mb };
+  return { pause_ms: pauseMs, memory_mb: memoryMb };
 }
 
 function memoryOf(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + pss_mb(pid), 0);
+  return pids.reduce((sum, pid) => sum + pssMb(pid), 0);
 }
 
 /** The processes of each node. */

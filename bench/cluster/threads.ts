@@ -2,14 +2,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { ProcessTable, TICKS_PER_SECOND } from '../processes.ts';
 
 /** CPU time of the threads of some nodes and of the processes of their databases. */
-export type ThreadTimes = ReadonlyMap<string, { readonly name: string; readonly cpu_s: number }>;
+export type ThreadTimes = ReadonlyMap<string, { readonly name: string; readonly cpuSeconds: number }>;
 
 export function threadTimes(nodes: readonly number[]): ThreadTimes {
   const table = new ProcessTable();
-  const times = new Map<string, { name: string; cpu_s: number }>();
+  const times = new Map<string, { name: string; cpuSeconds: number }>();
   for (const node of nodes) {
     for (const thread of threadsOf(node)) times.set(`${node} ${thread.id}`, thread);
-    for (const pid of table.descendants(node)) times.set(`${pid}`, { name: titleOf(pid), cpu_s: table.cpuOf(pid) });
+    for (const pid of table.descendants(node))
+      times.set(`${pid}`, { name: titleOf(pid), cpuSeconds: table.cpuOf(pid) });
   }
   return times;
 }
@@ -17,15 +18,15 @@ export function threadTimes(nodes: readonly number[]): ThreadTimes {
 /** Cores by name, of all nodes together, the busiest first. */
 export function coresBetween(before: ThreadTimes, after: ThreadTimes, seconds: number): Record<string, number> {
   const cores = new Map<string, number>();
-  for (const [id, { name, cpu_s }] of after) {
-    const used = (cpu_s - (before.get(id)?.cpu_s ?? 0)) / seconds;
+  for (const [id, { name, cpuSeconds }] of after) {
+    const used = (cpuSeconds - (before.get(id)?.cpuSeconds ?? 0)) / seconds;
     cores.set(name, (cores.get(name) ?? 0) + used);
   }
   return Object.fromEntries([...cores].filter(([, used]) => used > 0).sort(([, a], [, b]) => b - a));
 }
 
 /** Actors name their threads; the helpers of V8 and libuv all have the name of the process, and are counted by age. */
-function threadsOf(pid: number): { id: number; name: string; cpu_s: number }[] {
+function threadsOf(pid: number): { id: number; name: string; cpuSeconds: number }[] {
   const ids = readdirSync(`/proc/${pid}/task`).map(Number);
   let helpers = 0;
   let main = '';
@@ -38,7 +39,7 @@ function threadsOf(pid: number): { id: number; name: string; cpu_s: number }[] {
       const comm = stat.slice(stat.indexOf('(') + 1, end);
       if (id === pid) main = comm;
       const name = id === pid ? 'main' : comm === main ? `helper ${++helpers}` : comm;
-      return { id, name, cpu_s: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND };
+      return { id, name, cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND };
     });
 }
 

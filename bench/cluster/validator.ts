@@ -10,7 +10,7 @@ import { wipeHome } from '../../test/support/in-process-network.ts';
 import { goProgram } from '../go-program.ts';
 
 /** CometBFT's validator stops within a second. */
-const STOP_ms = 10_000;
+const STOP_MS = 10_000;
 
 /** One validator on this machine, of either system. Both take the requests of Potoroo's load generator at their URL. */
 export interface Validator {
@@ -83,7 +83,7 @@ class CometBftValidator implements Validator {
     const ended = once(child, 'exit');
     // It ends with its standard input, and so with this process.
     child.stdin?.end();
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_ms);
+    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
     await ended;
     clearTimeout(timer);
   }

@@ -110,22 +110,16 @@ export async function ed25519Rows(wanted: (id: string) => boolean): Promise<Row[
     ),
   ];
   const rows: Row[] = [];
-  const row = async (
-    id: string,
-    at_least: number,
-    work: string,
-    ours: () => Candidate[],
-    against = 'crypto.verify',
-  ) => {
-    if (wanted(id)) rows.push(rowOf({ id, work, at_least }, await compare([...ours(), ...peers]), against));
+  const row = async (id: string, atLeast: number, work: string, ours: () => Candidate[], against = 'crypto.verify') => {
+    if (wanted(id)) rows.push(rowOf({ id, work, at_least: atLeast }, await compare([...ours(), ...peers]), against));
   };
   const strangers = signed(STRANGERS);
   const friends = signed(4 * 1_024, KNOWN_SIGNERS);
   const batches = (items: readonly Signed[], count: number): Candidate[] =>
     builds().map(([name, build]) => batch(name, build, items, count));
-  for (const [count, at_least] of SIZES) {
+  for (const [count, atLeast] of SIZES) {
     const work = `${count} signatures of distinct unknown keys, 200-byte messages`;
-    await row(batchId(count), at_least, work, () => batches(strangers, count));
+    await row(batchId(count), atLeast, work, () => batches(strangers, count));
   }
   await row('ed25519-cached-1024', 11, `1,024 signatures of ${KNOWN_SIGNERS} known signers`, () =>
     batches(friends, 1_024),

@@ -6,7 +6,7 @@ import type { Row, RowPlan } from './row.ts';
 import { createHash65 } from './sha256.ts';
 
 /** createHash of 65-byte messages, M/s, on the machine and in the run that gave the Go figures. */
-const GO_CREATE_HASH_Mps = 0.86;
+const GOCREATEHASHMps = 0.86;
 const GO = 'Go smt';
 /** Bytes of heap per leaf of the public Go trie at a million keys: no matter of speed, not scaled. */
 const GO_BYTES_PER_LEAF = 1_070;
@@ -40,7 +40,7 @@ export async function trieRows(wanted: (id: string) => boolean): Promise<Row[]> 
   if (ids.length === 0) return [];
   // Before the tries fill the heap: what createHash leaves to the collector must not look like a slow machine.
   const [anchor] = await compare([createHash65()]);
-  const suite = new TrieSuite(GO_CREATE_HASH_Mps / (1_000 / anchor!.median_ns));
+  const suite = new TrieSuite(GOCREATEHASHMps / (1_000 / anchor!.median_ns));
   const rows: Row[] = [];
   for (const id of ids) rows.push(await suite.rows[id]!(id));
   return rows;
@@ -121,9 +121,9 @@ class TrieSuite {
     },
   };
 
-  #row(plan: RowPlan, go_us: number, timings: readonly Timing[]): Row {
+  #row(plan: RowPlan, goUs: number, timings: readonly Timing[]): Row {
     const { median_ns } = timings[0]!;
-    const ratio = (go_us * 1_000 * this.#scale) / median_ns;
+    const ratio = (goUs * 1_000 * this.#scale) / median_ns;
     return { ...plan, ops_per_s: 1e9 / median_ns, against: GO, ratio, candidates: timings };
   }
 

@@ -17,7 +17,7 @@ const origin = target === undefined ? undefined : new HttpClient(target, { conne
 
 async function answer(body: Uint8Array): Promise<ServerReply> {
   if (origin === undefined) return { status: 200, headers: JSON_TYPE, body: ANSWER };
-  const call = { method: 'POST', path: '/', headers: JSON_TYPE, body, timeout_ms: 10_000 };
+  const call = { method: 'POST', path: '/', headers: JSON_TYPE, body, timeoutMs: 10_000 };
   const { status, body: received } = await origin.call(call);
   return { status, headers: JSON_TYPE, body: received };
 }

@@ -5,9 +5,9 @@ import { encodeList } from '../../actors/pocket/p2p/core/list.ts';
 import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/gossip.ts';
 import { stranger } from '../../test/support/stranger.ts';
 
-const BURST_ms = 10;
+const BURST_MS = 10;
 /** Before it comes back. */
-const REST_ms = 1_000;
+const REST_MS = 1_000;
 const TRANSACTION_BYTES = 200;
 
 /** A peer whose messages look like transactions and are none. Cut off, it comes back as somebody else. */
@@ -24,7 +24,7 @@ export class Flood {
   constructor({ address, networkId, rate }: { address: string; networkId: string; rate: number }) {
     this.#address = address;
     this.#topic = gossipTopic(networkId);
-    this.#burst = (rate * BURST_ms) / 1_000;
+    this.#burst = (rate * BURST_MS) / 1_000;
     this.#running = this.#run();
   }
 
@@ -37,7 +37,7 @@ export class Flood {
     while (!this.#isOver) {
       this.lives++;
       await this.#live();
-      await sleep(REST_ms);
+      await sleep(REST_MS);
     }
   }
 
@@ -49,7 +49,7 @@ export class Flood {
       const { pubsub } = peer.services;
       pubsub.subscribe(this.#topic);
       while (connection.status === 'open' && !this.#isOver) {
-        const next = sleep(BURST_ms);
+        const next = sleep(BURST_MS);
         if (pubsub.getSubscribers(this.#topic).length > 0) await this.#shout(pubsub);
         await next;
       }

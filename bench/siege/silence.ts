@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 
 /** From another host than the other besiegers: a node takes only so much of one. */
 const HOST = '127.0.0.2';
-const REST_ms = 10_000;
+const REST_MS = 10_000;
 
 /** Connections that say nothing; each that is closed is opened again a while later. */
 export class IdleConnections {
@@ -32,7 +32,7 @@ export class IdleConnections {
       const timer = setTimeout(() => {
         this.#pending.delete(timer);
         this.#open(port);
-      }, REST_ms);
+      }, REST_MS);
       this.#pending.add(timer);
     });
   }

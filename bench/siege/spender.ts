@@ -7,9 +7,9 @@ import { signTransaction } from '../../actors/pocket/chain/transactions/transact
 import { NodeClient } from '../../cli/node-client.ts';
 import { publicKeyOf } from '../../wasm/ed25519.ts';
 
-const FEE_uPOKT = 10_000n;
+const FEEUPOKT = 10_000n;
 const BATCH = 500;
-const PAUSE_ms = 50;
+const PAUSE_MS = 50;
 const WINDOW_BLOCKS = 100n;
 
 const balanceSchema = z.object({ balance: z.coerce.bigint() });
@@ -55,7 +55,7 @@ export class DoubleSpender {
   async #run(): Promise<void> {
     while (!this.#isOver) {
       await this.#spendTwice().catch(() => undefined);
-      await sleep(PAUSE_ms);
+      await sleep(PAUSE_MS);
     }
   }
 
@@ -64,7 +64,7 @@ export class DoubleSpender {
     const [from, to] = this.#seeds;
     const address = toHex(addressOf(publicKeyOf(from)));
     const { balance } = await one.requestJson('/v1/query/balance', { address }, balanceSchema);
-    const share = balance / BigInt(BATCH) - FEE_uPOKT;
+    const share = balance / BigInt(BATCH) - FEEUPOKT;
     if (share <= 0n) {
       this.#seeds = [to, from];
       return;
@@ -74,7 +74,7 @@ export class DoubleSpender {
     if (proposer !== this.#besieged) return;
     const pay = (amount: bigint) => this.#payment(amount, height + WINDOW_BLOCKS);
     const many = Array.from({ length: BATCH }, () => pay(share));
-    const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEE_uPOKT)])]);
+    const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEEUPOKT)])]);
     this.accepted += taken + all;
   }
 

@@ -26,10 +26,10 @@ export function memoryChart(samples: readonly Sample[]): string {
     }
   }
   const looks = [...lines.values()].flat();
-  const last_s = Math.max(1, ...looks.map(({ at_s }) => at_s));
-  const most_mb = Math.max(1, ...looks.map(({ mb }) => mb));
-  const x = (at_s: number): number => round(LEFT + (at_s / last_s) * (WIDTH - LEFT - RIGHT));
-  const y = (mb: number): number => round(HEIGHT - BOTTOM - (mb / most_mb) * (HEIGHT - TOP - BOTTOM));
+  const lastSeconds = Math.max(1, ...looks.map(({ at_s }) => at_s));
+  const mostMb = Math.max(1, ...looks.map(({ mb }) => mb));
+  const x = (atSeconds: number): number => round(LEFT + (atSeconds / lastSeconds) * (WIDTH - LEFT - RIGHT));
+  const y = (mb: number): number => round(HEIGHT - BOTTOM - (mb / mostMb) * (HEIGHT - TOP - BOTTOM));
   const drawn = [...lines.keys()].map((name, index) => {
     const colour = COLOURS[index % COLOURS.length]!;
     const dash = index < COLOURS.length ? '' : ' stroke-dasharray="4 3"';
@@ -43,7 +43,7 @@ export function memoryChart(samples: readonly Sample[]): string {
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="sans-serif" font-size="12">
 <rect width="100%" height="100%" fill="white"/>
-${axes(last_s, most_mb, x, y)}
+${axes(lastSeconds, mostMb, x, y)}
 ${drawn.join('\n')}
 </svg>
 `;
@@ -51,13 +51,13 @@ ${drawn.join('\n')}
 
 type Scale = (value: number) => number;
 
-function axes(last_s: number, most_mb: number, x: Scale, y: Scale): string {
+function axes(lastSeconds: number, mostMb: number, x: Scale, y: Scale): string {
   const steps = Array.from({ length: STEPS + 1 }, (_, index) => index / STEPS);
   return steps
     .flatMap((part) => [
-      `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${y(part * most_mb)}" y2="${y(part * most_mb)}" stroke="#dddddd"/>`,
-      text(8, y(part * most_mb) + 4, `${Math.round(part * most_mb)} MB`),
-      text(x(part * last_s) - 12, HEIGHT - BOTTOM + 20, `${round((part * last_s) / 60)} min`),
+      `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${y(part * mostMb)}" y2="${y(part * mostMb)}" stroke="#dddddd"/>`,
+      text(8, y(part * mostMb) + 4, `${Math.round(part * mostMb)} MB`),
+      text(x(part * lastSeconds) - 12, HEIGHT - BOTTOM + 20, `${round((part * lastSeconds) / 60)} min`),
     ])
     .join('\n');
 }

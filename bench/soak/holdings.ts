@@ -51,7 +51,7 @@ export function readResourceUsage(pid: number, listening: Listeners): ResourceUs
   const inodes = targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
   const count = (kind: RegExp): number => targets.filter((target) => kind.test(target)).length;
   return {
-    pss_mb: pss_mb(pid),
+    pss_mb: pssMb(pid),
     rss_mb: kilobytes(status, 'VmRSS'),
     threads: Number(/^Threads:\s+(\d+)/m.exec(status)?.[1] ?? 0),
     sockets: inodes.length,
@@ -63,7 +63,7 @@ export function readResourceUsage(pid: number, listening: Listeners): ResourceUs
 }
 
 /** As `pss_mb` of its holdings; 0 if it is gone. */
-export function pss_mb(pid: number): number {
+export function pssMb(pid: number): number {
   return kilobytes(textOf(`/proc/${pid}/smaps_rollup`), 'Pss');
 }
 

@@ -8,7 +8,7 @@ import { ProcessTable } from '../processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './holdings.ts';
 
 /** A node that is busy being killed does not answer; the next sample will have it. */
-const ANSWER_TIMEOUT_ms = 3_000;
+const ANSWER_TIMEOUT_MS = 3_000;
 
 /** One process at one moment; a database server counts with all of its backends. */
 export interface ProcessSample extends ResourceUsage {
@@ -44,14 +44,14 @@ export interface Sample {
   readonly stray_servers: number;
 }
 
-export async function takeSample(network: LocalNetwork, at_s: number): Promise<Sample> {
+export async function takeSample(network: LocalNetwork, atSeconds: number): Promise<Sample> {
   const { pid, nodes } = network.status;
   const table = new ProcessTable();
   const listening = listeners();
   const look = (name: string, pids: readonly number[]) => processSample(name, pids, table, listening);
   const servers = nodes.map((node) => serverOf(node, table));
   return {
-    at_s,
+    at_s: atSeconds,
     processes: [
       ...(pid === null ? [] : look('driver', [pid])),
       ...nodes.flatMap((node) => (node.pid === null ? [] : look(`node ${node.number}`, [node.pid]))),
@@ -71,9 +71,9 @@ function processSample(
 ): ProcessSample[] {
   const held = pids.flatMap((pid) => readResourceUsage(pid, listening) ?? []);
   const [first] = pids;
-  const age_s = first === undefined ? undefined : table.ageOf(first);
-  if (first === undefined || age_s === undefined || held.length === 0) return [];
-  return [{ name, pid: first, age_s: Math.round(age_s), processes: held.length, ...sumUsage(held) }];
+  const ageSeconds = first === undefined ? undefined : table.ageOf(first);
+  if (first === undefined || ageSeconds === undefined || held.length === 0) return [];
+  return [{ name, pid: first, age_s: Math.round(ageSeconds), processes: held.length, ...sumUsage(held) }];
 }
 
 /** The newest server of a node first, then its backends. */
@@ -118,7 +118,7 @@ async function nodeSample(node: NodeStatus): Promise<NodeSample> {
 
 async function textFrom(url: string): Promise<string | null> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_ms) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
     return response.ok ? await response.text() : null;
   } catch {
     return null;

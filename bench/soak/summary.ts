@@ -2,7 +2,7 @@ import { fitCommonSlope, fitSlope, type Point, type Slope } from '../slope.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 
 /** A process that is younger has not taken its place yet: it is left out everywhere. */
-const YOUNG_s = 10;
+const YOUNG_SECONDS = 10;
 /**
  * Slopes are of what comes after this share of the run: before, code is compiled, caches and pools take their size, and the
  * state grows until the first transactions leave the replay window (1,000 blocks, a quarter of an hour).
@@ -14,8 +14,8 @@ const SWOLLEN = 1.5;
 const END_SHARE = 0.1;
 /** A slope of fewer points is one of chance. */
 const FEW = 10;
-const HOUR_s = 3_600;
-const MINUTE_s = 60;
+const HOUR_SECONDS = 3_600;
+const MINUTE_SECONDS = 60;
 
 /** Counts of one kind at the beginning and the end, and the highest ever. */
 export interface Change {
@@ -61,7 +61,7 @@ export interface Summary {
 }
 
 /** @param storm_per_minute actor restarts in a minute, all nodes together, beyond which it counts as a storm */
-export function summarize(samples: readonly Sample[], storm_per_minute: number): Summary {
+export function summarize(samples: readonly Sample[], stormPerMinute: number): Summary {
   const names = [...new Set(samples.flatMap(({ processes }) => processes.map(({ name }) => name)))];
   const numbers = [...new Set(samples.flatMap(({ nodes }) => nodes.map(({ node }) => node)))];
   return {
@@ -69,7 +69,7 @@ export function summarize(samples: readonly Sample[], storm_per_minute: number):
     samples: samples.length,
     processes: names.map((name) => processSummary(name, samples)),
     nodes: numbers.map((node) => nodeSummary(node, samples)),
-    restarts: restartsOf(samples, storm_per_minute),
+    restarts: restartsOf(samples, stormPerMinute),
     descendants: changeOf(samples.map(({ at_s, descendants }) => ({ x: at_s, y: descendants }))),
     stray_servers: changeOf(samples.map(({ at_s, stray_servers }) => ({ x: at_s, y: stray_servers }))),
   };
@@ -83,10 +83,10 @@ function processSummary(name: string, samples: readonly Sample[]): ProcessSummar
   const all = samples.flatMap(({ at_s, processes }) =>
     processes.filter((one) => one.name === name).map((one): Looked => ({ ...one, at_s })),
   );
-  const settled_s = SETTLED_SHARE * (samples.at(-1)?.at_s ?? 0);
-  const settled = withoutSwollen(all.filter(({ at_s }) => at_s >= settled_s));
+  const settledSeconds = SETTLED_SHARE * (samples.at(-1)?.at_s ?? 0);
+  const settled = withoutSwollen(all.filter(({ at_s }) => at_s >= settledSeconds));
   const lives = new Set(all.map(({ pid }) => pid)).size;
-  const grown = all.filter(({ age_s }) => age_s >= YOUNG_s);
+  const grown = all.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
   const over = (value: (one: Looked) => number): Change =>
     changeOf(grown.map((one) => ({ x: one.at_s, y: value(one) })));
   const count = (key: CountName): Change => over((one) => (key === 'ports' ? one.ports.length : one[key]));
@@ -101,8 +101,8 @@ function processSummary(name: string, samples: readonly Sample[]): ProcessSummar
 }
 
 function withoutSwollen(looks: readonly Looked[]): readonly Looked[] {
-  const most_mb = SWOLLEN * median(looks.map(memoryOf));
-  return looks.filter((look) => memoryOf(look) <= most_mb);
+  const mostMb = SWOLLEN * median(looks.map(memoryOf));
+  return looks.filter((look) => memoryOf(look) <= mostMb);
 }
 
 function enough(slope: Slope | null): Slope | null {
@@ -119,17 +119,17 @@ export function memoryOf({ name, rss_mb, pss_mb }: ProcessSample): number {
  * does a process of the same age hold, the later in the run it is? Growth within a long life counts, too.
  */
 function ofManyLives(looks: readonly Looked[]): Slope | null {
-  const grown = looks.filter(({ age_s }) => age_s >= YOUNG_s);
+  const grown = looks.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
   const classes = new Map<number, Point[]>();
   for (const look of grown) {
-    const key = Math.floor(Math.log2(look.age_s / YOUNG_s));
+    const key = Math.floor(Math.log2(look.age_s / YOUNG_SECONDS));
     classes.set(key, [...(classes.get(key) ?? []), pointOf(look)]);
   }
   return fitCommonSlope([...classes.values()]);
 }
 
 function pointOf(look: Looked): Point {
-  return { x: look.at_s / HOUR_s, y: memoryOf(look) };
+  return { x: look.at_s / HOUR_SECONDS, y: memoryOf(look) };
 }
 
 function nodeSummary(node: number, samples: readonly Sample[]): Summary['nodes'][number] {
@@ -159,7 +159,7 @@ function median(values: readonly number[]): number {
 }
 
 /** A counter of a new process begins at 0; what the old one counted since its last sample is not seen. */
-function restartsOf(samples: readonly Sample[], storm_per_minute: number): RestartSummary {
+function restartsOf(samples: readonly Sample[], stormPerMinute: number): RestartSummary {
   const before = new Map<number, { pid: number; restarts: number }>();
   const minutes = new Map<number, number>();
   let actors = 0;
@@ -174,15 +174,15 @@ function restartsOf(samples: readonly Sample[], storm_per_minute: number): Resta
     before.set(node, { pid, restarts: actor_restarts });
   };
   for (const { at_s, nodes: looks } of samples) {
-    for (const look of looks) count(look, Math.floor(at_s / MINUTE_s));
+    for (const look of looks) count(look, Math.floor(at_s / MINUTE_SECONDS));
   }
-  const length_min = Math.max(1, (samples.at(-1)?.at_s ?? 0) / MINUTE_s);
+  const lengthMin = Math.max(1, (samples.at(-1)?.at_s ?? 0) / MINUTE_SECONDS);
   const counts = [...minutes.values()];
   return {
     actors,
     nodes,
-    per_minute: Math.round((actors / length_min) * 10) / 10,
+    per_minute: Math.round((actors / lengthMin) * 10) / 10,
     most_in_a_minute: Math.max(0, ...counts),
-    storms: counts.filter((one) => one > storm_per_minute).length,
+    storms: counts.filter((one) => one > stormPerMinute).length,
   };
 }

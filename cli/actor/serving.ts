@@ -3,7 +3,7 @@ import type { ActorStatus } from '../../runtime/child-spec.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { AdminClient } from '../admin.ts';
 
-const POLL_ms = 100;
+const POLL_MS = 100;
 
 export function findActor(actors: readonly ActorStatus[], name: string): ActorStatus {
   const found = actors.find((actor) => actor.name === name);
@@ -19,9 +19,9 @@ export function findActor(actors: readonly ActorStatus[], name: string): ActorSt
 export async function waitUntilRunning(
   admin: AdminClient,
   name: string,
-  options: { after: number; limit_ms: number },
+  options: { after: number; limitMs: number },
 ): Promise<ActorStatus> {
-  for (const end = performance.now() + options.limit_ms; ; await sleep(POLL_ms)) {
+  for (const end = performance.now() + options.limitMs; ; await sleep(POLL_MS)) {
     const actor = findActor(await admin.status(), name);
     if (actor.up && actor.incarnation > options.after) return actor;
     if (actor.phase !== 'ended' && performance.now() < end) continue;

@@ -59,10 +59,10 @@ function branch(actor: ActorStatus, isLast: boolean): string[] {
 }
 
 /** Three digits and a unit; a dash for what is not known. */
-export function formatDuration(value_ms: number | null): string {
-  if (value_ms === null) return '-';
-  if (value_ms < 1_000) return `${Math.round(value_ms)} ms`;
-  const seconds = value_ms / 1_000;
+export function formatDuration(valueMs: number | null): string {
+  if (valueMs === null) return '-';
+  if (valueMs < 1_000) return `${Math.round(valueMs)} ms`;
+  const seconds = valueMs / 1_000;
   if (seconds < 100) return `${seconds.toFixed(1)} s`;
   if (seconds < 6_000) return `${Math.round(seconds / 60)} min`;
   return seconds < 360_000 ? `${(seconds / 3_600).toFixed(1)} h` : `${(seconds / 86_400).toFixed(1)} d`;

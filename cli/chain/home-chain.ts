@@ -70,7 +70,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
       try {
         if (!mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
         // As every start does.
-        if (release !== null) await migrate(database, { schema: config.schema, deadline_ms: NO_DEADLINE, log });
+        if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
         await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, genesis, log));
         return await work({ layout, genesis, relays, database });
       } finally {

@@ -18,15 +18,15 @@ const MAX_OPEN_CLOSED_LOOP = 2_000;
 /** A fixed rate keeps at most this many uncommitted; beyond, the chain cannot follow and the rate is not kept. */
 const MAX_OPEN_FIXED_RATE = 20_000;
 /** How often what is due is sent. */
-const TICK_ms = 20;
+const TICK_MS = 20;
 /** Signed in advance: so much time at the rate, within bounds. */
-const AHEAD_s = 2;
+const AHEAD_SECONDS = 2;
 const MAX_AHEAD = 500;
 /** Signed between two looks at the sockets, about 5 ms. */
 const SIGN_SLICE = 25;
 /** Wait of a node that refused for want of room; doubles up to the cap. */
-const BACKOFF_ms = 50;
-const BACKOFF_CAP_ms = 2_000;
+const BACKOFF_MS = 50;
+const BACKOFF_CAP_MS = 2_000;
 
 /** Answers that mean: the transaction is in the node's care. */
 const ACCEPTED = new Set([0, 35, 95]);
@@ -66,8 +66,8 @@ interface Target {
   readonly follower: BlockFollower;
   inFlight: number;
   /** Not before, ms. */
-  resume_ms: number;
-  backoff_ms: number;
+  resumeMs: number;
+  backoffMs: number;
 }
 
 /** Sends transactions to all nodes in turn and keeps the books about them. */
@@ -86,7 +86,7 @@ export class LoadDriver {
   #skipped = 0;
   /** Due by the rate and not yet sent. */
   #due = 0;
-  #last_ms = 0;
+  #lastMs = 0;
   #turn = 0;
   #halted = false;
   #closed = false;
@@ -97,11 +97,11 @@ export class LoadDriver {
     this.#ledger = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
-    this.#ahead = options.rate === 'max' ? MAX_AHEAD : Math.min(MAX_AHEAD, Math.ceil(options.rate * AHEAD_s));
+    this.#ahead = options.rate === 'max' ? MAX_AHEAD : Math.min(MAX_AHEAD, Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
       const client = new NodeClient(url, { connections: CONCURRENCY + 1 });
       const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
-      return { index, client, follower, inFlight: 0, resume_ms: 0, backoff_ms: 0 };
+      return { index, client, follower, inFlight: 0, resumeMs: 0, backoffMs: 0 };
     });
   }
 
@@ -109,7 +109,7 @@ export class LoadDriver {
   async start(): Promise<void> {
     await Promise.all(this.#targets.map((target) => target.follower.start()));
     while (this.#fresh.length < this.#ahead) this.#sign();
-    this.#last_ms = systemClock.monotonic_ms();
+    this.#lastMs = systemClock.monotonicMs();
     this.#tick();
   }
 
@@ -147,7 +147,7 @@ export class LoadDriver {
   }
 
   #onBlock(node: number, height: number, hashes: readonly string[]): void {
-    const now = systemClock.monotonic_ms();
+    const now = systemClock.monotonicMs();
     if (BigInt(height) > this.#height) this.#height = BigInt(height);
     for (const hash of hashes) this.#ledger.seen(hash, node, now);
   }
@@ -159,7 +159,7 @@ export class LoadDriver {
     for (let n = 0; n < SIGN_SLICE && !this.#halted && this.#fresh.length < this.#ahead; n++) this.#sign();
     // Without a backlog of signatures the next tick can wait.
     const busy = !this.#halted && this.#options.rate === 'max' && this.#fresh.length < MAX_BATCH;
-    this.#timer = setTimeout(() => this.#tick(), busy ? 0 : TICK_ms);
+    this.#timer = setTimeout(() => this.#tick(), busy ? 0 : TICK_MS);
   }
 
   #sign(): void {
@@ -168,14 +168,14 @@ export class LoadDriver {
 
   /** Adds up what is due since the last tick; what cannot be sent is not caught up with. */
   #accrue(): void {
-    const now = systemClock.monotonic_ms();
+    const now = systemClock.monotonicMs();
     const { rate } = this.#options;
-    const elapsed_s = (now - this.#last_ms) / 1_000;
-    this.#last_ms = now;
+    const elapsedSeconds = (now - this.#lastMs) / 1_000;
+    this.#lastMs = now;
     if (this.#halted || this.#ledger.full) this.#due = 0;
     else if (rate === 'max') this.#due = Math.max(0, this.#open - this.#ledger.open);
     else {
-      this.#due += rate * elapsed_s;
+      this.#due += rate * elapsedSeconds;
       const room = Math.max(0, MAX_OPEN_FIXED_RATE - this.#ledger.open);
       if (this.#due > room) {
         this.#skipped += Math.floor(this.#due - room);
@@ -193,8 +193,8 @@ export class LoadDriver {
     }
   }
 
-  #usable({ inFlight, resume_ms }: Target): boolean {
-    return inFlight < CONCURRENCY && systemClock.monotonic_ms() >= resume_ms;
+  #usable({ inFlight, resumeMs }: Target): boolean {
+    return inFlight < CONCURRENCY && systemClock.monotonicMs() >= resumeMs;
   }
 
   /** Repeats first; then what is due, signed on the spot if the stock is used up. */
@@ -210,7 +210,7 @@ export class LoadDriver {
 
   async #send(target: Target, batch: SignedTransaction[]): Promise<void> {
     target.inFlight++;
-    const now = systemClock.monotonic_ms();
+    const now = systemClock.monotonicMs();
     for (const { hash } of batch) this.#ledger.sending(hash, now);
     try {
       const body = { raw_hex_bytes: batch.map(({ bytes }) => bytes) };
@@ -258,8 +258,8 @@ export class LoadDriver {
   }
 
   #pace(target: Target, slower: boolean): void {
-    target.backoff_ms = slower ? Math.min(BACKOFF_CAP_ms, target.backoff_ms * 2 || BACKOFF_ms) : 0;
-    target.resume_ms = systemClock.monotonic_ms() + target.backoff_ms;
+    target.backoffMs = slower ? Math.min(BACKOFF_CAP_MS, target.backoffMs * 2 || BACKOFF_MS) : 0;
+    target.resumeMs = systemClock.monotonicMs() + target.backoffMs;
   }
 }
 

@@ -4,11 +4,11 @@ import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../block-hashes.ts';
 import type { NodeClient } from '../node-client.ts';
 
 /** The precision of commit latencies; each look costs the node one indexed query. */
-const POLL_ms = 50;
+const POLL_MS = 50;
 /** After a failed look: the node is down or busy. */
-const RETRY_ms = 250;
+const RETRY_MS = 250;
 /** A node that was killed as the load began needs this long at worst until it answers again. */
-const START_TIMEOUT_ms = 60_000;
+const START_TIMEOUT_MS = 60_000;
 
 /** Follows the blocks of one node and says which transactions became durable there. */
 export class BlockFollower {
@@ -25,19 +25,19 @@ export class BlockFollower {
 
   /** Begins at the block after the latest one. @throws NODE_UNREACHABLE if the node stays away */
   async start(): Promise<void> {
-    const tip = await this.#tip(systemClock.monotonic_ms() + START_TIMEOUT_ms);
+    const tip = await this.#tip(systemClock.monotonicMs() + START_TIMEOUT_MS);
     this.#next = tip + 1;
     this.#onBlock(tip, []);
     this.#later(0);
   }
 
-  async #tip(deadline_ms: number): Promise<number> {
+  async #tip(deadlineMs: number): Promise<number> {
     for (;;) {
       try {
         return await latestHeight(this.#client);
       } catch (error) {
-        if (this.#stopped || systemClock.monotonic_ms() > deadline_ms) throw error;
-        await sleep(RETRY_ms);
+        if (this.#stopped || systemClock.monotonicMs() > deadlineMs) throw error;
+        await sleep(RETRY_MS);
       }
     }
   }
@@ -47,14 +47,14 @@ export class BlockFollower {
     clearTimeout(this.#timer);
   }
 
-  #later(wait_ms: number): void {
+  #later(waitMs: number): void {
     if (this.#stopped) return;
     this.#timer = setTimeout(() => {
       this.#look().then(
-        (more) => this.#later(more ? 0 : POLL_ms),
-        () => this.#later(RETRY_ms),
+        (more) => this.#later(more ? 0 : POLL_MS),
+        () => this.#later(RETRY_MS),
       );
-    }, wait_ms);
+    }, waitMs);
   }
 
   /** True if there may be more at once. */

@@ -3,7 +3,7 @@ import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 /** What is known of one transaction that was sent. */
 interface Entry {
   /** First time it was sent, ms. */
-  readonly sent_ms: number;
+  readonly sentMs: number;
   /** Node that accepted it, or null while none did. */
   receiver: number | null;
   /** When which node was seen to have it in a block, before it was known who accepts it. */
@@ -22,8 +22,8 @@ export interface TransactionStats {
   readonly unanswered: number;
   readonly refused: Readonly<Record<string, number>>;
   /** 0 before the first. */
-  readonly firstSubmit_ms: number;
-  readonly lastCommit_ms: number;
+  readonly firstSubmitMs: number;
+  readonly lastCommitMs: number;
   readonly latency_ms: { readonly p50: number; readonly p99: number };
 }
 
@@ -44,8 +44,8 @@ export class TransactionTracker {
   readonly #latency: RecordableHistogram = createHistogram();
   #submitted = 0;
   #committed = 0;
-  #firstSubmit_ms = 0;
-  #lastCommit_ms = 0;
+  #firstSubmitMs = 0;
+  #lastCommitMs = 0;
 
   constructor(options: { remember: boolean }) {
     this.#remember = options.remember;
@@ -61,10 +61,10 @@ export class TransactionTracker {
     return this.#remember && this.#accepted.length + this.#open.size >= MAX_REMEMBERED;
   }
 
-  sending(hash: string, now_ms: number): void {
+  sending(hash: string, nowMs: number): void {
     if (this.#open.has(hash)) return;
-    this.#open.set(hash, { sent_ms: now_ms, receiver: null, seen: null });
-    if (this.#firstSubmit_ms === 0) this.#firstSubmit_ms = now_ms;
+    this.#open.set(hash, { sentMs: nowMs, receiver: null, seen: null });
+    if (this.#firstSubmitMs === 0) this.#firstSubmitMs = nowMs;
   }
 
   /** A node has made itself responsible for it. */
@@ -74,8 +74,8 @@ export class TransactionTracker {
     entry.receiver = node;
     this.#submitted++;
     if (this.#remember) this.#accepted.push(hash);
-    const seen_ms = entry.seen?.get(node);
-    if (seen_ms !== undefined) this.#commit(hash, entry, seen_ms);
+    const seenMs = entry.seen?.get(node);
+    if (seenMs !== undefined) this.#commit(hash, entry, seenMs);
   }
 
   /** Refused for good, or given up before anyone accepted it: it was never submitted. */
@@ -86,22 +86,22 @@ export class TransactionTracker {
   }
 
   /** A node has it in a durable block. */
-  seen(hash: string, node: number, now_ms: number): void {
+  seen(hash: string, node: number, nowMs: number): void {
     const entry = this.#open.get(hash);
     if (entry === undefined) return;
-    if (entry.receiver === node) this.#commit(hash, entry, now_ms);
+    if (entry.receiver === node) this.#commit(hash, entry, nowMs);
     else if (entry.receiver === null) {
       entry.seen ??= new Map();
-      if (!entry.seen.has(node)) entry.seen.set(node, now_ms);
+      if (!entry.seen.has(node)) entry.seen.set(node, nowMs);
     }
   }
 
-  #commit(hash: string, entry: Entry, now_ms: number): void {
+  #commit(hash: string, entry: Entry, nowMs: number): void {
     this.#open.delete(hash);
     this.#committed++;
-    this.#lastCommit_ms = Math.max(this.#lastCommit_ms, now_ms);
+    this.#lastCommitMs = Math.max(this.#lastCommitMs, nowMs);
     // In µs: the histogram takes whole numbers from 1.
-    this.#latency.record(Math.max(1, Math.round((now_ms - entry.sent_ms) * 1_000)));
+    this.#latency.record(Math.max(1, Math.round((nowMs - entry.sentMs) * 1_000)));
   }
 
   figures(): TransactionStats {
@@ -111,8 +111,8 @@ export class TransactionTracker {
       committed: this.#committed,
       unanswered: this.#open.size - (this.#submitted - this.#committed),
       refused: Object.fromEntries(this.#refused),
-      firstSubmit_ms: this.#firstSubmit_ms,
-      lastCommit_ms: this.#lastCommit_ms,
+      firstSubmitMs: this.#firstSubmitMs,
+      lastCommitMs: this.#lastCommitMs,
       latency_ms: {
         p50: empty ? 0 : this.#latency.percentile(50) / 1_000,
         p99: empty ? 0 : this.#latency.percentile(99) / 1_000,

@@ -4,7 +4,7 @@ import { LoadDriver, type LoadOptions } from './driver.ts';
 import type { LoadCommand, LoadEvent } from './load.ts';
 
 /** The thread that generates load: signing takes time that the live table and the control socket need. */
-const PROGRESS_ms = 500;
+const PROGRESS_MS = 500;
 
 const port = parentPort!;
 const driver = new LoadDriver(workerData as LoadOptions);
@@ -19,7 +19,7 @@ port.on('message', (order: LoadCommand) => {
     port.close();
   }
 });
-const timer = setInterval(() => say({ kind: 'progress', figures: driver.figures() }), PROGRESS_ms);
+const timer = setInterval(() => say({ kind: 'progress', figures: driver.figures() }), PROGRESS_MS);
 driver.start().then(
   () => say({ kind: 'progress', figures: driver.figures() }),
   (error: unknown) => say({ kind: 'failed', error: toErrorRecord(error) }),

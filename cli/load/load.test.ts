@@ -36,7 +36,7 @@ describe('the books of a load', () => {
     ledger.seen('a', 0, 400);
     ledger.accepted('a', 0);
     assert.equal(ledger.figures().committed, 1);
-    assert.equal(ledger.figures().lastCommit_ms, 400);
+    assert.equal(ledger.figures().lastCommitMs, 400);
     assert.deepEqual(ledger.acceptedHashes(), []);
   });
 
@@ -149,10 +149,10 @@ describe('a load driver', () => {
       const began = performance.now();
       await until('enough payments', () => driver.figures().submitted >= (rate === 'max' ? 4_000 : rate));
       driver.halt();
-      const elapsed_s = (performance.now() - began) / 1_000;
+      const elapsedSeconds = (performance.now() - began) / 1_000;
       await until('all are committed', () => isSettled(driver.figures()));
       const { submitted, refused, latency_ms } = driver.figures();
-      if (rate !== 'max') assert.ok(submitted <= 2 * rate * elapsed_s, `${submitted} submitted`);
+      if (rate !== 'max') assert.ok(submitted <= 2 * rate * elapsedSeconds, `${submitted} submitted`);
       assert.ok(latency_ms.p50 > 0);
       assert.deepEqual(
         Object.keys(refused).filter((reason) => reason !== 'MEMPOOL_FULL'),

@@ -14,8 +14,8 @@ const NOTHING: LoadStats = {
   committed: 0,
   unanswered: 0,
   refused: {},
-  firstSubmit_ms: 0,
-  lastCommit_ms: 0,
+  firstSubmitMs: 0,
+  lastCommitMs: 0,
   latency_ms: { p50: 0, p99: 0 },
   skipped: 0,
 };

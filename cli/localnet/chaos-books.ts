@@ -28,7 +28,7 @@ const NODE = 'node';
 export class ChaosRecorder {
   readonly #seed: number;
   readonly #by = new Map<string, number>();
-  readonly #recovery_ms = new Map<string, RecordableHistogram>();
+  readonly #recoveryMs = new Map<string, RecordableHistogram>();
   #actorKills = 0;
   #nodeKills = 0;
 
@@ -36,19 +36,19 @@ export class ChaosRecorder {
     this.#seed = seed;
   }
 
-  actorHit(actor: string, by: ChaosAction['by'], recovery_ms: number): void {
+  actorHit(actor: string, by: ChaosAction['by'], recoveryMs: number): void {
     this.#actorKills++;
-    this.#note(actor, by, recovery_ms);
+    this.#note(actor, by, recoveryMs);
   }
 
-  nodeHit(by: ChaosAction['by'], recovery_ms: number): void {
+  nodeHit(by: ChaosAction['by'], recoveryMs: number): void {
     if (by !== 'SIGSTOP') this.#nodeKills++;
-    this.#note(NODE, by, recovery_ms);
+    this.#note(NODE, by, recoveryMs);
   }
 
   figures(): ChaosStats {
     const rows = [...CHAOS_ACTORS, NODE].flatMap((name): [string, RecoveryFigures][] => {
-      const values = this.#recovery_ms.get(name);
+      const values = this.#recoveryMs.get(name);
       return values === undefined ? [] : [[name, recoveryFigures(values)]];
     });
     return {
@@ -60,12 +60,12 @@ export class ChaosRecorder {
     };
   }
 
-  #note(name: string, by: string, recovery_ms: number): void {
+  #note(name: string, by: string, recoveryMs: number): void {
     this.#by.set(by, (this.#by.get(by) ?? 0) + 1);
-    const recovery = this.#recovery_ms.get(name) ?? createHistogram();
-    this.#recovery_ms.set(name, recovery);
+    const recovery = this.#recoveryMs.get(name) ?? createHistogram();
+    this.#recoveryMs.set(name, recovery);
     // It takes whole numbers from 1.
-    recovery.record(Math.max(1, Math.round(recovery_ms)));
+    recovery.record(Math.max(1, Math.round(recoveryMs)));
   }
 }
 

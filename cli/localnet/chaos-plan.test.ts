@@ -63,7 +63,7 @@ describe('the plan of chaos', () => {
         for (const act of all) {
           assert.ok(act.node >= 1 && act.node <= nodes && Number.isInteger(act.node));
           if (mode !== 'all') assert.equal(`${act.kind}s`, mode);
-          if (act.by === 'SIGSTOP') assert.ok(act.for_ms >= 3_000 && act.for_ms <= 6_000);
+          if (act.by === 'SIGSTOP') assert.ok(act.forMs >= 3_000 && act.forMs <= 6_000);
         }
       }),
       { numRuns: 20 },
@@ -80,7 +80,7 @@ describe('the plan of chaos', () => {
     );
     assert.equal(formatChaosAction({ kind: 'node', node: 1, by: 'SIGKILL' }), 'node 1 by SIGKILL');
     assert.equal(
-      formatChaosAction({ kind: 'node', node: 1, by: 'SIGSTOP', for_ms: 4_210 }),
+      formatChaosAction({ kind: 'node', node: 1, by: 'SIGSTOP', forMs: 4_210 }),
       'node 1 by SIGSTOP for 4.2 s',
     );
   });

@@ -13,7 +13,7 @@ export type ChaosMode = (typeof CHAOS_MODES)[number];
 export type ChaosAction =
   | { readonly kind: 'actor'; readonly node: number; readonly actor: string; readonly by: Fault }
   | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGKILL' | 'SIGTERM' }
-  | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGSTOP'; readonly for_ms: number };
+  | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGSTOP'; readonly forMs: number };
 
 export interface ChaosPlan {
   /** The first so many acts cover everything: the run may end after them. */
@@ -25,8 +25,8 @@ export interface ChaosPlan {
 /** The coverage has at least so many deaths of actors. */
 const MIN_ACTOR_KILLS = 10;
 /** A stopped node is missed by its peers after some seconds, and not yet given up by anybody. */
-const MIN_STOP_ms = 3_000;
-const MAX_STOP_ms = 6_000;
+const MIN_STOP_MS = 3_000;
+const MAX_STOP_MS = 6_000;
 /** Share of acts on nodes after the coverage: a node costs more time than an actor. */
 const NODE_SHARE = 0.2;
 
@@ -77,8 +77,8 @@ function onActor(random: Random, nodes: number, actor: string, by: Fault): Chaos
 function onNode(random: Random, nodes: number, by: (typeof NODE_FAULTS)[number]): ChaosAction {
   const node = anyNode(random, nodes);
   if (by !== 'SIGSTOP') return { kind: 'node', node, by };
-  const for_ms = Math.round(MIN_STOP_ms + random.fraction() * (MAX_STOP_ms - MIN_STOP_ms));
-  return { kind: 'node', node, by, for_ms };
+  const forMs = Math.round(MIN_STOP_MS + random.fraction() * (MAX_STOP_MS - MIN_STOP_MS));
+  return { kind: 'node', node, by, forMs };
 }
 
 /** Nodes count from 1. */
@@ -103,5 +103,5 @@ function shuffled<T>(random: Random, all: readonly T[]): T[] {
 /** What is done to whom, for people. */
 export function formatChaosAction(act: ChaosAction): string {
   if (act.kind === 'actor') return `node ${act.node} ${act.actor} by ${act.by}`;
-  return `node ${act.node} by ${act.by}${act.by === 'SIGSTOP' ? ` for ${(act.for_ms / 1_000).toFixed(1)} s` : ''}`;
+  return `node ${act.node} by ${act.by}${act.by === 'SIGSTOP' ? ` for ${(act.forMs / 1_000).toFixed(1)} s` : ''}`;
 }

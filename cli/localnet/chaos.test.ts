@@ -18,7 +18,7 @@ import { prepareNetwork } from './network.ts';
 
 const SCRIPT = fileURLToPath(new URL('../../test/support/stand-in-node.js', import.meta.url));
 /** A loaded machine of two cores needs tens of seconds for what takes one. */
-const LIMIT_ms = 60_000;
+const LIMIT_MS = 60_000;
 
 let directory: string;
 const networks: Localnet[] = [];
@@ -42,13 +42,13 @@ async function started(name: string): Promise<{ network: Localnet; home: (number
 function wreak(network: Localnet, mode: ChaosMode, options: Partial<ChaosOptions> = {}) {
   const lines: string[] = [];
   const print = (text: string): void => void lines.push(text);
-  const chaos = new Chaos(network, { mode, seed: 7, print, pause_ms: 1, limit_ms: LIMIT_ms, ...options });
+  const chaos = new Chaos(network, { mode, seed: 7, print, pauseMs: 1, limitMs: LIMIT_MS, ...options });
   return { chaos, lines };
 }
 
 async function until(look: () => boolean): Promise<void> {
-  for (const end = performance.now() + LIMIT_ms; !look(); await sleep(20)) {
-    if (performance.now() > end) throw new Error(`not within ${LIMIT_ms} ms: ${look}`);
+  for (const end = performance.now() + LIMIT_MS; !look(); await sleep(20)) {
+    if (performance.now() > end) throw new Error(`not within ${LIMIT_MS} ms: ${look}`);
   }
 }
 
@@ -99,7 +99,7 @@ describe('chaos', () => {
   it('fails with what was seen when something does not come back', async () => {
     const { network, home } = await started('stubborn');
     for (const number of [1, 2]) writeFileSync(join(home(number), 'stubborn'), '');
-    const { chaos } = wreak(network, 'actors', { limit_ms: 1_000 });
+    const { chaos } = wreak(network, 'actors', { limitMs: 1_000 });
     const error = await chaos.failed;
     assert.equal(error.code, 'CHAOS_NOT_RECOVERED');
     assert.match(error.message, /^chaos 1: node \d (\w+) by \w+: .* 1 s, last seen: \1 is waiting; seed 7/);

@@ -9,11 +9,11 @@ import type { LocalNode } from './local-node.ts';
 import type { Localnet, Member } from './localnet.ts';
 
 /** From a recovery to the next act: a network that does nothing but recover would prove nothing. */
-const PAUSE_ms = 2_000;
+const PAUSE_MS = 2_000;
 /** The slowest recovery: a group that rests, or a state that is loaded anew, on a busy machine. */
-const LIMIT_ms = 120_000;
+const LIMIT_MS = 120_000;
 /** How often it is looked whether something is back. */
-const POLL_ms = 100;
+const POLL_MS = 100;
 /** Blocks that a node may be behind the best one: they are made while it is asked. */
 const MAX_LAG_BLOCKS = 2;
 
@@ -21,8 +21,8 @@ export interface ChaosOptions {
   readonly mode: ChaosMode;
   readonly seed: number;
   readonly print: (text: string) => void;
-  readonly pause_ms?: number;
-  readonly limit_ms?: number;
+  readonly pauseMs?: number;
+  readonly limitMs?: number;
 }
 
 type ActorAct = Extract<ChaosAction, { kind: 'actor' }>;
@@ -76,10 +76,10 @@ export class Chaos {
   }
 
   async #run(): Promise<void> {
-    const { mode, seed, print, pause_ms = PAUSE_ms } = this.#options;
+    const { mode, seed, print, pauseMs = PAUSE_MS } = this.#options;
     const { coverage, acts } = createChaosPlan(mode, this.#network.status.validators, seed);
     for (let number = 1; ; number++) {
-      await sleep(pause_ms, undefined, { signal: this.#enough.signal }).catch(() => undefined);
+      await sleep(pauseMs, undefined, { signal: this.#enough.signal }).catch(() => undefined);
       if (this.#enough.signal.aborted) return;
       const act = acts.next().value;
       const outcome = await this.#perform(act, `chaos ${number}: ${formatChaosAction(act)}`);
@@ -98,12 +98,12 @@ export class Chaos {
   async #hitActor(member: Member, act: ActorAct, name: string): Promise<string> {
     const { node, observer } = member;
     let pid: number | null = null;
-    let ordered_ms = 0;
+    let orderedMs = 0;
     // Not at the first try where something else has just died there.
     const victim = await this.#until(`${name} could not be injected`, async () => {
       const found = findActor(await servingActors(member), act.actor);
       pid = node.status.pid;
-      ordered_ms = performance.now();
+      orderedMs = performance.now();
       await observer.admin.kill(act.actor, act.by);
       return found;
     });
@@ -111,13 +111,13 @@ export class Chaos {
       const found = findActor(await servingActors(member), act.actor);
       return found.incarnation > victim.incarnation || node.status.pid !== pid ? found : undefined;
     });
-    const after_ms = performance.now() - ordered_ms;
+    const afterMs = performance.now() - orderedMs;
     // The process that comes after this one knows nothing of this death.
     const isSameProcess = node.status.pid === pid;
-    const recovery_ms = isSameProcess ? actor.recovery_ms : null;
-    this.#books.actorHit(act.actor, act.by, recovery_ms ?? after_ms);
-    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after it crashed`;
-    return `serving again after ${formatDuration(after_ms)}${since}${isSameProcess ? '' : '; its node also exited'}`;
+    const recoveryMs = isSameProcess ? actor.recovery_ms : null;
+    this.#books.actorHit(act.actor, act.by, recoveryMs ?? afterMs);
+    const since = recoveryMs === null ? '' : `, ${formatDuration(recoveryMs)} after it crashed`;
+    return `serving again after ${formatDuration(afterMs)}${since}${isSameProcess ? '' : '; its node also exited'}`;
   }
 
   /** Recovered: it runs, all its actors serve, and it follows the chain. */
@@ -126,23 +126,23 @@ export class Chaos {
     // The counters of its actors end with the process: this is the last look at them.
     await this.#until(`${name} could not start`, () => servingActors(member));
     const { pid } = node.status;
-    if (act.by === 'SIGSTOP') await this.#suspend(node, act.for_ms);
+    if (act.by === 'SIGSTOP') await this.#suspend(node, act.forMs);
     else node.signal(act.by);
-    const since_ms = performance.now();
+    const sinceMs = performance.now();
     await this.#until(name, async () => {
       await servingActors(member);
       if (act.by !== 'SIGSTOP' && node.status.pid === pid) throw new Error('the process has not exited');
       return this.#follows(act.node);
     });
-    const after_ms = performance.now() - since_ms;
-    this.#books.nodeHit(act.by, after_ms);
-    return `following again after ${formatDuration(after_ms)}`;
+    const afterMs = performance.now() - sinceMs;
+    this.#books.nodeHit(act.by, afterMs);
+    return `following again after ${formatDuration(afterMs)}`;
   }
 
-  async #suspend(node: LocalNode, for_ms: number): Promise<void> {
+  async #suspend(node: LocalNode, forMs: number): Promise<void> {
     node.signal('SIGSTOP');
     try {
-      await sleep(for_ms, undefined, { signal: this.#over.signal });
+      await sleep(forMs, undefined, { signal: this.#over.signal });
     } finally {
       node.signal('SIGCONT');
     }
@@ -159,9 +159,9 @@ export class Chaos {
 
   /** Looks until there is an answer. What a look throws is what was seen. @throws CHAOS_NOT_RECOVERED */
   async #until<T>(name: string, look: () => Promise<T | undefined>): Promise<T> {
-    const { limit_ms = LIMIT_ms, seed } = this.#options;
+    const { limitMs = LIMIT_MS, seed } = this.#options;
     let seen = '';
-    for (const end = performance.now() + limit_ms; performance.now() < end; ) {
+    for (const end = performance.now() + limitMs; performance.now() < end; ) {
       try {
         const found = await look();
         if (found !== undefined) return found;
@@ -170,11 +170,11 @@ export class Chaos {
         const { code, message } = toErrorRecord(error);
         seen = code === INTERNAL_ERROR ? message : `${code}: ${message}`;
       }
-      await sleep(POLL_ms, undefined, { signal: this.#over.signal });
+      await sleep(POLL_MS, undefined, { signal: this.#over.signal });
     }
     throw new CodedError(
       'CHAOS_NOT_RECOVERED',
-      `${name}: not recovered within ${limit_ms / 1_000} s, last seen: ${seen}; seed ${seed}, see the node's log`,
+      `${name}: not recovered within ${limitMs / 1_000} s, last seen: ${seen}; seed ${seed}, see the node's log`,
       { seed },
     );
   }

@@ -5,7 +5,7 @@ import { type ControlServer, sendControlRequest, serveControlSocket } from '../o
 import { type LocalnetLayout, readStatus } from './files.ts';
 
 /** The slowest order is a start with a new database. */
-const ORDER_TIMEOUT_ms = 120_000;
+const ORDER_TIMEOUT_MS = 120_000;
 
 const orderSchema = z.strictObject({ action: z.enum(['stop', 'kill', 'start']), node: z.int().min(1) });
 export type NodeCommand = z.infer<typeof orderSchema>;
@@ -26,7 +26,7 @@ export async function sendNodeCommand(layout: LocalnetLayout, order: NodeCommand
   const { control } = readStatus(layout);
   const absent = (): CodedError => notRunning(layout);
   if (control === null) throw absent();
-  await sendControlRequest(control, order, { timeout_ms: ORDER_TIMEOUT_ms, absent });
+  await sendControlRequest(control, order, { timeoutMs: ORDER_TIMEOUT_MS, absent });
 }
 
 function notRunning(layout: LocalnetLayout): CodedError {

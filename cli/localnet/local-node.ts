@@ -6,11 +6,11 @@ import { CodedError } from '../../runtime/errors.ts';
 import type { NodeNotice, StopRequest } from '../node-process.ts';
 
 /** The node gives itself 3.5 s to stop; then it is stuck. */
-const STOP_DEADLINE_ms = 4_000;
+const STOP_DEADLINE_MS = 4_000;
 /** Wait before a died node is started again; doubles with each death, and is short again after a quiet minute. */
-const BACKOFF_ms = 500;
-const BACKOFF_CAP_ms = 10_000;
-const QUIET_ms = 60_000;
+const BACKOFF_MS = 500;
+const BACKOFF_CAP_MS = 10_000;
+const QUIET_MS = 60_000;
 /** A log that is larger when its node starts is put aside, one generation. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 const LAST_WORDS_BYTES = 8_000;
@@ -46,7 +46,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
   #status: Status;
   #child: ChildProcess | null = null;
   #starts = 0;
-  #started_ms = 0;
+  #startedMs = 0;
   #deaths = 0;
   #retry: NodeJS.Timeout | undefined;
 
@@ -73,7 +73,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     if (this.#child !== null) return;
     clearTimeout(this.#retry);
     this.#starts++;
-    this.#started_ms = systemClock.monotonic_ms();
+    this.#startedMs = systemClock.monotonicMs();
     const child = this.#spawn();
     this.#child = child;
     this.#set({ state: 'starting', pid: child.pid ?? null });
@@ -90,7 +90,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     const order: StopRequest = { kind: 'stop' };
     // Fails where the channel is closed, and then the node is stopping already.
     child.send(order, () => undefined);
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_DEADLINE_ms);
+    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_DEADLINE_MS);
     await exited(child);
     clearTimeout(timer);
     this.#set({ state: 'stopped', pid: null });
@@ -168,14 +168,14 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
   #onEnd(child: ChildProcess, how: string): void {
     if (this.#child !== child) return;
     this.#child = null;
-    this.#deaths = systemClock.monotonic_ms() - this.#started_ms > QUIET_ms ? 1 : this.#deaths + 1;
-    const wait_ms = Math.min(BACKOFF_CAP_ms, BACKOFF_ms * 2 ** (this.#deaths - 1));
+    this.#deaths = systemClock.monotonicMs() - this.#startedMs > QUIET_MS ? 1 : this.#deaths + 1;
+    const waitMs = Math.min(BACKOFF_CAP_MS, BACKOFF_MS * 2 ** (this.#deaths - 1));
     this.#set({ state: 'down', pid: null });
-    this.#options.note(`node ${this.number} exited (${how}); restarting it in ${wait_ms / 1000} s`);
+    this.#options.note(`node ${this.number} exited (${how}); restarting it in ${waitMs / 1000} s`);
     this.#retry = setTimeout(() => {
       // Its end is handled by this function again; the caller of `start` is nobody here.
       this.start().catch(() => undefined);
-    }, wait_ms);
+    }, waitMs);
   }
 
   #set(change: Partial<Status> | Partial<ManagedNode>): void {

@@ -10,10 +10,10 @@ import { NodeObserver, type NodeView } from './observe.ts';
 import { type ChainVerification, verifyChain } from './verify.ts';
 
 /** Time for the slowest node to get the last blocks that the fastest has. */
-const CATCH_UP_ms = 15_000;
-const CATCH_UP_STEP_ms = 100;
+const CATCH_UP_MS = 15_000;
+const CATCH_UP_STEP_MS = 100;
 /** A page of hashes of full blocks is large, and the machine is busy with all nodes at once. */
-const VERIFY_TIMEOUT_ms = 30_000;
+const VERIFY_TIMEOUT_MS = 30_000;
 
 /** One validator, and the look at it. */
 export interface Member {
@@ -60,8 +60,8 @@ export class Localnet {
     return this.#observers.reduce((sum, observer) => sum + observer.actorRestarts, 0);
   }
 
-  get peakRss_mb(): number {
-    return Math.max(0, ...this.#observers.map((observer) => observer.peakRss_mb));
+  get peakRssMb(): number {
+    return Math.max(0, ...this.#observers.map((observer) => observer.peakRssMb));
   }
 
   /** The control socket is open. */
@@ -117,7 +117,7 @@ export class Localnet {
   /** Compares the chains of all nodes up to the height that all have, and looks for the transactions there. */
   async verify(from: number, accepted: readonly string[]): Promise<ChainVerification> {
     const to = await this.#commonHeight();
-    const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeout_ms: VERIFY_TIMEOUT_ms }));
+    const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeoutMs: VERIFY_TIMEOUT_MS }));
     try {
       return await verifyChain(clients, { from, to }, accepted);
     } finally {
@@ -128,12 +128,12 @@ export class Localnet {
   /** The height that the fastest node has now, once all have it; else what the slowest has. */
   async #commonHeight(): Promise<number> {
     const goal = Math.max(0, ...(await this.heights()).map((height) => height ?? 0));
-    const until = performance.now() + CATCH_UP_ms;
+    const until = performance.now() + CATCH_UP_MS;
     for (;;) {
       const lowest = Math.min(...(await this.heights()).map((height) => height ?? -1));
       if (lowest >= goal) return goal;
       if (performance.now() > until) return Math.max(0, lowest);
-      await sleep(CATCH_UP_STEP_ms);
+      await sleep(CATCH_UP_STEP_MS);
     }
   }
 

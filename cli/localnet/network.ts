@@ -37,7 +37,7 @@ import {
 } from './relays.ts';
 
 /** A balance that no test empties: 100 million POKT. */
-const BALANCE_uPOKT = 100_000_000_000_000n;
+const BALANCEUPOKT = 100_000_000_000_000n;
 /**
  * Where a local network differs from the defaults. Its nodes are killed and stopped for whole minutes, by chaos, by tests and by
  * people: who is away is no offender here. And who tries out leaving, or relays, does not wait for hours of blocks.
@@ -258,7 +258,7 @@ async function writeGenesis(
     genesis_time: new Date().toISOString(),
     chain_id: networkId,
     ...staked,
-    accounts: [...addresses.map((address) => ({ address, amount: BALANCE_uPOKT.toString() })), ...accounts],
+    accounts: [...addresses.map((address) => ({ address, amount: BALANCEUPOKT.toString() })), ...accounts],
     validators: validators.map(({ publicKey }, index) =>
       genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
     ),

@@ -7,7 +7,7 @@ import type { NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** A node that does not answer a look within this time is shown as silent. */
-const LOOK_TIMEOUT_ms = 3_000;
+const LOOK_TIMEOUT_MS = 3_000;
 
 /** What was last seen of one node. Null: it did not answer. */
 export interface NodeView {
@@ -17,7 +17,7 @@ export interface NodeView {
   readonly round: number | null;
   readonly peers: number | null;
   readonly mempool: number | null;
-  readonly rss_mb: number | null;
+  readonly rssMb: number | null;
   readonly actorRestarts: number;
   readonly nodeRestarts: number;
 }
@@ -37,13 +37,13 @@ export class NodeObserver {
   #restarts = 0;
   #pid: number | null = null;
   #view: NodeView;
-  #peakRss_mb = 0;
+  #peakRssMb = 0;
 
   constructor(node: LocalNode<NodeStatus>) {
     this.#node = node;
     this.admin = new AdminClient(node.status.home);
-    this.#rpc = new NodeClient(node.status.rpc_url, { timeout_ms: LOOK_TIMEOUT_ms });
-    this.#metrics = new NodeClient(node.status.metrics_url, { timeout_ms: LOOK_TIMEOUT_ms });
+    this.#rpc = new NodeClient(node.status.rpc_url, { timeoutMs: LOOK_TIMEOUT_MS });
+    this.#metrics = new NodeClient(node.status.metrics_url, { timeoutMs: LOOK_TIMEOUT_MS });
     this.#view = this.#viewWith({});
   }
 
@@ -52,8 +52,8 @@ export class NodeObserver {
   }
 
   /** The most memory that a process of this node was seen with. */
-  get peakRss_mb(): number {
-    return this.#peakRss_mb;
+  get peakRssMb(): number {
+    return this.#peakRssMb;
   }
 
   /** Replacements of actors in all processes that this node had. */
@@ -75,13 +75,13 @@ export class NodeObserver {
         ask(pendingSchema, this.#rpc.postJson('/v1/query/unconfirmed_txs', { page: 1, per_page: 1 })),
         this.#metrics.get('/metrics').catch(() => null),
       ]);
-      const rss_mb = metrics === null ? null : this.#account(metrics, pid);
+      const rssMb = metrics === null ? null : this.#account(metrics, pid);
       this.#view = this.#viewWith({
         height: known(health?.height),
         peers: known(health?.peers),
         round: known(state?.round),
         mempool: known(pending?.total_txs),
-        rss_mb,
+        rssMb,
       });
     }
     return this.#view;
@@ -106,9 +106,9 @@ export class NodeObserver {
   /** Takes the totals out of the metrics; returns the resident memory. */
   #account(metrics: string, pid: number | null): number {
     this.#countRestarts(sumMetric(metrics, 'potoroo_actor_restarts_total'), pid);
-    const rss_mb = sumMetric(metrics, 'process_resident_memory_bytes') / 1e6;
-    this.#peakRss_mb = Math.max(this.#peakRss_mb, rss_mb);
-    return rss_mb;
+    const rssMb = sumMetric(metrics, 'process_resident_memory_bytes') / 1e6;
+    this.#peakRssMb = Math.max(this.#peakRssMb, rssMb);
+    return rssMb;
   }
 
   /** @param pid whose count it is; another process than that may have answered if it is not the present one */
@@ -130,7 +130,7 @@ export class NodeObserver {
       round: null,
       peers: null,
       mempool: null,
-      rss_mb: null,
+      rssMb: null,
       ...seen,
       actorRestarts: this.actorRestarts,
       nodeRestarts: this.#node.restarts,

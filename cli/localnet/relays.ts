@@ -64,8 +64,8 @@ export function relayGenesis({ servicers, application }: RelayKeys, relays: Loca
   return {
     applications: [{ ...staked(application), staked_amount: APPLICATION_STAKE }],
     servicers: servicers.map((key, index) => {
-      const service_url = `127.0.0.1:${relays.servicers[index]!.port}`;
-      return { ...staked(key), service_url, staked_amount: SERVICER_STAKE };
+      const serviceUrl = `127.0.0.1:${relays.servicers[index]!.port}`;
+      return { ...staked(key), service_url: serviceUrl, staked_amount: SERVICER_STAKE };
     }),
     accounts: servicers.map(({ address }) => ({ address, amount: FEE_MONEY })),
     params: PARAMS,

@@ -33,7 +33,7 @@ export interface ReportParts {
 
 export function buildReport(parts: ReportParts): LocalnetReport {
   const { verdict, load, accepted } = parts;
-  const active_s = (load.lastCommit_ms - load.firstSubmit_ms) / 1_000;
+  const activeSeconds = (load.lastCommitMs - load.firstSubmitMs) / 1_000;
   return {
     validators: parts.validators,
     height: Math.max(0, verdict.height),
@@ -41,8 +41,8 @@ export function buildReport(parts: ReportParts): LocalnetReport {
     txs_submitted: accepted,
     txs_committed: verdict.committed,
     lost_txs: accepted - verdict.committed,
-    tps: active_s > 0 ? round(verdict.committed / active_s) : 0,
-    block_interval_ms: { p50: percentile(verdict.intervals_ms, 50), p99: percentile(verdict.intervals_ms, 99) },
+    tps: activeSeconds > 0 ? round(verdict.committed / activeSeconds) : 0,
+    block_interval_ms: { p50: percentile(verdict.intervalsMs, 50), p99: percentile(verdict.intervalsMs, 99) },
     commit_latency_ms: { p50: round(load.latency_ms.p50), p99: round(load.latency_ms.p99) },
     actor_restarts: parts.actorRestarts,
     node_restarts: parts.nodeRestarts,

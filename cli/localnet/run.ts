@@ -44,13 +44,13 @@ export interface LocalnetOptions {
 }
 
 /** How often the end of the run is looked for. */
-const STEP_ms = 500;
+const STEP_MS = 500;
 /** Time for what was accepted to be committed once the blocks are there. */
-const DRAIN_ms = 60_000;
+const DRAIN_MS = 60_000;
 /** Running nodes that commit nothing for this long never will. */
-const STALL_ms = 120_000;
+const STALL_MS = 120_000;
 /** Who asked for a report with `--json` and then presses Ctrl-C waits so long for it; pressed again, it ends at once. */
-const HURRIED_CHECK_ms = 30_000;
+const HURRIED_CHECK_MS = 30_000;
 
 /** Runs a local network until it is done or interrupted; resolves with the exit code. */
 export async function runLocalnet(options: LocalnetOptions): Promise<number> {
@@ -167,13 +167,13 @@ function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Lo
 /** When a run is complete: whichever is given comes first; neither means never. */
 interface Goal {
   readonly height: number;
-  readonly until_ms: number;
+  readonly untilMs: number;
 }
 
 function goalOf({ blocks, seconds }: LocalnetOptions, from: number): Goal {
   return {
     height: blocks === undefined ? Number.POSITIVE_INFINITY : from + blocks,
-    until_ms: seconds === undefined ? Number.POSITIVE_INFINITY : performance.now() + seconds * 1_000,
+    untilMs: seconds === undefined ? Number.POSITIVE_INFINITY : performance.now() + seconds * 1_000,
   };
 }
 
@@ -194,8 +194,8 @@ async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough
   if (!over.aborted) await chaos?.finish();
   if (load === undefined) return;
   load.halt();
-  const until = performance.now() + DRAIN_ms;
-  while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_ms);
+  const until = performance.now() + DRAIN_MS;
+  while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_MS);
 }
 
 /** Waits for the height or the time, and for chaos to have hit everything. @throws CHAIN_STALLED */
@@ -205,22 +205,22 @@ async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal
   while (!over.aborted) {
     const heights = await network.heights();
     const reached =
-      performance.now() >= goal.until_ms || heights.every((height) => height !== null && height >= goal.height);
+      performance.now() >= goal.untilMs || heights.every((height) => height !== null && height >= goal.height);
     if (reached && (chaos?.covered ?? true)) return;
     const top = Math.max(0, ...heights.map((height) => height ?? 0));
     if (top > best || !network.allRunning) {
       best = top;
       since = performance.now();
-    } else if (performance.now() - since > STALL_ms) {
+    } else if (performance.now() - since > STALL_MS) {
       throw new CodedError(
         'CHAIN_STALLED',
-        `No block after height ${top} for ${STALL_ms / 1_000} s. See the node logs.`,
+        `No block after height ${top} for ${STALL_MS / 1_000} s. See the node logs.`,
         {
           height: top,
         },
       );
     }
-    await sleep(STEP_ms);
+    await sleep(STEP_MS);
   }
 }
 
@@ -237,7 +237,7 @@ interface Run {
 async function conclude(options: LocalnetOptions, network: Localnet, run: Run, screen: Screen): Promise<number> {
   screen.print('checking blocks, states and transactions on all nodes');
   const check = gather(network, run);
-  const limit = sleep(HURRIED_CHECK_ms, 'late' as const, { ref: false });
+  const limit = sleep(HURRIED_CHECK_MS, 'late' as const, { ref: false });
   const parts = await (run.hurried ? Promise.race([check, limit]) : check);
   if (parts === 'late') {
     throw new CodedError('INTERRUPTED', 'Interrupted: the chain is too long to check in the remaining time.');
@@ -266,7 +266,7 @@ async function gather(network: Localnet, { from, load, chaos }: Run): Promise<Re
     accepted: accepted.length,
     actorRestarts: network.actorRestarts,
     nodeRestarts: network.nodeRestarts,
-    rss_mb: network.peakRss_mb,
+    rss_mb: network.peakRssMb,
     chaos: chaos?.figures,
   };
 }

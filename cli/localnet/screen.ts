@@ -12,8 +12,8 @@ import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 
 /** A look asks every node for its metrics: more often would be load itself. */
-const LIVE_ms = 1_000;
-const LINE_ms = 4_000;
+const LIVE_MS = 1_000;
+const LINE_MS = 4_000;
 
 /** What the user of `localnet` sees: an introduction, then a live table, or a line now and then. */
 export class Screen {
@@ -62,7 +62,7 @@ export class Screen {
   /** Shows the network until the returned function is called, which waits for the last drawing. */
   follow(network: Localnet, load: Load | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
-    const period_ms = this.#table.live ? LIVE_ms : LINE_ms;
+    const periodMs = this.#table.live ? LIVE_MS : LINE_MS;
     let stopped = false;
     let timer: NodeJS.Timeout | undefined;
     const step = async (): Promise<void> => {
@@ -76,7 +76,7 @@ export class Screen {
         this.print([formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));
       timer = setTimeout(() => {
         current = step();
-      }, period_ms);
+      }, periodMs);
     };
     let current = step();
     return async () => {

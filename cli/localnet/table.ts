@@ -13,7 +13,7 @@ export function formatTable(views: readonly NodeView[]): string[] {
 function cells(view: NodeView): string[] {
   const { actorRestarts, nodeRestarts } = view;
   const restarts = nodeRestarts + actorRestarts === 0 ? '0' : `${nodeRestarts} (actors ${actorRestarts})`;
-  const memory = view.rss_mb === null ? '-' : `${Math.round(view.rss_mb)} MB`;
+  const memory = view.rssMb === null ? '-' : `${Math.round(view.rssMb)} MB`;
   const shown = [view.height, view.round, view.peers, view.mempool].map((value) => String(value ?? '-'));
   return [String(view.number), view.state, ...shown, memory, restarts];
 }

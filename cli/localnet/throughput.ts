@@ -5,11 +5,11 @@ import { NodeClient } from '../node-client.ts';
 export class ThroughputMeter {
   readonly #clients: readonly NodeClient[];
   #height: number | null = null;
-  #since_ms = 0;
+  #sinceMs = 0;
   #tps = 0;
 
   constructor(urls: readonly string[]) {
-    this.#clients = urls.map((url) => new NodeClient(url, { timeout_ms: 3_000, connections: 1 }));
+    this.#clients = urls.map((url) => new NodeClient(url, { timeoutMs: 3_000, connections: 1 }));
   }
 
   /** @param heights of the nodes, in the order of the URLs */
@@ -24,7 +24,7 @@ export class ThroughputMeter {
     else if (height > last) {
       const rows = await blockHashes(client, last + 1, height).catch(() => []);
       const transactions = rows.reduce((sum, row) => sum + row.hashes.length, 0);
-      this.#mark(height, now, (transactions * 1_000) / (now - this.#since_ms));
+      this.#mark(height, now, (transactions * 1_000) / (now - this.#sinceMs));
     }
     return this.#tps;
   }
@@ -33,9 +33,9 @@ export class ThroughputMeter {
     for (const client of this.#clients) client.close();
   }
 
-  #mark(height: number, now_ms: number, tps: number): void {
+  #mark(height: number, nowMs: number, tps: number): void {
     this.#height = height;
-    this.#since_ms = now_ms;
+    this.#sinceMs = nowMs;
     this.#tps = tps;
   }
 }

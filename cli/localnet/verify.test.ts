@@ -39,7 +39,7 @@ describe('the final check', () => {
       difference: '',
       committed: 4,
       repeated: 0,
-      intervals_ms: [1_000, 1_000, 1_000],
+      intervalsMs: [1_000, 1_000, 1_000],
     });
   });
 
@@ -65,14 +65,14 @@ describe('the final check', () => {
 
 const PARTS: ReportParts = {
   validators: 4,
-  verdict: { equal: true, height: 30, difference: '', committed: 90, repeated: 0, intervals_ms: [500, 510, 900] },
+  verdict: { equal: true, height: 30, difference: '', committed: 90, repeated: 0, intervalsMs: [500, 510, 900] },
   load: {
     submitted: 91,
     committed: 91,
     unanswered: 0,
     refused: {},
-    firstSubmit_ms: 1_000,
-    lastCommit_ms: 10_000,
+    firstSubmitMs: 1_000,
+    lastCommitMs: 10_000,
     latency_ms: { p50: 412.34, p99: 999.99 },
     skipped: 0,
   },
@@ -116,7 +116,7 @@ describe('the table', () => {
     round: 0,
     peers: 3,
     mempool: 7,
-    rss_mb: 180.4,
+    rssMb: 180.4,
     actorRestarts: 2,
     nodeRestarts: 1,
   };
@@ -130,7 +130,7 @@ describe('the table', () => {
       round: null,
       peers: null,
       mempool: null,
-      rss_mb: null,
+      rssMb: null,
     };
     const lines = formatTable([view, silent]);
     assert.equal(new Set(lines.map((line) => line.length)).size, 1);

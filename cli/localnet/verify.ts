@@ -14,7 +14,7 @@ export interface ChainVerification {
   /** Accepted transactions that some node has more than once. */
   readonly repeated: number;
   /** Times between consecutive blocks above `from`, ms. */
-  readonly intervals_ms: readonly number[];
+  readonly intervalsMs: readonly number[];
 }
 
 /**
@@ -29,7 +29,7 @@ export async function verifyChain(
 ): Promise<ChainVerification> {
   const found = clients.map(() => new Map<string, number>(accepted.map((hash) => [hash, 0])));
   const chains = clients.map((client) => allBlockHashes(client, 0, range.to));
-  const intervals_ms: number[] = [];
+  const intervalsMs: number[] = [];
   let height = -1;
   let difference = '';
   let previous: BlockHashes | undefined;
@@ -47,7 +47,7 @@ export async function verifyChain(
         count(found[index]!, one!.hashes);
       });
       if (previous !== undefined && previous.height > range.from) {
-        intervals_ms.push(row.timestamp_ms - previous.timestamp_ms);
+        intervalsMs.push(row.timestamp_ms - previous.timestamp_ms);
       }
       previous = row;
     }
@@ -62,7 +62,7 @@ export async function verifyChain(
     difference,
     committed: accepted.filter((hash) => times(hash).every((n) => n === 1)).length,
     repeated: accepted.filter((hash) => times(hash).some((n) => n > 1)).length,
-    intervals_ms,
+    intervalsMs,
   };
 }
 

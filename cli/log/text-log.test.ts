@@ -11,8 +11,15 @@ function logging(paint = plain) {
   const text = new TextLog((line) => lines.push(line), paint);
   const say = (level: string, actor: string, msg: string, fields: object = {}) =>
     text.take(JSON.stringify({ level, time: TIME.toISOString(), actor, msg, ...fields }));
-  const block = (height: number, txs = 2, age_ms = 23) =>
-    say('info', 'persistence', 'block committed', { height, txs, block: HASH, proposer: HASH, age_ms, trace: 'ab' });
+  const block = (height: number, txs = 2, ageMs = 23) =>
+    say('info', 'persistence', 'block committed', {
+      height,
+      txs,
+      block: HASH,
+      proposer: HASH,
+      age_ms: ageMs,
+      trace: 'ab',
+    });
   return { lines, text, say, block };
 }
 

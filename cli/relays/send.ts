@@ -50,14 +50,14 @@ export async function sendRelay(key: LoadedKey, service: string, options: SendRe
     options.application === undefined ? key.address : toHex(parseAddressArgument(options.application));
   const session = await querySession(options.url, application, service);
   const servicer = servicerOf(session, options.servicer);
-  const begun_ms = performance.now();
+  const begunMs = performance.now();
   const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
   const outcome = await send({ session, service, servicer, signer }, request, options);
   if (!('response' in outcome)) throw relayFailure(servicer, outcome.reason);
   const { response } = outcome;
   return {
     ...{ servicer: toHex(servicer.address), session_height: session.session_height, status: response.status },
-    ...{ took_ms: Math.round(performance.now() - begun_ms), body: Buffer.from(response.body).toString() },
+    ...{ took_ms: Math.round(performance.now() - begunMs), body: Buffer.from(response.body).toString() },
   };
 }
 

@@ -10,7 +10,7 @@ import { remoteHostName } from '../lock.ts';
 import { NodeClient } from '../node-client.ts';
 
 /** Timeout of each request to the node. */
-const LOOK_TIMEOUT_ms = 3_000;
+const LOOK_TIMEOUT_MS = 3_000;
 
 const nodeFileSchema = z.object({
   pid: z.int(),
@@ -46,13 +46,13 @@ export interface NodeProbe {
   /** Name of its container or machine, if that is another one. */
   readonly host: string | null;
   /** When it was up, ms since the epoch; null: it still starts. */
-  readonly started_ms: number | null;
+  readonly startedMs: number | null;
   readonly health: Health | null;
   /** Why there is no health, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
   readonly actors: readonly ActorSummary[];
-  readonly rss_bytes: number | null;
+  readonly rssBytes: number | null;
 }
 
 /** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
@@ -61,7 +61,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   const [pid, host] = holder === null ? [null, null] : [holder.pid, remoteHostName(holder)];
   const node = pid === null ? null : readNodeFile(layout);
   if (node === null) {
-    const unknown = { started_ms: null, health: null, sync: null, rss_bytes: null };
+    const unknown = { startedMs: null, health: null, sync: null, rssBytes: null };
     return { ...unknown, pid, host, silence: '', actors: [] };
   }
   const [health, sync, actors, metrics] = await Promise.all([
@@ -73,12 +73,12 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   return {
     pid,
     host,
-    started_ms: Date.parse(node.started),
+    startedMs: Date.parse(node.started),
     health: 'answer' in health ? health.answer : null,
     silence: 'answer' in health ? '' : health.silence,
     sync: 'answer' in sync ? sync.answer.sync : null,
     actors,
-    rss_bytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
+    rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };
 }
 
@@ -105,7 +105,7 @@ async function ask<T>(
 }
 
 async function text(url: string | null, path: string): Promise<string> {
-  const client = new NodeClient(url ?? '', { timeout_ms: LOOK_TIMEOUT_ms });
+  const client = new NodeClient(url ?? '', { timeoutMs: LOOK_TIMEOUT_MS });
   try {
     return await client.get(path);
   } finally {

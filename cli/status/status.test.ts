@@ -6,7 +6,7 @@ import type { ActorStatus } from '../../runtime/child-spec.ts';
 import type { Health, NodeProbe } from './look.ts';
 import { buildStatusReport, formatStatusReport } from './verdict.ts';
 
-const NOW_ms = Date.parse('2026-12-18T03:00:10Z');
+const NOW_MS = Date.parse('2026-12-18T03:00:10Z');
 const HEALTH: Health = {
   ready: true,
   degraded: false,
@@ -19,16 +19,16 @@ const HEALTH: Health = {
 const WELL: NodeProbe = {
   pid: 4711,
   host: null,
-  started_ms: NOW_ms - 7_200_000,
+  startedMs: NOW_MS - 7_200_000,
   health: HEALTH,
   silence: '',
   sync: { target: 812, rate_blocks_per_s: 1, eta_s: 0 },
   actors: [],
-  rss_bytes: 302e6,
+  rssBytes: 302e6,
 };
-const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...WELL, ...change }, NOW_ms));
+const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...WELL, ...change }, NOW_MS));
 const verdict = (change: Partial<NodeProbe>) => {
-  const { state, exit, problems } = buildStatusReport({ ...WELL, ...change }, NOW_ms);
+  const { state, exit, problems } = buildStatusReport({ ...WELL, ...change }, NOW_MS);
   return [state, exit, problems.length];
 };
 const sick = (...reasons: string[]) => ({ health: { ...HEALTH, reasons, ready: false, degraded: true } });
@@ -47,7 +47,7 @@ test('a node of another container is told as such', () => {
 });
 
 test('what is wrong is told with what to do', () => {
-  const death = { at_ms: NOW_ms - 5_000, code: 'ACTOR_STALLED', message: '', selfInflicted: true, report: null };
+  const death = { at_ms: NOW_MS - 5_000, code: 'ACTOR_STALLED', message: '', selfInflicted: true, report: null };
   const actors = [{ name: 'rpc', restarts: 2, lastDeath: death } as ActorStatus];
   assert.deepEqual(lines({ ...sick('persistence: 53100: its disk is full'), actors }), [
     'state    stalled at height 812; the last block is 1.0 s old',
@@ -70,11 +70,11 @@ test('a validator that is paused needs somebody, though its node is well', () =>
 test('scripts can tell a node that is well from one that is on its way, and from one that needs somebody', () => {
   assert.deepEqual(verdict({}), ['voting', 0, 0]);
   assert.deepEqual(verdict({ health: { ...HEALTH, sync_state: 'synced' } }), ['following', 0, 0]);
-  assert.deepEqual(verdict({ started_ms: null, health: null }), ['starting', 3, 0]);
+  assert.deepEqual(verdict({ startedMs: null, health: null }), ['starting', 3, 0]);
   const syncing = { ...sick('consensus: SYNCING'), sync: { target: 9_000, rate_blocks_per_s: 100, eta_s: 82 } };
   assert.deepEqual(verdict(syncing), ['syncing', 3, 0]);
   assert.equal(lines(syncing)[0], 'state    syncing at height 812 of 9000, 82.0 s to go; the last block is 1.0 s old');
-  assert.deepEqual(verdict({ pid: null, started_ms: null, health: null }), ['stopped', 1, 1]);
+  assert.deepEqual(verdict({ pid: null, startedMs: null, health: null }), ['stopped', 1, 1]);
   assert.deepEqual(verdict({ health: null, silence: 'NODE_TIMEOUT: late' }), ['silent', 1, 1]);
   assert.deepEqual(verdict(sick('consensus: NO_BLOCK_FOR 75 s', 'consensus: SYNCING')), ['standing_still', 1, 1]);
   const cutOff = sick('p2p: NO_PEERS_FOR 72 s', 'consensus: NO_BLOCK_FOR 72 s', 'validators: NO_QUORUM');

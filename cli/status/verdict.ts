@@ -41,34 +41,34 @@ export interface StatusReport {
   readonly problems: readonly Problem[];
 }
 
-export function buildStatusReport(view: NodeProbe, now_ms: number): StatusReport {
+export function buildStatusReport(view: NodeProbe, nowMs: number): StatusReport {
   const { health, sync, actors } = view;
   const state = stateOf(view);
   const problems = problemsOf(view, state);
   const isOnItsWay = state === 'starting' || state === 'syncing';
-  const sinceBlock_ms = health?.block_time ? now_ms - Date.parse(health.block_time) : null;
+  const sinceBlockMs = health?.block_time ? nowMs - Date.parse(health.block_time) : null;
   return {
     state,
     exit: problems.length > 0 ? WRONG : isOnItsWay ? ON_ITS_WAY : WELL,
     height: known(health?.height),
     // The clock of a proposer may be ahead of ours.
-    block_age_s: sinceBlock_ms === null ? null : Math.max(0, Math.round(sinceBlock_ms / 1_000)),
+    block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
     pid: view.pid,
     host: view.host,
-    uptime_s: view.started_ms === null ? null : Math.round((now_ms - view.started_ms) / 1_000),
-    memory_bytes: view.rss_bytes,
+    uptime_s: view.startedMs === null ? null : Math.round((nowMs - view.startedMs) / 1_000),
+    memory_bytes: view.rssBytes,
     restarts: actors.reduce((sum, { restarts }) => sum + restarts, 0),
-    last_death: lastDeath(actors, now_ms),
+    last_death: lastDeath(actors, nowMs),
     problems,
   };
 }
 
-function stateOf({ pid, started_ms, health }: NodeProbe): NodeState {
+function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   if (pid === null) return 'stopped';
-  if (started_ms === null) return 'starting';
+  if (startedMs === null) return 'starting';
   if (health === null) return 'silent';
   const has = (pattern: RegExp): boolean => health.reasons.some((reason) => pattern.test(reason));
   if (has(/NO_BLOCK_FOR|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
@@ -83,11 +83,11 @@ function problemsOf({ health, silence }: NodeProbe, state: NodeState): Problem[]
   return findRootCauses(health?.reasons ?? []).map((reason) => ({ reason, ...getAdvice(reason) }));
 }
 
-function lastDeath(actors: readonly ActorSummary[], now_ms: number): StatusReport['last_death'] {
+function lastDeath(actors: readonly ActorSummary[], nowMs: number): StatusReport['last_death'] {
   const deaths = actors.flatMap(({ name, lastDeath: death }) => (death ? [{ actor: name, ...death }] : []));
   const latest = deaths.sort((a, b) => b.at_ms - a.at_ms)[0];
   if (latest === undefined) return null;
-  return { actor: latest.actor, code: latest.code, ago_s: Math.round((now_ms - latest.at_ms) / 1_000) };
+  return { actor: latest.actor, code: latest.code, ago_s: Math.round((nowMs - latest.at_ms) / 1_000) };
 }
 
 /** The API returns -1 for values that are currently unknown. */
@@ -120,18 +120,18 @@ export function formatStatusReport(verdict: StatusReport): string[] {
 }
 
 /** A node this close to the target catches up before a rate can be measured. */
-const NEARLY_blocks = 5;
+const NEARLY_BLOCKS = 5;
 
 function targetText({ state, height, sync_target, sync_eta_s }: StatusReport): string {
   if (state !== 'syncing' || sync_target === null) return '';
   if (sync_eta_s !== null) return ` of ${sync_target}, ${formatDuration(sync_eta_s * 1_000)} to go`;
-  return sync_target - (height ?? 0) > NEARLY_blocks ? ` of ${sync_target}, no progress` : ` of ${sync_target}`;
+  return sync_target - (height ?? 0) > NEARLY_BLOCKS ? ` of ${sync_target}, no progress` : ` of ${sync_target}`;
 }
 
-function agoText(age_s: number | null): string {
-  return age_s === null
+function agoText(ageSeconds: number | null): string {
+  return ageSeconds === null
     ? ''
-    : `; the last block is ${age_s === 0 ? 'less than 1 s' : formatDuration(age_s * 1_000)} old`;
+    : `; the last block is ${ageSeconds === 0 ? 'less than 1 s' : formatDuration(ageSeconds * 1_000)} old`;
 }
 
 function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }: StatusReport): string {

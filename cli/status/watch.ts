@@ -5,7 +5,7 @@ import { subscribeToEvents } from './follow.ts';
 import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './look.ts';
 
 /** Polling interval when no subscription is available. */
-const WATCH_ms = 2_000;
+const WATCH_MS = 2_000;
 
 const nodeEventSchema = z.object({
   event: z.literal('node'),
@@ -32,14 +32,14 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
       view = told.success ? toldBy(view, told.data) : await probeNode(layout);
       yield view;
     }
-    await sleep(WATCH_ms);
+    await sleep(WATCH_MS);
   }
 }
 
 function toldBy(view: NodeProbe, { health, consensus, memory_bytes, actors }: NodeEvent): NodeProbe {
   return {
     ...view,
-    ...{ health, silence: '', sync: consensus?.sync ?? null, rss_bytes: memory_bytes },
+    ...{ health, silence: '', sync: consensus?.sync ?? null, rssBytes: memory_bytes },
     actors: actors.map(({ name, restarts, last_death: death }) => ({
       ...{ name, restarts },
       lastDeath: death && { at_ms: Date.parse(death.time), code: death.code },

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Span } from '../../runtime/tracing/span.ts';
 import { formatTrace } from './way.ts';
 
-const span = (id: string, parent: string, name: string, from_ms: number, to_ms: number, more = {}): Span => ({
+const span = (id: string, parent: string, name: string, fromMs: number, toMs: number, more = {}): Span => ({
   ...{ trace: 'aa', id, parent, actor: 'utility', name, error: '', about: {} },
-  ...{ start_us: 1e15 + from_ms * 1_000, end_us: 1e15 + to_ms * 1_000 },
+  ...{ start_us: 1e15 + fromMs * 1_000, end_us: 1e15 + toMs * 1_000 },
   ...more,
 });
 

@@ -6,24 +6,24 @@ const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
 
 /** A table of what was done, by the time of its beginning; what was part of something else is indented below it. */
 export function formatTrace(spans: readonly Span[]): string[] {
-  const began_us = Math.min(...spans.map(({ start_us }) => start_us));
+  const beganUs = Math.min(...spans.map(({ start_us }) => start_us));
   const known = new Set(spans.map(({ id }) => id));
   const roots = spans.filter(({ parent }) => !known.has(parent));
   const rows: string[][] = [];
   const add = (span: Span, depth: number): void => {
-    rows.push(cells(span, depth, began_us));
+    rows.push(cells(span, depth, beganUs));
     for (const part of spans) if (part.parent === span.id) add(part, depth + 1);
   };
   for (const root of roots) add(root, 0);
   return formatColumns([COLUMNS, ...rows], WORDS);
 }
 
-function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, began_us: number): string[] {
+function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {
   // Where it leads to is for programs.
   const { waited_us, in: _, ...facts } = about;
   const told = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`);
   return [
-    milliseconds(start_us - began_us),
+    milliseconds(start_us - beganUs),
     milliseconds(end_us - start_us),
     waited_us === undefined ? '' : milliseconds(Number(waited_us)),
     `${'  '.repeat(depth)}${actor} ${name}`,
@@ -31,6 +31,6 @@ function cells({ start_us, end_us, actor, name, error, about }: Span, depth: num
   ];
 }
 
-function milliseconds(time_us: number): string {
-  return (time_us / 1_000).toFixed(1);
+function milliseconds(timeUs: number): string {
+  return (timeUs / 1_000).toFixed(1);
 }

@@ -32,7 +32,7 @@ export async function openapiReference(built: string): Promise<string> {
       url: 'postgresql://nobody@127.0.0.1/none',
       schema: 'potoroo',
       connections: 1,
-      statementTimeout_ms: config.statement_timeout_ms,
+      statementTimeoutMs: config.statement_timeout_ms,
       maxQueries: 1,
       clock: systemClock,
       metrics,

@@ -23,10 +23,10 @@ export interface Child {
   /** Cancels the pending restart of an actor that is `waiting` or `resting`. */
   cancelWait: () => void;
   /** When the current incarnation started. */
-  born_ms: number;
+  bornMs: number;
   /** When the actor last stopped running. Several incarnations can fail before one runs again. */
-  lost_ms: number | null;
-  recovery_ms: number | null;
+  lostMs: number | null;
+  recoveryMs: number | null;
   lastDeath: LastDeath | null;
 }
 
@@ -50,18 +50,18 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
     watchdog: new Watchdog(spec.name, spec.limits),
     phase: 'down',
     cancelWait: () => undefined,
-    born_ms: 0,
-    lost_ms: null,
-    recovery_ms: null,
+    bornMs: 0,
+    lostMs: null,
+    recoveryMs: null,
     lastDeath: null,
   };
 }
 
 /** Detaches the thread from its child, so that its exit is not treated as a crash. */
-export function detach(child: Child, now_ms: number): ActorThread | undefined {
+export function detach(child: Child, nowMs: number): ActorThread | undefined {
   const { thread } = child;
   child.cancelWait();
-  if (child.phase === 'running') child.lost_ms = now_ms;
+  if (child.phase === 'running') child.lostMs = nowMs;
   if (thread) child.ended = thread.died;
   child.thread = undefined;
   child.phase = 'down';
@@ -69,14 +69,14 @@ export function detach(child: Child, now_ms: number): ActorThread | undefined {
 }
 
 /** Marks the actor as running. */
-export function markRunning(child: Child, now_ms: number): void {
+export function markRunning(child: Child, nowMs: number): void {
   child.phase = 'running';
-  child.recovery_ms = child.lost_ms === null ? null : now_ms - child.lost_ms;
-  child.lost_ms = null;
+  child.recoveryMs = child.lostMs === null ? null : nowMs - child.lostMs;
+  child.lostMs = null;
 }
 
-export function statusOf(child: Child, now_ms: number): ActorStatus {
-  const { spec, group, thread, phase, incarnation, recovery_ms, lastDeath } = child;
+export function statusOf(child: Child, nowMs: number): ActorStatus {
+  const { spec, group, thread, phase, incarnation, recoveryMs, lastDeath } = child;
   const figures = thread && readThreadStats(thread.box);
   return {
     name: spec.name,
@@ -86,14 +86,14 @@ export function statusOf(child: Child, now_ms: number): ActorStatus {
     up: phase === 'running',
     incarnation,
     restarts: Math.max(0, incarnation - 1),
-    uptime_ms: thread ? now_ms - child.born_ms : null,
-    recovery_ms,
+    uptime_ms: thread ? nowMs - child.bornMs : null,
+    recovery_ms: recoveryMs,
     lastDeath,
-    silent_ms: figures && figures.beats > 0 ? Math.max(0, now_ms - figures.beat_ms) : null,
-    cpu_s: figures?.cpu_s ?? null,
-    heap_bytes: figures?.heap_bytes ?? null,
-    external_bytes: figures?.external_bytes ?? null,
-    delay_ms: figures?.delay_ms ?? null,
+    silent_ms: figures && figures.beats > 0 ? Math.max(0, nowMs - figures.beatMs) : null,
+    cpu_s: figures?.cpuSeconds ?? null,
+    heap_bytes: figures?.heapBytes ?? null,
+    external_bytes: figures?.externalBytes ?? null,
+    delay_ms: figures?.delayMs ?? null,
     waiting: figures?.waiting ?? null,
   };
 }

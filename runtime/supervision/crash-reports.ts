@@ -27,7 +27,7 @@ export function buildCrashReport(
   { thread, death }: { thread: ActorThread; death: Death },
   { names, clock, software, decision }: Circumstances,
 ): { report: CrashReport; killing: FatalRequest | null } {
-  const now_ms = clock.monotonic_ms();
+  const nowMs = clock.monotonicMs();
   const figures = readThreadStats(thread.box);
   const blamed = readBlamed(thread.box, names, death.unforeseen);
   const blamedName = blamed === null ? '' : messageName(blamed, child.declared);
@@ -41,18 +41,18 @@ export function buildCrashReport(
     incarnation: child.incarnation,
     reason: { code, message, data },
     stack: death.stack,
-    lived_ms: now_ms - child.born_ms,
-    silent_ms: figures.beats > 0 ? Math.max(0, now_ms - figures.beat_ms) : 0,
-    cpu_s: figures.cpu_s,
+    lived_ms: nowMs - child.bornMs,
+    silent_ms: figures.beats > 0 ? Math.max(0, nowMs - figures.beatMs) : 0,
+    cpu_s: figures.cpuSeconds,
     memory: {
-      heap_bytes: figures.heap_bytes,
-      heap_limit_bytes: figures.heapLimit_bytes,
-      external_bytes: figures.external_bytes,
+      heap_bytes: figures.heapBytes,
+      heap_limit_bytes: figures.heapLimitBytes,
+      external_bytes: figures.externalBytes,
       process_rss_bytes: process.memoryUsage.rss(),
     },
     blamed: blamed === null ? null : `${blamedName} from ${blamed.from}`,
     messages: readMessages(thread.box, names).map((one) => ({
-      at: new Date(one.at_ms).toISOString(),
+      at: new Date(one.atMs).toISOString(),
       from: one.from,
       message: messageName(one, child.declared),
       inHand: one.inHand,

@@ -5,7 +5,7 @@ import { fileTime, RetainedFiles } from '../kept-files.ts';
 /** A request is quarantined after causing this many crashes. */
 const DEATHS = 2;
 /** How long a crash is remembered, and how long a request stays quarantined. */
-const MEMORY_ms = 600_000;
+const MEMORY_MS = 600_000;
 /** The most requests tracked at once. Actors cannot crash this often within ten minutes. */
 const MAX_SUSPECTS = 256;
 /** The most files kept. */
@@ -37,10 +37,10 @@ export interface FatalRequest {
 interface Suspect {
   readonly killing: FatalRequest;
   /** Oldest first. */
-  deaths: { time_ms: number; code: string }[];
+  deaths: { timeMs: number; code: string }[];
   letter: DeadLetter | null;
   /** When the entry expires, on the monotonic clock. */
-  until_ms: number;
+  untilMs: number;
 }
 
 /** Tracks which requests crashed which actors, and quarantines those that did so twice. */
@@ -55,26 +55,26 @@ export class DeadLetters {
 
   /** Counts a crash. Returns the dead letter if the request is now quarantined. @throws file system errors */
   count(killing: FatalRequest, clock: Clock): DeadLetter | null {
-    const now_ms = clock.now();
-    this.#forget(clock.monotonic_ms());
+    const nowMs = clock.now();
+    this.#forget(clock.monotonicMs());
     const key = keyOf(killing.actor, killing.fingerprint);
-    const suspect = this.#suspects.get(key) ?? { killing, deaths: [], letter: null, until_ms: 0 };
+    const suspect = this.#suspects.get(key) ?? { killing, deaths: [], letter: null, untilMs: 0 };
     this.#suspects.delete(key);
     this.#suspects.set(key, suspect);
-    suspect.until_ms = clock.monotonic_ms() + MEMORY_ms;
-    suspect.deaths.push({ time_ms: now_ms, code: killing.code });
+    suspect.untilMs = clock.monotonicMs() + MEMORY_MS;
+    suspect.deaths.push({ timeMs: nowMs, code: killing.code });
     if (suspect.deaths.length < DEATHS) return null;
-    suspect.letter = letterOf(suspect, now_ms);
+    suspect.letter = letterOf(suspect, nowMs);
     this.#write(suspect.letter);
     return suspect.letter;
   }
 
   /** The requests that the actor's next incarnation must refuse. */
-  quarantine(actor: string, now_ms: number): Quarantined[] {
-    this.#forget(now_ms);
+  quarantine(actor: string, nowMs: number): Quarantined[] {
+    this.#forget(nowMs);
     return [...this.#suspects.values()]
       .filter(({ killing, letter }) => killing.actor === actor && letter !== null)
-      .map(({ killing, until_ms }) => ({ fingerprint: killing.fingerprint, until_ms }));
+      .map(({ killing, untilMs }) => ({ fingerprint: killing.fingerprint, untilMs }));
   }
 
   /** Stores the body of a quarantined request that arrived again. @throws file system errors */
@@ -89,23 +89,23 @@ export class DeadLetters {
     this.#files?.write(`${letter.id}.json`, letter);
   }
 
-  #forget(now_ms: number): void {
-    for (const [key, { until_ms }] of this.#suspects) {
-      if (until_ms <= now_ms || this.#suspects.size > MAX_SUSPECTS) this.#suspects.delete(key);
+  #forget(nowMs: number): void {
+    for (const [key, { untilMs }] of this.#suspects) {
+      if (untilMs <= nowMs || this.#suspects.size > MAX_SUSPECTS) this.#suspects.delete(key);
     }
   }
 }
 
-function letterOf({ killing, deaths, letter }: Suspect, now_ms: number): DeadLetter {
+function letterOf({ killing, deaths, letter }: Suspect, nowMs: number): DeadLetter {
   const { actor, from, message, fingerprint } = killing;
   return {
     version: 1,
-    id: letter?.id ?? `${fileTime(now_ms)}-${actor}-${fingerprint.toString(16)}`,
-    time: new Date(now_ms).toISOString(),
+    id: letter?.id ?? `${fileTime(nowMs)}-${actor}-${fingerprint.toString(16)}`,
+    time: new Date(nowMs).toISOString(),
     actor,
     from,
     message,
-    deaths: deaths.map(({ time_ms, code }) => ({ time: new Date(time_ms).toISOString(), code })),
+    deaths: deaths.map(({ timeMs, code }) => ({ time: new Date(timeMs).toISOString(), code })),
     body: letter?.body ?? null,
     text: letter?.text ?? null,
   };

@@ -51,7 +51,7 @@ export class DeathRecords {
 
   /** The requests that the actor's next incarnation must refuse. */
   quarantine(actor: string): Quarantined[] {
-    return this.#deadLetters.quarantine(actor, this.#options.clock.monotonic_ms());
+    return this.#deadLetters.quarantine(actor, this.#options.clock.monotonicMs());
   }
 
   /** Stores the body of a quarantined request that arrived again. */

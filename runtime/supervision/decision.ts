@@ -5,27 +5,27 @@ import type { Death } from './thread.ts';
 
 /** The response to a death, with a description for logs and reports. */
 export type Decision = { readonly words: string } & (
-  | { readonly action: 'replace'; readonly wait_ms: number }
-  | { readonly action: 'rest'; readonly rest_ms: number }
+  | { readonly action: 'replace'; readonly waitMs: number }
+  | { readonly action: 'rest'; readonly restMs: number }
   | { readonly action: 'leave' }
   | { readonly action: 'surrender'; readonly reason: CodedError }
 );
 
 /** Applies the restart policy of the actor and its group. Only crashes count towards the restart intensity. */
-export function decide(child: Child, death: Death, now_ms: number): Decision {
+export function decide(child: Child, death: Death, nowMs: number): Decision {
   const { spec, group, budget } = child;
   if (!isRestarted(spec.restart, death)) return { action: 'leave', words: `not restarted (${spec.restart})` };
-  if (!death.selfInflicted) return { action: 'replace', wait_ms: 0, words: 'restarted immediately' };
-  const { deaths, exceeded, wait_ms } = budget.count(now_ms);
+  if (!death.selfInflicted) return { action: 'replace', waitMs: 0, words: 'restarted immediately' };
+  const { deaths, exceeded, waitMs } = budget.count(nowMs);
   if (!exceeded) {
-    const when = wait_ms === 0 ? 'immediately' : `after ${wait_ms} ms`;
-    return { action: 'replace', wait_ms, words: `restarted ${when}: crash ${deaths} within the period` };
+    const when = waitMs === 0 ? 'immediately' : `after ${waitMs} ms`;
+    return { action: 'replace', waitMs, words: `restarted ${when}: crash ${deaths} within the period` };
   }
   if (group.exceeded.action === 'escalate') {
     return { action: 'surrender', reason: tooMany(child, deaths, death), words: `the node exits: ${deaths} crashes` };
   }
-  const { rest_ms } = group.exceeded;
-  return { action: 'rest', rest_ms, words: `group ${group.name} backs off for ${rest_ms} ms: ${deaths} crashes` };
+  const { restMs } = group.exceeded;
+  return { action: 'rest', restMs, words: `group ${group.name} backs off for ${restMs} ms: ${deaths} crashes` };
 }
 
 function isRestarted(policy: RestartPolicy, death: Death): boolean {
@@ -33,10 +33,10 @@ function isRestarted(policy: RestartPolicy, death: Death): boolean {
 }
 
 function tooMany({ spec, group }: Child, deaths: number, { reason }: Death): CodedError {
-  const { period_ms } = group.intensity;
+  const { periodMs } = group.intensity;
   return new CodedError(
     'INTENSITY_EXCEEDED',
-    `${spec.name} died ${deaths} times within ${period_ms} ms, most recently with ${reason.code}: ${reason.message}`,
-    { actor: spec.name, deaths, period_ms },
+    `${spec.name} died ${deaths} times within ${periodMs} ms, most recently with ${reason.code}: ${reason.message}`,
+    { actor: spec.name, deaths, period_ms: periodMs },
   );
 }

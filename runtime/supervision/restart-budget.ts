@@ -2,8 +2,8 @@ import type { Intensity } from '../child-spec.ts';
 import type { Random } from '../random.ts';
 
 /** The delay before the second restart in a period. It doubles for each later one. The first restart is immediate. */
-const BACKOFF_ms = 100;
-const BACKOFF_CAP_ms = 5_000;
+const BACKOFF_MS = 100;
+const BACKOFF_CAP_MS = 5_000;
 /** The random fraction of a delay, so that actors that crashed together do not restart in lockstep. */
 const JITTER = 0.5;
 
@@ -14,7 +14,7 @@ export interface BudgetResult {
   /** True if that is more than the intensity allows. */
   readonly exceeded: boolean;
   /** The delay before the restart. */
-  readonly wait_ms: number;
+  readonly waitMs: number;
 }
 
 /** Counts the crashes of one actor for restart intensity and backoff, as in Erlang/OTP. */
@@ -29,14 +29,14 @@ export class RestartBudget {
     this.#random = random;
   }
 
-  count(now_ms: number): BudgetResult {
-    const { restarts, period_ms } = this.#intensity;
-    this.#deaths = [...this.#deaths.filter((time) => time > now_ms - period_ms), now_ms];
+  count(nowMs: number): BudgetResult {
+    const { restarts, periodMs } = this.#intensity;
+    this.#deaths = [...this.#deaths.filter((time) => time > nowMs - periodMs), nowMs];
     const deaths = this.#deaths.length;
     const exceeded = deaths > restarts;
     if (exceeded) this.#deaths.shift();
-    const full_ms = deaths < 2 ? 0 : Math.min(BACKOFF_CAP_ms, BACKOFF_ms * 2 ** (deaths - 2));
-    return { deaths, exceeded, wait_ms: Math.round(full_ms * (1 - JITTER * this.#random.fraction())) };
+    const fullMs = deaths < 2 ? 0 : Math.min(BACKOFF_CAP_MS, BACKOFF_MS * 2 ** (deaths - 2));
+    return { deaths, exceeded, waitMs: Math.round(fullMs * (1 - JITTER * this.#random.fraction())) };
   }
 
   /** Clears the count after the group's backoff. */

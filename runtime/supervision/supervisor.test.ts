@@ -19,7 +19,7 @@ import { callerProtocol } from '../test-actors/protocols.ts';
 import type { DeadLetter } from './dead-letters.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { type ThreadFactory, WorkerThread } from './thread.ts';
-import { WATCH_ms } from './watchdog.ts';
+import { WATCH_MS } from './watchdog.ts';
 
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
@@ -30,9 +30,9 @@ function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
     config: {},
     restart: 'permanent',
     dependents: [],
-    start_timeout_ms: 10_000,
-    shutdown_ms: 1_000,
-    limits: { maxHeap_mb: 64, maxExternal_mb: 256, stall_ms: 60_000 },
+    startTimeoutMs: 10_000,
+    shutdownMs: 1_000,
+    limits: { maxHeapMb: 64, maxExternalMb: 256, stallMs: 60_000 },
     ...options,
   };
 }
@@ -53,9 +53,7 @@ async function start(
 ): Promise<Started> {
   let context: Context<MainProtocol, unknown> | undefined;
   const supervisor = new Supervisor({
-    groups: [
-      { name: 'all', children, intensity: { restarts: 3, period_ms: 10_000 }, exceeded: { action: 'escalate' } },
-    ],
+    groups: [{ name: 'all', children, intensity: { restarts: 3, periodMs: 10_000 }, exceeded: { action: 'escalate' } }],
     clock: systemClock,
     random: systemRandom,
     log: pino({ level: 'silent' }),
@@ -95,7 +93,7 @@ async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): 
 async function blocked(supervisor: Supervisor, beats = 3): Promise<void> {
   await until(
     async () => supervisor.status()[0]!.silent_ms ?? 0,
-    (silent_ms) => silent_ms > beats * WATCH_ms,
+    (silentMs) => silentMs > beats * WATCH_MS,
   );
 }
 
@@ -157,7 +155,7 @@ test('a blocked thread can be killed and is replaced', async () => {
 
 test('a flood is held by the window and the waiting room; the rest is refused and counted', async () => {
   const { caller, context } = await start();
-  const { sent } = await caller.ask('flood', { messages: 5_000, bytes: 1_000 }, { timeout_ms: 20_000 });
+  const { sent } = await caller.ask('flood', { messages: 5_000, bytes: 1_000 }, { timeoutMs: 20_000 });
   assert.ok(sent >= 1_280 && sent < 5_000, `${sent} accepted of 5000`);
   const { heard } = await until(
     () => caller.ask('state', {}),
@@ -173,7 +171,7 @@ test('a flood is held by the window and the waiting room; the rest is refused an
 
 test('messages larger than a window go through one by one', async () => {
   const { caller } = await start();
-  await caller.ask('flood', { messages: 3, bytes: 17 << 20 }, { timeout_ms: 20_000 });
+  await caller.ask('flood', { messages: 3, bytes: 17 << 20 }, { timeoutMs: 20_000 });
   const { heard } = await until(
     () => caller.ask('state', {}),
     (state) => state.heard.length === 3,
@@ -208,7 +206,7 @@ test('an actor whose module is missing fails the start and leaves no thread behi
 });
 
 const restarts = (supervisor: Supervisor) => supervisor.status().map((status) => status.restarts);
-const pause = (delay_ms: number) => new Promise((resolve) => setTimeout(resolve, delay_ms));
+const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 
 test('an actor that waits in `ready` for a peer that dies meanwhile does not hold up its replacement', async () => {
   const { caller, supervisor } = await start([
@@ -257,13 +255,13 @@ test('a peer that does not answer a new connection is replaced, not the one that
 });
 
 test('a stop does not wait for a start that goes nowhere', async () => {
-  const starting = start([child('echo'), child('caller', { config: { late: true }, start_timeout_ms: 60_000 })]);
+  const starting = start([child('echo'), child('caller', { config: { late: true }, startTimeoutMs: 60_000 })]);
   const failed = assert.rejects(starting, { code: 'SUPERVISOR_STOPPED' });
   await pause(700);
-  const since_ms = Date.now();
+  const sinceMs = Date.now();
   await running?.stop();
   await failed;
-  assert.ok(Date.now() - since_ms < 30_000);
+  assert.ok(Date.now() - sinceMs < 30_000);
 });
 
 test('a start that fails says so if it leaves a thread behind that cannot be ended', async () => {
@@ -276,7 +274,7 @@ test('a start that fails says so if it leaves a thread behind that cannot be end
     };
     return thread;
   };
-  const late = child('caller', { config: { late: true }, start_timeout_ms: 3_000 });
+  const late = child('caller', { config: { late: true }, startTimeoutMs: 3_000 });
   await assert.rejects(start([child('echo'), late], { threads }), {
     code: 'THREAD_STUCK',
     message: /^CONTROL_TIMEOUT: caller did not ready within 3000 ms; and the thread of (echo|caller) cannot be ended$/,
@@ -284,7 +282,7 @@ test('a start that fails says so if it leaves a thread behind that cannot be end
 });
 
 test('a thread that cannot be ended is not replaced: two lives of an actor never run at once', async () => {
-  const { caller, supervisor } = await start([child('echo', { shutdown_ms: 250 }), child('caller')]);
+  const { caller, supervisor } = await start([child('echo', { shutdownMs: 250 }), child('caller')]);
   caller.ask('provoke', { how: 'syscall' }).catch(() => undefined);
   await blocked(supervisor);
   await supervisor.kill('echo');
@@ -342,7 +340,7 @@ async function reasons(context: Started['context']): Promise<Record<string, numb
 /** With limits that a test reaches soon. On a busy machine only a test of stalls may be impatient. */
 const limited = (how: string): ChildSpec[] => [
   child('echo', {
-    limits: { maxHeap_mb: 64, maxExternal_mb: 128, stall_ms: how === 'hang' || how === 'loop' ? 3_000 : 60_000 },
+    limits: { maxHeapMb: 64, maxExternalMb: 128, stallMs: how === 'hang' || how === 'loop' ? 3_000 : 60_000 },
   }),
   child('caller'),
 ];
@@ -431,8 +429,8 @@ test('a connection that breaks between two that live is made again', async () =>
   const relays: MessagePort[] = [];
   /** Puts a port of the test between the two ends. */
   class RelayedThread extends WorkerThread {
-    override bind(binding: PortBinding, timeout_ms: number): Promise<void> {
-      if (binding.peer === 'main') return super.bind(binding, timeout_ms);
+    override bind(binding: PortBinding, timeoutMs: number): Promise<void> {
+      if (binding.peer === 'main') return super.bind(binding, timeoutMs);
       const { port1, port2 } = new MessageChannel();
       port1.on('message', (frame) => binding.port.postMessage(frame));
       binding.port.on('message', (frame) => port1.postMessage(frame));
@@ -440,7 +438,7 @@ test('a connection that breaks between two that live is made again', async () =>
       // An open port would keep this process alive.
       port1.on('close', () => binding.port.close());
       relays.push(port1);
-      return super.bind({ ...binding, port: port2 }, timeout_ms);
+      return super.bind({ ...binding, port: port2 }, timeoutMs);
     }
   }
   const threads: ThreadFactory = (given, options) => new RelayedThread(given, options);

@@ -21,7 +21,7 @@ import { ActorWatch, mainBehaviour } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { BindFailure, type ConnectionEnd, ConnectionManager } from './switchboard.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
-import { WATCH_ms, Watchdog } from './watchdog.ts';
+import { WATCH_MS, Watchdog } from './watchdog.ts';
 
 /** The main thread's role as an actor: which actors it calls, and a callback for when it can call them. */
 export interface MainPart {
@@ -59,7 +59,7 @@ const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undef
 const TERMINATE_SHUTDOWNS = 4;
 
 /** A port closes just before its owner's death is reported. It counts as broken only after this grace period. */
-const PORT_GRACE_ms = 1_000;
+const PORT_GRACE_MS = 1_000;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
@@ -176,11 +176,11 @@ export class Supervisor {
     const affected = this.#closure(child);
     await this.#serial(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
-    const until_ms = clock.monotonic_ms() + RESTART_STARTS * child.spec.start_timeout_ms;
+    const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
     while (affected.some(({ phase }) => phase !== 'running')) {
       if (this.#stopping) throw stopped();
       const lost = affected.find(({ phase }) => phase === 'ended' || phase === 'resting');
-      if (lost || clock.monotonic_ms() > until_ms) throw notBack(lost ?? child);
+      if (lost || clock.monotonicMs() > untilMs) throw notBack(lost ?? child);
       await new Promise<void>((resolve) => clock.after(RESTART_POLL_MS, resolve));
     }
     if (this.#stopping) throw stopped();
@@ -194,8 +194,8 @@ export class Supervisor {
   }
 
   status(): ActorStatus[] {
-    const now_ms = this.#options.clock.monotonic_ms();
-    return this.#children.map((child) => statusOf(child, now_ms));
+    const nowMs = this.#options.clock.monotonicMs();
+    return this.#children.map((child) => statusOf(child, nowMs));
   }
 
   #child(name: string): Child {
@@ -265,12 +265,12 @@ export class Supervisor {
 
   /** Periodically runs the watchdog of every running actor. */
   #watch(): void {
-    this.#cancelWatch = this.#options.clock.after(WATCH_ms, () => {
-      const now_ms = this.#options.clock.monotonic_ms();
+    this.#cancelWatch = this.#options.clock.after(WATCH_MS, () => {
+      const nowMs = this.#options.clock.monotonicMs();
       for (const { phase, thread, watchdog } of this.#children) {
         // An actor that is still starting is covered by its start timeout instead.
         if (phase !== 'running' || !thread) continue;
-        const verdict = watchdog.look(readThreadStats(thread.box), now_ms);
+        const verdict = watchdog.look(readThreadStats(thread.box), nowMs);
         if (verdict) void thread.terminate(verdict);
       }
       this.#watch();
@@ -308,11 +308,11 @@ export class Supervisor {
     await Promise.all(
       lives.map((life) =>
         attributeFailure(life, async () => {
-          life.child.declared = await life.thread.load(life.child.spec.start_timeout_ms);
+          life.child.declared = await life.thread.load(life.child.spec.startTimeoutMs);
         }),
       ),
     );
-    for (const life of lives) await attributeFailure(life, () => life.thread.start(life.child.spec.start_timeout_ms));
+    for (const life of lives) await attributeFailure(life, () => life.thread.start(life.child.spec.startTimeoutMs));
     await this.#connect(lives);
     if (lives.some(({ child, thread }) => child.thread !== thread)) throw stopped();
     return lives;
@@ -326,10 +326,10 @@ export class Supervisor {
     const { clock } = this.#options;
     for (const life of lives) {
       const { child, thread } = life;
-      await attributeFailure(life, () => thread.ready(child.spec.start_timeout_ms));
-      if (child.group.exceeded.action === 'rest') markRunning(child, clock.monotonic_ms());
+      await attributeFailure(life, () => thread.ready(child.spec.startTimeoutMs));
+      if (child.group.exceeded.action === 'rest') markRunning(child, clock.monotonicMs());
     }
-    for (const { child } of lives) if (child.phase === 'starting') markRunning(child, clock.monotonic_ms());
+    for (const { child } of lives) if (child.phase === 'starting') markRunning(child, clock.monotonicMs());
   }
 
   /**
@@ -341,7 +341,7 @@ export class Supervisor {
       const { child, thread } = life;
       if (child.thread !== thread) continue;
       try {
-        await thread.ready(child.spec.start_timeout_ms);
+        await thread.ready(child.spec.startTimeoutMs);
         if (child.thread === thread) this.#serves(child);
       } catch (error) {
         this.#change(() => this.#end(life, failureOf(error)));
@@ -350,10 +350,10 @@ export class Supervisor {
   }
 
   #serves(child: Child): void {
-    markRunning(child, this.#options.clock.monotonic_ms());
-    const { recovery_ms, incarnation, spec } = child;
-    if (recovery_ms !== null) this.#metrics.recovery.observe({ actor: spec.name }, recovery_ms / 1_000);
-    this.#options.log.info({ child: spec.name, incarnation, recovery_ms }, 'actor serves again');
+    markRunning(child, this.#options.clock.monotonicMs());
+    const { recoveryMs, incarnation, spec } = child;
+    if (recoveryMs !== null) this.#metrics.recovery.observe({ actor: spec.name }, recoveryMs / 1_000);
+    this.#options.log.info({ child: spec.name, incarnation, recovery_ms: recoveryMs }, 'actor serves again');
     this.#tellNews();
   }
 
@@ -365,18 +365,18 @@ export class Supervisor {
   }
 
   async #takeDown(children: readonly Child[]): Promise<void> {
-    for (const child of [...children].reverse()) await this.#detach(child)?.stop(child.spec.shutdown_ms);
+    for (const child of [...children].reverse()) await this.#detach(child)?.stop(child.spec.shutdownMs);
   }
 
   #detach(child: Child): ActorThread | undefined {
-    return detach(child, this.#options.clock.monotonic_ms());
+    return detach(child, this.#options.clock.monotonicMs());
   }
 
   #spawn(child: Child): ActorThread {
     const { spec } = child;
     const { clock, threads = onWorkerThread } = this.#options;
     child.incarnation++;
-    child.born_ms = clock.monotonic_ms();
+    child.bornMs = clock.monotonicMs();
     child.watchdog = new Watchdog(spec.name, spec.limits);
     const thread = threads(
       {
@@ -387,15 +387,15 @@ export class Supervisor {
         log: this.#logOptions,
         names: this.#names,
         quarantine: this.#records.quarantine(spec.name),
-        beat_ms: WATCH_ms,
+        beatMs: WATCH_MS,
         tracing: this.#options.tracing,
       },
       {
         entry: spec.bundle,
         clock,
-        maxHeap_mb: spec.limits.maxHeap_mb,
-        youngHeap_mb: spec.limits.youngHeap_mb,
-        terminate_ms: TERMINATE_SHUTDOWNS * spec.shutdown_ms,
+        maxHeapMb: spec.limits.maxHeapMb,
+        youngHeapMb: spec.limits.youngHeapMb,
+        terminateMs: TERMINATE_SHUTDOWNS * spec.shutdownMs,
         onStuck: (reason) => {
           this.#stuck = reason;
           this.#surrender(reason);
@@ -437,7 +437,7 @@ export class Supervisor {
   /** Reconnects two running actors, unless that has already happened. */
   #onPortClosed(a: string, b: string): void {
     const generation = this.#switchboard.generation(a, b);
-    this.#options.clock.after(PORT_GRACE_ms, () => {
+    this.#options.clock.after(PORT_GRACE_MS, () => {
       this.#change(async () => {
         if (this.#stopping || this.#switchboard.generation(a, b) !== generation) return;
         const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
@@ -465,7 +465,7 @@ export class Supervisor {
   #dead(life: Incarnation, death: Death): void {
     const { child } = life;
     const { log } = this.#options;
-    const decision = decide(child, death, this.#options.clock.monotonic_ms());
+    const decision = decide(child, death, this.#options.clock.monotonicMs());
     child.lastDeath = this.#records.record(life, death, decision.words);
     const { code, message } = death.reason;
     const { report } = child.lastDeath;
@@ -479,10 +479,10 @@ export class Supervisor {
   #carryOut(child: Child, decision: Decision, code: string): void {
     switch (decision.action) {
       case 'replace':
-        this.#replaceAfter(child, decision.wait_ms, code);
+        this.#replaceAfter(child, decision.waitMs, code);
         return;
       case 'rest':
-        this.#change(() => this.#rest(child.group, decision.rest_ms, code));
+        this.#change(() => this.#rest(child.group, decision.restMs, code));
         return;
       case 'leave':
         child.phase = 'ended';
@@ -492,21 +492,21 @@ export class Supervisor {
     }
   }
 
-  #replaceAfter(child: Child, wait_ms: number, code: string): void {
+  #replaceAfter(child: Child, waitMs: number, code: string): void {
     const replace = (): void => {
       child.phase = 'down';
       this.#change(() => this.#replace(child, code));
     };
-    if (wait_ms === 0) {
+    if (waitMs === 0) {
       replace();
     } else {
       child.phase = 'waiting';
-      child.cancelWait = this.#options.clock.after(wait_ms, replace);
+      child.cancelWait = this.#options.clock.after(waitMs, replace);
     }
   }
 
   /** Stops a group and starts it again after its backoff. */
-  async #rest(group: GroupSpec, rest_ms: number, code: string): Promise<void> {
+  async #rest(group: GroupSpec, restMs: number, code: string): Promise<void> {
     if (this.#stopping) return;
     const members = this.#children.filter((child) => child.group === group && child.phase !== 'ended');
     await this.#takeDown(members);
@@ -519,7 +519,7 @@ export class Supervisor {
     this.#wakes.get(group)?.();
     this.#wakes.set(
       group,
-      this.#options.clock.after(rest_ms, () => {
+      this.#options.clock.after(restMs, () => {
         this.#awake(group);
         const rested = members.find(({ phase }) => phase === 'down');
         if (rested) this.#change(() => this.#replace(rested, code));

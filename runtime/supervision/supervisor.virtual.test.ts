@@ -25,7 +25,7 @@ const scripts =
 test('actors start and get ready in order, and stop in reverse', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
   // The slowest to load comes first all the same.
-  node.script = scripts({ 'a 1': { load: { ends: 'well', after_ms: 500 }, start: { ends: 'well', after_ms: 100 } } });
+  node.script = scripts({ 'a 1': { load: { ends: 'well', afterMs: 500 }, start: { ends: 'well', afterMs: 100 } } });
   await started(node);
   assert.deepEqual(node.order('start'), NAMES);
   assert.deepEqual(node.order('ready'), NAMES);
@@ -35,12 +35,12 @@ test('actors start and get ready in order, and stop in reverse', async () => {
 
 test('who dies after it got ready, before the others are, fails the start only where its group may not rest', async () => {
   for (const action of ['rest', 'escalate'] as const) {
-    const exceeded = action === 'rest' ? { action, rest_ms: 1_000 } : { action };
+    const exceeded = action === 'rest' ? { action, restMs: 1_000 } : { action };
     const node = new VirtualNode([
       virtualGroup([virtualChild('a')], { name: 'first', exceeded }),
       virtualGroup([virtualChild('b')], { name: 'second' }),
     ]);
-    node.script = scripts({ 'b 1': { ready: { ends: 'well', after_ms: 500 } } });
+    node.script = scripts({ 'b 1': { ready: { ends: 'well', afterMs: 500 } } });
     const start = node.supervisor.start().then(
       () => 'well',
       (error: CodedError) => error.code,
@@ -79,11 +79,11 @@ for (const [restart, how, again] of policies) {
 test('deaths count by the time that has passed, whatever people do to the clock', async () => {
   const group = virtualGroup([virtualChild('a')]);
   const node = await started(new VirtualNode([group]));
-  const { restarts, period_ms } = group.intensity;
+  const { restarts, periodMs } = group.intensity;
   for (let death = 0; death < 2 * restarts + 2; death++) {
     node.thread('a')!.fall('TEST');
-    node.clock.adjust(-2 * period_ms);
-    await node.advance(period_ms + 1);
+    node.clock.adjust(-2 * periodMs);
+    await node.advance(periodMs + 1);
   }
   assert.equal(node.phase('a'), 'running');
   assert.equal(node.failure, null);
@@ -115,18 +115,18 @@ test('dependents, and theirs, are replaced in order; the others go on', async ()
 });
 
 test('the first death is replaced at once, further ones after waits that double and are left to chance in part', async () => {
-  const intensity = { restarts: 9, period_ms: 3_600_000 };
+  const intensity = { restarts: 9, periodMs: 3_600_000 };
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')], { intensity })]));
   const waits: number[] = [];
   for (let death = 1; death <= 9; death++) {
-    const died_ms = node.clock.now();
+    const diedMs = node.clock.now();
     node.thread('a')!.fall('TEST');
     await node.advance(20_000);
-    waits.push(node.happenings.findLast(({ what }) => what === 'spawn')!.at_ms - died_ms);
+    waits.push(node.happenings.findLast(({ what }) => what === 'spawn')!.atMs - diedMs);
   }
   const full = [0, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000];
-  waits.forEach((wait_ms, index) => {
-    assert.ok(wait_ms <= full[index]! && wait_ms >= full[index]! / 2, `death ${index + 1} waited ${wait_ms} ms`);
+  waits.forEach((waitMs, index) => {
+    assert.ok(waitMs <= full[index]! && waitMs >= full[index]! / 2, `death ${index + 1} waited ${waitMs} ms`);
   });
   assert.ok(new Set(waits.slice(-2)).size === 2 || waits.at(-1)! < 5_000, 'chance had its part');
 });
@@ -160,7 +160,7 @@ test('deaths that are further apart than the period are not added up, nor are or
 test('a group that rests comes back after its rest; the others do not notice', async () => {
   const rest = virtualGroup([virtualChild('c'), virtualChild('d')], {
     name: 'side',
-    exceeded: { action: 'rest', rest_ms: 30_000 },
+    exceeded: { action: 'rest', restMs: 30_000 },
   });
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), rest]));
   for (let death = 1; death <= 4; death++) {
@@ -183,7 +183,7 @@ test('a group that rests comes back after its rest; the others do not notice', a
 });
 
 test('a group that cannot be started does not keep another one down', async () => {
-  const side = virtualGroup([virtualChild('d')], { name: 'side', exceeded: { action: 'rest', rest_ms: 30_000 } });
+  const side = virtualGroup([virtualChild('d')], { name: 'side', exceeded: { action: 'rest', restMs: 30_000 } });
   const node = new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), side]);
   node.script = (name, incarnation) => (name === 'd' && incarnation > 1 ? { start: { ends: 'error' } } : {});
   await started(node);
@@ -195,14 +195,14 @@ test('a group that cannot be started does not keep another one down', async () =
 });
 
 test('one that does not stop in time is ended, and the next one is asked', async () => {
-  const node = new VirtualNode([virtualGroup(four({ c: { shutdown_ms: 2_000 } }))]);
+  const node = new VirtualNode([virtualGroup(four({ c: { shutdownMs: 2_000 } }))]);
   node.script = scripts({ 'c 1': { stop: { ends: 'never' } } });
   await started(node);
-  const from_ms = node.clock.now();
+  const fromMs = node.clock.now();
   await node.settled(node.supervisor.stop());
   assert.deepEqual(node.order('stop'), ['d', 'b', 'a']);
   assert.deepEqual(node.order('end'), ['d', 'c', 'b', 'a']);
-  assert.equal(node.clock.now() - from_ms, 2_000);
+  assert.equal(node.clock.now() - fromMs, 2_000);
 });
 
 for (const ends of ['error', 'death', 'never'] as const) {
@@ -240,8 +240,8 @@ for (const ends of ['error', 'death', 'never'] as const) {
 test('one that dies while it is stopped, or while others stop, is not replaced', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
   node.script = scripts({
-    'd 1': { stop: { ends: 'death', after_ms: 300 } },
-    'c 1': { stop: { ends: 'well', after_ms: 500 } },
+    'd 1': { stop: { ends: 'death', afterMs: 300 } },
+    'c 1': { stop: { ends: 'well', afterMs: 500 } },
   });
   await started(node);
   const stopping = node.supervisor.stop();
@@ -259,7 +259,7 @@ test('one that dies while it is stopped, or while others stop, is not replaced',
 
 test('one that dies while its dependents are restarted is replaced with them', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b', 'c'] } }))]);
-  node.script = scripts({ 'b 2': { start: { ends: 'well', after_ms: 1_000 } } });
+  node.script = scripts({ 'b 2': { start: { ends: 'well', afterMs: 1_000 } } });
   await started(node);
   node.thread('a')!.fall('TEST');
   await node.advance(500);
@@ -290,7 +290,7 @@ test('a stalled event loop is seen', async () => {
 
 test('one that dies while its connections are made does not leave the others down', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b'] } }))], { b: ['d'] });
-  node.script = scripts({ 'b 2': { bind: { ends: 'death', after_ms: 300 } }, 'a 2': { ends_ms: 400 } });
+  node.script = scripts({ 'b 2': { bind: { ends: 'death', afterMs: 300 } }, 'a 2': { endsMs: 400 } });
   await started(node);
   node.thread('a')!.fall('TEST');
   await node.advance(20_000);
@@ -303,7 +303,7 @@ test('one that dies while its connections are made does not leave the others dow
 
 test('one that is stuck and takes long to end has no next life before, though another one fails to start meanwhile', async () => {
   const node = await started(new VirtualNode([virtualGroup(four())], { b: ['a'], c: ['b'] }));
-  node.script = scripts({ 'a 2': { ends_ms: 2_000 }, 'b 2': { bind: { ends: 'never' } } });
+  node.script = scripts({ 'a 2': { endsMs: 2_000 }, 'b 2': { bind: { ends: 'never' } } });
   node.thread('a')!.fall('TEST');
   await node.advance(0);
   node.thread('a')!.hang();
@@ -314,7 +314,7 @@ test('one that is stuck and takes long to end has no next life before, though an
 });
 
 test('a rest that was ended by order does not end the next one', async () => {
-  const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'rest', rest_ms: 30_000 } });
+  const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'rest', restMs: 30_000 } });
   const node = await started(new VirtualNode([group]));
   const exhaust = async (): Promise<void> => {
     for (let death = 1; death <= 4; death++) {
@@ -341,7 +341,7 @@ test('a restart of one that does not come back says so', async () => {
 
 test('the time away is counted from the death, however many lives fail in between', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
-  node.script = scripts({ 'a 2': { ready: { ends: 'error', after_ms: 2_000 } } });
+  node.script = scripts({ 'a 2': { ready: { ends: 'error', afterMs: 2_000 } } });
   node.thread('a')!.fall('TEST');
   await node.advance(10_000);
   const { recovery_ms } = node.supervisor.status()[0]!;
@@ -350,11 +350,11 @@ test('the time away is counted from the death, however many lives fail in betwee
 
 test('an ordered restart takes the dependents along and resolves when all serve', async () => {
   const node = new VirtualNode([virtualGroup(four({ b: { dependents: ['d'] } }))]);
-  node.script = scripts({ 'b 2': { ready: { ends: 'well', after_ms: 700 } } });
+  node.script = scripts({ 'b 2': { ready: { ends: 'well', afterMs: 700 } } });
   await started(node);
-  const from_ms = node.clock.now();
+  const fromMs = node.clock.now();
   await node.settled(node.supervisor.restart('b'));
-  assert.ok(node.clock.now() - from_ms >= 700);
+  assert.ok(node.clock.now() - fromMs >= 700);
   assert.deepEqual([node.phase('b'), node.phase('d')], ['running', 'running']);
   assert.deepEqual([node.incarnation('b'), node.incarnation('d')], [2, 2]);
 });
@@ -401,7 +401,7 @@ test('whatever happens: one life at a time, dependents never older, and in the e
       fc.bigInt(),
       async (acts, misfortunes, hangOn, seed) => {
         const children = NAMES.map((one) => virtualChild(one, { dependents: hangOn[one]! }));
-        const intensity = { restarts: 1_000, period_ms: 60_000 };
+        const intensity = { restarts: 1_000, periodMs: 60_000 };
         const node = new VirtualNode([virtualGroup(children, { intensity })], USES, seed & 0xffffn);
         await started(node);
         const pending = [...misfortunes];

@@ -1,13 +1,13 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { DeclaredPeers, PortBinding } from '../control.ts';
 import { hasCode } from '../errors.ts';
-import { BIND_DEADLINE_ms } from '../host.ts';
+import { BIND_DEADLINE_MS } from '../host.ts';
 import { areLinked, type Party, protocolsBetween } from '../topology.ts';
 import type { Child } from './child.ts';
 import type { Incarnation } from './life.ts';
 
 /** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
-const BIND_CALL_ms = BIND_DEADLINE_ms + 1_000;
+const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;
 
 /** One side of a connection. */
 export interface ConnectionEnd extends Party {
@@ -92,7 +92,7 @@ export class ConnectionManager {
 function childEnd(child: Child): ConnectionEnd[] {
   const { spec, incarnation, declared, thread } = child;
   if (!thread) return [];
-  const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_ms);
+  const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_MS);
   return [{ name: spec.name, life: { child, thread }, incarnation, peers: declared satisfies DeclaredPeers, bind }];
 }
 

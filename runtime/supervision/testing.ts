@@ -16,20 +16,20 @@ export interface Script {
   readonly ready?: Conduct;
   readonly stop?: Conduct;
   /** Time that its thread takes to end once it is told to, ms. */
-  readonly ends_ms?: number;
+  readonly endsMs?: number;
 }
 
 /** How a step ends: well, with an error, with the death of the thread, or not at all; after some time. */
 export interface Conduct {
   readonly ends: 'well' | 'error' | 'death' | 'never';
-  readonly after_ms?: number;
+  readonly afterMs?: number;
 }
 
 const WELL: Conduct = { ends: 'well' };
 
 /** Something that happened to a life: `start p2p`, `end consensus`. */
 export interface Happening {
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly what: 'spawn' | 'load' | 'start' | 'bind' | 'ready' | 'stop' | 'end';
   readonly name: string;
   readonly incarnation: number;
@@ -63,27 +63,27 @@ class VirtualThread implements ActorThread {
     return this.#isAlive;
   }
 
-  load(timeout_ms: number): Promise<DeclaredActor> {
+  load(timeoutMs: number): Promise<DeclaredActor> {
     const declared = {
       uses: this.#world.usedBy(this.#start.name),
       listens: [],
       observes: false,
       vocabulary: { tell: [], ask: [], event: {} },
     };
-    return this.#step('load', timeout_ms).then(() => declared);
+    return this.#step('load', timeoutMs).then(() => declared);
   }
 
-  start(timeout_ms: number): Promise<void> {
-    return this.#step('start', timeout_ms);
+  start(timeoutMs: number): Promise<void> {
+    return this.#step('start', timeoutMs);
   }
 
-  bind({ port }: PortBinding, timeout_ms: number): Promise<void> {
+  bind({ port }: PortBinding, timeoutMs: number): Promise<void> {
     port.close();
-    return this.#step('bind', timeout_ms);
+    return this.#step('bind', timeoutMs);
   }
 
-  ready(timeout_ms: number): Promise<void> {
-    return this.#step('ready', timeout_ms);
+  ready(timeoutMs: number): Promise<void> {
+    return this.#step('ready', timeoutMs);
   }
 
   async inject(): Promise<void> {
@@ -92,16 +92,16 @@ class VirtualThread implements ActorThread {
 
   async renewLog(): Promise<void> {}
 
-  async stop(timeout_ms: number): Promise<void> {
+  async stop(timeoutMs: number): Promise<void> {
     this.#ordered = true;
-    await this.#step('stop', timeout_ms).catch(() => undefined);
+    await this.#step('stop', timeoutMs).catch(() => undefined);
     await this.terminate();
   }
 
   async terminate(verdict?: CodedError): Promise<void> {
     if (verdict === undefined) this.#ordered = true;
-    const { ends_ms = 0 } = this.#script;
-    if (ends_ms > 0) await new Promise<void>((resolve) => this.#world.clock.after(ends_ms, resolve));
+    const { endsMs = 0 } = this.#script;
+    if (endsMs > 0) await new Promise<void>((resolve) => this.#world.clock.after(endsMs, resolve));
     this.#end(verdict, false);
   }
 
@@ -117,18 +117,18 @@ class VirtualThread implements ActorThread {
 
   #beat(): void {
     if (!this.#isAlive || this.#hangs) return;
-    this.#writer.beat(this.#world.clock.monotonic_ms(), 0);
-    this.#world.clock.after(this.#start.beat_ms, () => this.#beat());
+    this.#writer.beat(this.#world.clock.monotonicMs(), 0);
+    this.#world.clock.after(this.#start.beatMs, () => this.#beat());
   }
 
-  #step(what: 'load' | 'start' | 'bind' | 'ready' | 'stop', timeout_ms: number): Promise<void> {
+  #step(what: 'load' | 'start' | 'bind' | 'ready' | 'stop', timeoutMs: number): Promise<void> {
     const { name } = this.#start;
     const { clock } = this.#world;
     const conduct = this.#script[what] ?? WELL;
     const call = (): Promise<void> =>
       new Promise((resolve, reject) => {
         if (this.#hangs || conduct.ends === 'never') return;
-        clock.after(conduct.after_ms ?? 0, () => {
+        clock.after(conduct.afterMs ?? 0, () => {
           if (!this.#isAlive) return;
           this.#note(what);
           if (conduct.ends === 'death') this.fall('TEST_DEATH');
@@ -136,7 +136,7 @@ class VirtualThread implements ActorThread {
           else resolve();
         });
       });
-    return raceWithDeath(call, { actor: name, what, timeout_ms, clock, died: this.died });
+    return raceWithDeath(call, { actor: name, what, timeoutMs, clock, died: this.died });
   }
 
   #end(verdict: CodedError | undefined, orderly: boolean): void {
@@ -197,7 +197,7 @@ export class VirtualNode {
   }
 
   note(what: Happening['what'], name: string, incarnation: number): void {
-    this.happenings.push({ at_ms: this.clock.monotonic_ms(), what, name, incarnation });
+    this.happenings.push({ atMs: this.clock.monotonicMs(), what, name, incarnation });
   }
 
   /** Names in the order in which this happened to them. */
@@ -227,14 +227,14 @@ export class VirtualNode {
   }
 
   /** Lets virtual time pass, and all that happens in it. */
-  async advance(duration_ms: number): Promise<void> {
-    const end_ms = this.clock.monotonic_ms() + duration_ms;
+  async advance(durationMs: number): Promise<void> {
+    const endMs = this.clock.monotonicMs() + durationMs;
     await settle();
-    for (let due = this.clock.next(); due !== undefined && due <= end_ms; due = this.clock.next()) {
+    for (let due = this.clock.next(); due !== undefined && due <= endMs; due = this.clock.next()) {
       this.clock.step();
       await settle();
     }
-    this.clock.moveTo(end_ms);
+    this.clock.moveTo(endMs);
   }
 
   /** Lets time pass until the promise settles. @throws what it rejects with, or if it does not within an hour */
@@ -244,8 +244,8 @@ export class VirtualNode {
       done = true;
     });
     watched.catch(() => undefined); // reported by the caller
-    const limit_ms = this.clock.monotonic_ms() + 3_600_000;
-    for (await settle(); !done && this.clock.monotonic_ms() < limit_ms; await settle()) this.clock.step();
+    const limitMs = this.clock.monotonicMs() + 3_600_000;
+    for (await settle(); !done && this.clock.monotonicMs() < limitMs; await settle()) this.clock.step();
     if (!done) throw new Error('it did not settle within an hour');
     return watched;
   }
@@ -273,9 +273,9 @@ export function virtualChild(name: string, options: Partial<ChildSpec> = {}): Ch
     config: {},
     restart: 'permanent',
     dependents: [],
-    start_timeout_ms: 10_000,
-    shutdown_ms: 1_000,
-    limits: { maxHeap_mb: 64, maxExternal_mb: 4_096, stall_ms: 5_000 },
+    startTimeoutMs: 10_000,
+    shutdownMs: 1_000,
+    limits: { maxHeapMb: 64, maxExternalMb: 4_096, stallMs: 5_000 },
     ...options,
   };
 }
@@ -285,7 +285,7 @@ export function virtualGroup(children: readonly ChildSpec[], options: Partial<Gr
   return {
     name: 'all',
     children,
-    intensity: { restarts: 3, period_ms: 60_000 },
+    intensity: { restarts: 3, periodMs: 60_000 },
     exceeded: { action: 'escalate' },
     ...options,
   };

@@ -24,7 +24,7 @@ const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
  * 100 of a node's 600 MB and costs 2% more CPU per transaction. 96 MB gains nothing.
  */
-const YOUNG_GENERATION_mb = 24;
+const YOUNG_GENERATION_MB = 24;
 
 /**
  * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
@@ -69,10 +69,10 @@ export interface ThreadOptions {
   /** The URL of a bundle that loads the actor. Defaults to a worker that imports the module. */
   readonly entry?: string | undefined;
   readonly clock: Clock;
-  readonly maxHeap_mb: number;
-  readonly youngHeap_mb?: number | undefined;
+  readonly maxHeapMb: number;
+  readonly youngHeapMb?: number | undefined;
   /** How long a thread may take to terminate. */
-  readonly terminate_ms: number;
+  readonly terminateMs: number;
   /** Called if it does not terminate. It is blocked in a system call and could still resume. */
   onStuck(reason: CodedError): void;
   /** Called with the notices that the thread sends. */
@@ -84,16 +84,16 @@ export interface ActorThread {
   readonly died: Promise<Death>;
   /** Its shared memory, which is readable even if the thread is blocked or dead. */
   readonly box: SharedArrayBuffer;
-  load(timeout_ms: number): Promise<DeclaredActor>;
-  start(timeout_ms: number): Promise<void>;
-  bind(binding: PortBinding, timeout_ms: number): Promise<void>;
-  ready(timeout_ms: number): Promise<void>;
+  load(timeoutMs: number): Promise<DeclaredActor>;
+  start(timeoutMs: number): Promise<void>;
+  bind(binding: PortBinding, timeoutMs: number): Promise<void>;
+  ready(timeoutMs: number): Promise<void>;
   /** Injects a fatal fault. Resolves before the fault takes effect. */
-  inject(fault: Exclude<Fault, 'terminate'>, timeout_ms: number): Promise<void>;
+  inject(fault: Exclude<Fault, 'terminate'>, timeoutMs: number): Promise<void>;
   /** Sets the log level and reopens the log file. */
-  renewLog(level: LogLevel, timeout_ms: number): Promise<void>;
+  renewLog(level: LogLevel, timeoutMs: number): Promise<void>;
   /** Asks the actor to stop, then ends the thread. Never rejects. */
-  stop(timeout_ms: number): Promise<void>;
+  stop(timeoutMs: number): Promise<void>;
   /**
    * Terminates the thread immediately. Waits only for a pending system call, and only for a limited time.
    * @param verdict the reason, which makes this count as a crash. Without it, the termination is a requested one.
@@ -125,8 +125,8 @@ export class WorkerThread implements ActorThread {
       name: start.name,
       workerData,
       resourceLimits: {
-        maxOldGenerationSizeMb: options.maxHeap_mb,
-        maxYoungGenerationSizeMb: options.youngHeap_mb ?? YOUNG_GENERATION_mb,
+        maxOldGenerationSizeMb: options.maxHeapMb,
+        maxYoungGenerationSizeMb: options.youngHeapMb ?? YOUNG_GENERATION_MB,
       },
     });
     this.#control = wrap<WorkerControl>(nodeEndpoint(this.#worker));
@@ -137,33 +137,33 @@ export class WorkerThread implements ActorThread {
     this.died = this.#death();
   }
 
-  load(timeout_ms: number): Promise<DeclaredActor> {
-    return this.#call('load', () => this.#control.load(), timeout_ms);
+  load(timeoutMs: number): Promise<DeclaredActor> {
+    return this.#call('load', () => this.#control.load(), timeoutMs);
   }
 
-  start(timeout_ms: number): Promise<void> {
-    return this.#call('start', () => this.#control.start(), timeout_ms);
+  start(timeoutMs: number): Promise<void> {
+    return this.#call('start', () => this.#control.start(), timeoutMs);
   }
 
-  bind(binding: PortBinding, timeout_ms: number): Promise<void> {
-    return this.#call('bind', () => this.#control.connect(transfer(binding, [binding.port])), timeout_ms);
+  bind(binding: PortBinding, timeoutMs: number): Promise<void> {
+    return this.#call('bind', () => this.#control.connect(transfer(binding, [binding.port])), timeoutMs);
   }
 
-  ready(timeout_ms: number): Promise<void> {
-    return this.#call('ready', () => this.#control.ready(), timeout_ms);
+  ready(timeoutMs: number): Promise<void> {
+    return this.#call('ready', () => this.#control.ready(), timeoutMs);
   }
 
-  inject(fault: Exclude<Fault, 'terminate'>, timeout_ms: number): Promise<void> {
-    return this.#call('inject', () => this.#control.inject(fault), timeout_ms);
+  inject(fault: Exclude<Fault, 'terminate'>, timeoutMs: number): Promise<void> {
+    return this.#call('inject', () => this.#control.inject(fault), timeoutMs);
   }
 
-  renewLog(level: LogLevel, timeout_ms: number): Promise<void> {
-    return this.#call('renewLog', () => this.#control.renewLog(level), timeout_ms);
+  renewLog(level: LogLevel, timeoutMs: number): Promise<void> {
+    return this.#call('renewLog', () => this.#control.renewLog(level), timeoutMs);
   }
 
-  async stop(timeout_ms: number): Promise<void> {
+  async stop(timeoutMs: number): Promise<void> {
     this.#ordered = true;
-    await this.#call('stop', () => this.#control.stop(), timeout_ms).catch(() => undefined);
+    await this.#call('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
     await this.terminate();
   }
 
@@ -176,14 +176,14 @@ export class WorkerThread implements ActorThread {
   }
 
   async #end(): Promise<void> {
-    const { clock, terminate_ms, onStuck } = this.#options;
+    const { clock, terminateMs, onStuck } = this.#options;
     let cancel = (): void => undefined;
     const late = new Promise<void>((resolve) => {
-      cancel = afterAwake(clock, terminate_ms, () => {
+      cancel = afterAwake(clock, terminateMs, () => {
         onStuck(
           new CodedError('THREAD_STUCK', `the thread of ${this.#name} cannot be terminated: the process must exit`, {
             actor: this.#name,
-            terminate_ms,
+            terminate_ms: terminateMs,
           }),
         );
         resolve();
@@ -222,8 +222,8 @@ export class WorkerThread implements ActorThread {
     return new CodedError('ACTOR_EXITED', `the thread of ${this.#name} exited with code ${exitCode}`, data);
   }
 
-  async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeout_ms: number): Promise<T> {
-    const limit = { actor: this.#name, what, timeout_ms, clock: this.#clock, died: this.died };
+  async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
+    const limit = { actor: this.#name, what, timeoutMs, clock: this.#clock, died: this.died };
     const outcome = await raceWithDeath(call, limit);
     if (!outcome.ok) throw fromErrorRecord(outcome.error);
     return outcome.value;
@@ -235,7 +235,7 @@ interface CallLimit {
   readonly actor: string;
   /** The name of the call for the error message, such as `start` or `stop`. */
   readonly what: string;
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
   readonly clock: Clock;
   readonly died: Promise<Death>;
 }
@@ -245,15 +245,15 @@ interface CallLimit {
  * @throws CONTROL_TIMEOUT, or the reason why the thread died
  */
 export async function raceWithDeath<T>(call: () => Promise<T>, limit: CallLimit): Promise<T> {
-  const { actor, what, timeout_ms, clock, died } = limit;
+  const { actor, what, timeoutMs, clock, died } = limit;
   let cancel = (): void => undefined;
   const late = new Promise<never>((_, reject) => {
-    cancel = afterAwake(clock, timeout_ms, () =>
+    cancel = afterAwake(clock, timeoutMs, () =>
       reject(
-        new CodedError('CONTROL_TIMEOUT', `${actor} did not ${what} within ${timeout_ms} ms`, {
+        new CodedError('CONTROL_TIMEOUT', `${actor} did not ${what} within ${timeoutMs} ms`, {
           actor,
           what,
-          timeout_ms,
+          timeout_ms: timeoutMs,
         }),
       ),
     );

@@ -1,47 +1,47 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WATCH_ms, Watchdog } from './watchdog.ts';
+import { WATCH_MS, Watchdog } from './watchdog.ts';
 
-const LIMITS = { maxHeap_mb: 64, maxExternal_mb: 100, stall_ms: 5_000 };
+const LIMITS = { maxHeapMb: 64, maxExternalMb: 100, stallMs: 5_000 };
 
 /** Looks again and again; returns the code of the first verdict and after how much time it came, or null. */
 function watch(
-  beatsAt: (now_ms: number) => number,
-  options: { looks?: readonly number[]; external_mb?: number } = {},
+  beatsAt: (nowMs: number) => number,
+  options: { looks?: readonly number[]; externalMb?: number } = {},
 ): [string, number] | null {
   const watchdog = new Watchdog('echo', LIMITS);
-  const looks = options.looks ?? Array.from({ length: 100 }, (_, index) => index * WATCH_ms);
-  for (const now_ms of looks) {
-    const external_bytes = (options.external_mb ?? 1) * 2 ** 20;
-    const pressure = { delay_ms: 0, waiting: 0, cpu_s: 0 };
+  const looks = options.looks ?? Array.from({ length: 100 }, (_, index) => index * WATCH_MS);
+  for (const nowMs of looks) {
+    const externalBytes = (options.externalMb ?? 1) * 2 ** 20;
+    const pressure = { delayMs: 0, waiting: 0, cpuSeconds: 0 };
     const reading = {
-      beats: beatsAt(now_ms),
-      beat_ms: 0,
-      heap_bytes: 0,
-      heapLimit_bytes: 0,
-      external_bytes,
+      beats: beatsAt(nowMs),
+      beatMs: 0,
+      heapBytes: 0,
+      heapLimitBytes: 0,
+      externalBytes,
       ...pressure,
     };
-    const verdict = watchdog.look(reading, now_ms);
-    if (verdict) return [verdict.code, now_ms];
+    const verdict = watchdog.look(reading, nowMs);
+    if (verdict) return [verdict.code, nowMs];
   }
   return null;
 }
 
 test('a thread that beats is left alone, also when it beats late', () => {
   assert.equal(
-    watch((now_ms) => now_ms),
+    watch((nowMs) => nowMs),
     null,
   );
   assert.equal(
-    watch((now_ms) => Math.floor(now_ms / 4_500)),
+    watch((nowMs) => Math.floor(nowMs / 4_500)),
     null,
   );
 });
 
 test('a thread that falls silent is stalled after its time', () => {
   assert.deepEqual(
-    watch((now_ms) => Math.min(now_ms, 2_000)),
+    watch((nowMs) => Math.min(nowMs, 2_000)),
     ['ACTOR_STALLED', 7_000],
   );
   assert.deepEqual(
@@ -55,7 +55,7 @@ test('a process that was stopped for a minute blames no thread for it', () => {
   // Both sleep from 1 s to 61 s; afterwards the thread beats half a second later than the watchdog looks.
   const looks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
   assert.equal(
-    watch((now_ms) => (now_ms < 61_500 ? Math.min(now_ms, 1_000) : now_ms), { looks }),
+    watch((nowMs) => (nowMs < 61_500 ? Math.min(nowMs, 1_000) : nowMs), { looks }),
     null,
   );
 });
@@ -64,18 +64,18 @@ test('nor does one that was stopped for less than that', () => {
   // Stopped from 1 s to 5.9 s; the thread comes after the watchdog.
   const looks = [0, 500, 1_000, 5_900, 6_400];
   assert.equal(
-    watch((now_ms) => (now_ms < 6_400 ? Math.min(now_ms, 1_000) : now_ms), { looks }),
+    watch((nowMs) => (nowMs < 6_400 ? Math.min(nowMs, 1_000) : nowMs), { looks }),
     null,
   );
 });
 
 test('buffers beyond the limit are seen at the second look', () => {
   assert.equal(
-    watch((now_ms) => now_ms, { external_mb: 100 }),
+    watch((nowMs) => nowMs, { externalMb: 100 }),
     null,
   );
   assert.deepEqual(
-    watch((now_ms) => now_ms, { external_mb: 101 }),
-    ['ACTOR_OUT_OF_MEMORY', WATCH_ms],
+    watch((nowMs) => nowMs, { externalMb: 101 }),
+    ['ACTOR_OUT_OF_MEMORY', WATCH_MS],
   );
 });

@@ -4,7 +4,7 @@ import { VirtualClock } from '../virtual-clock.ts';
 import { SpanRecorder } from './recorder.ts';
 
 const TRACE = '7fffffff00000000000000001234abcd';
-const OPTIONS = { sample: 1, process: 'cafecafe', epoch_us: 1_000_000 };
+const OPTIONS = { sample: 1, process: 'cafecafe', epochUs: 1_000_000 };
 const ROOT = 'cafecafe1234abcd';
 
 function recorder(options = OPTIONS, prefix = '11111111') {
@@ -21,7 +21,7 @@ test('what messages cause hangs together, whichever thread handles them', () => 
   second.end('PARENT_UNKNOWN');
   clock.moveTo(30);
   first.end('');
-  spans.note({ trace: TRACE, name: 'height', since_ns: 5_000_000n, isRoot: true, about: { height: 7 } });
+  spans.note({ trace: TRACE, name: 'height', sinceNs: 5_000_000n, isRoot: true, about: { height: 7 } });
   const [propose, height] = spans.take().spans;
   const [stage] = other.spans.take().spans;
   assert.deepEqual(

@@ -35,24 +35,24 @@ export class SpanRecorder {
     this.#limit = options.sample * 16 ** DECIDING_DIGITS;
   }
 
-  /** The handler of a message is called next. @param sent_us when it was sent, µs of the monotonic clock */
-  begin(context: string, name: string, sent_us: number): OpenSpan | undefined {
+  /** The handler of a message is called next. @param sentUs when it was sent, µs of the monotonic clock */
+  begin(context: string, name: string, sentUs: number): OpenSpan | undefined {
     const trace = traceOf(context);
     if (!this.#isRecorded(trace)) return undefined;
     const id = this.#nextId();
     const parent = parentIn(context) || this.#root(trace);
-    const start_us = this.#now_us();
-    const about = { waited_us: Math.max(0, start_us - this.#options.epoch_us - sent_us) };
-    const end = (error: string): void => this.#keep({ trace, id, parent, name, start_us, error, about });
+    const startUs = this.#nowUs();
+    const about = { waited_us: Math.max(0, startUs - this.#options.epochUs - sentUs) };
+    const end = (error: string): void => this.#keep({ trace, id, parent, name, start_us: startUs, error, about });
     return { context: `${trace}-${id}`, end };
   }
 
-  note(work: { trace: string; name: string; since_ns: bigint; isRoot?: boolean; about?: SpanFacts }): void {
-    const { trace, name, since_ns, isRoot = false, about = {} } = work;
+  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanFacts }): void {
+    const { trace, name, sinceNs, isRoot = false, about = {} } = work;
     if (!this.#isRecorded(trace)) return;
     const [id, parent] = isRoot ? [this.#root(trace), ''] : [this.#nextId(), this.#root(trace)];
-    const start_us = this.#options.epoch_us + Number(since_ns / 1_000n);
-    this.#keep({ trace, id, parent, name, start_us, error: '', about });
+    const startUs = this.#options.epochUs + Number(sinceNs / 1_000n);
+    this.#keep({ trace, id, parent, name, start_us: startUs, error: '', about });
   }
 
   /** Hands over what was recorded since the last call, and how many there was no room for. */
@@ -77,12 +77,12 @@ export class SpanRecorder {
     return this.#prefix + this.#count.toString(16).padStart(8, '0');
   }
 
-  #now_us(): number {
-    return this.#options.epoch_us + Number(this.#clock.monotonic_ns() / 1_000n);
+  #nowUs(): number {
+    return this.#options.epochUs + Number(this.#clock.monotonicNs() / 1_000n);
   }
 
   #keep(span: Omit<Span, 'actor' | 'end_us'>): void {
     if (this.#spans.length >= MAX_WAITING) this.#dropped++;
-    else this.#spans.push({ ...span, actor: this.#actor, end_us: this.#now_us() });
+    else this.#spans.push({ ...span, actor: this.#actor, end_us: this.#nowUs() });
   }
 }

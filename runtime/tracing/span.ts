@@ -5,7 +5,7 @@ export interface TracingOptions {
   /** Eight hex digits that tell this process from others. */
   readonly process: string;
   /** Time since the epoch at the zero of the monotonic clock, µs: finer than the clock of the day. */
-  readonly epoch_us: number;
+  readonly epochUs: number;
 }
 
 /** A piece of work that belongs to a trace. */
@@ -42,7 +42,7 @@ export interface Tracer {
    * @param trace 32 hex digits; one that is not recorded costs a comparison
    * @param isRoot true for what all other work of this trace in this process is part of
    */
-  note(work: { trace: string; name: string; since_ns: bigint; isRoot?: boolean; about?: SpanFacts }): void;
+  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanFacts }): void;
   /** What was recorded since the last call, in every thread. Only for an actor that declares `observes`. */
   collect(): Promise<Recorded>;
 }

@@ -208,7 +208,7 @@ test('utility: without a quorum nothing is committed, and what was accepted is t
 
 test('every new life used what was compiled for the first', () => {
   const now = compiled();
-  for (const [file, written_ms] of compiledBefore) assert.equal(now.get(file), written_ms, file);
+  for (const [file, writtenMs] of compiledBefore) assert.equal(now.get(file), writtenMs, file);
   assert.ok(compiledBefore.size > 0);
 });
 

@@ -29,14 +29,14 @@ import { MovedSigner } from '../support/moved-signer.ts';
 
 const STAKE = '15000000000';
 const LOAD_TPS = 10;
-const LIMIT_ms = 600_000;
+const LIMIT_MS = 600_000;
 /** A block that was decided before a node went may still be written after. */
-const SETTLE_ms = 2_000;
+const SETTLE_MS = 2_000;
 /** Several timeouts of a view. */
-const WATCH_ms = 6_000;
+const WATCH_MS = 6_000;
 /** Longer than the log needs to notice, shorter than asks wait. */
-const HANG_ms = 8_000;
-const SUSPENSION_ms = 5_000;
+const HANG_MS = 8_000;
+const SUSPENSION_MS = 5_000;
 
 let network: LocalNetwork;
 /** Accounts of the network. The first becomes the fifth validator; nobody runs a node for it. */
@@ -146,7 +146,7 @@ async function done(...parameters: string[]): Promise<{ hash: string; height: nu
   return answer;
 }
 
-describe('orders', { timeout: LIMIT_ms }, () => {
+describe('orders', { timeout: LIMIT_MS }, () => {
   const list = async (): Promise<Listed[]> => (await run('validator', 'list')).answer;
   const statusOf = async (address: string) => (await list()).find((one) => one.address === address)?.status;
   const setHashes = async (height: number): Promise<[string, string]> => {
@@ -207,7 +207,7 @@ describe('orders', { timeout: LIMIT_ms }, () => {
   });
 });
 
-describe('outages', { timeout: LIMIT_ms }, () => {
+describe('outages', { timeout: LIMIT_MS }, () => {
   it('the network goes on without one node, commits nothing without two, and goes on with them', async () => {
     await order('stop', 4);
     await network.reaches((await network.height(1)) + 3, [1, 2, 3]);
@@ -216,13 +216,13 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     assert.equal(code, 0, stderr);
     signer = await MovedSigner.from(homeLayout(network.node(4).home), join(network.directory, 'signer'));
     await order('kill', 3);
-    await sleep(SETTLE_ms);
+    await sleep(SETTLE_MS);
     const living = [1, 2];
     const heights = (): Promise<number[]> => Promise.all(living.map((number) => network.height(number)));
     const said = (): Promise<number[]> =>
       Promise.all(living.map((number) => metric(number, 'potoroo_consensus_messages_sent_total')));
     const [stand, before] = [await heights(), await said()];
-    await sleep(WATCH_ms);
+    await sleep(WATCH_MS);
     assert.deepEqual(await heights(), stand);
     (await said()).forEach((count, index) => {
       assert.ok(count > before[index]!, 'who is left goes on speaking');
@@ -256,7 +256,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
         assert.equal(ready, false);
       });
       await network.reaches(before + 3, [1, 3, 4]);
-      await sleep(HANG_ms - (performance.now() - began));
+      await sleep(HANG_MS - (performance.now() - began));
     } finally {
       signalDatabase(server, 'SIGCONT');
     }
@@ -283,7 +283,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
     const pids = [network.node(3).pid!];
     signal(pids, 'SIGSTOP');
     try {
-      await Promise.all([sleep(SUSPENSION_ms), network.reaches(before + 1, [1, 2, 4])]);
+      await Promise.all([sleep(SUSPENSION_MS), network.reaches(before + 1, [1, 2, 4])]);
     } finally {
       signal(pids, 'SIGCONT');
     }
@@ -310,7 +310,7 @@ describe('outages', { timeout: LIMIT_ms }, () => {
   it('nothing that was accepted is lost, and all hashes agree', () => assertNothingLost(driver, clients));
 });
 
-describe('the end', { timeout: LIMIT_ms }, () => {
+describe('the end', { timeout: LIMIT_MS }, () => {
   it('ends on Ctrl-C, goes on from where it was, and shows what a payment waits for once a node records traces', async () => {
     driver.close();
     const trace = (hash: string) => run('trace', hash, '--node', '1');

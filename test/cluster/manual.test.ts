@@ -9,7 +9,7 @@ import { LocalNetwork } from '../support/local-network.ts';
 import { ROOT, shellBlocks } from '../support/pages.ts';
 
 /** A node starts, catches up and is staked: half a minute on two busy cores. */
-const LIMIT_ms = 240_000;
+const LIMIT_MS = 240_000;
 
 /** The commands of the pages, as printed, in their order: from a folder in which a network runs. */
 describe('who pastes what the pages say', () => {
@@ -44,7 +44,7 @@ describe('who pastes what the pages say', () => {
 trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT
 ${[...commands.values()].join('\n')}`;
-    const options = { cwd: folder, env: { ...process.env, HOME: home }, timeout: LIMIT_ms };
+    const options = { cwd: folder, env: { ...process.env, HOME: home }, timeout: LIMIT_MS };
     const { stdout } = await promisify(execFile)('bash', ['-c', script], options);
     assert.match(stdout, /active/);
   });

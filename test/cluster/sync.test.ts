@@ -12,7 +12,7 @@ import { LyingPeer } from '../support/lying-peer.ts';
 
 /** A node that has lost all its blocks catches up with a network that goes on under load; among liars, too. */
 
-const LIMIT_ms = 600_000;
+const LIMIT_MS = 600_000;
 const LOAD_TPS = 20;
 /** Blocks as quickly as they are decided: hundreds of them in seconds. */
 const GENESIS = { block_interval_ms: 20, empty_block_interval_ms: 20 };
@@ -67,7 +67,7 @@ function log(): string {
   return readFileSync(network.entries[LATE - 1]!.log, 'utf8');
 }
 
-describe('catching up', { timeout: LIMIT_ms }, () => {
+describe('catching up', { timeout: LIMIT_MS }, () => {
   it('from genesis with a network that goes on, and then a vote again', async () => {
     // With all four: a leader that is away would cost a timeout every fourth block.
     for (let height = STRIDE; height < BLOCKS; height += STRIDE) await network.reaches(height);

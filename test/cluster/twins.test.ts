@@ -18,13 +18,13 @@ import { Victim } from '../killsweep/victim.ts';
 import { potoroo, until } from '../support/command.ts';
 
 /** Of a round: three of four go on without the fourth. */
-const TIMEOUT_ms = 5_000;
-const LIMIT_ms = 120_000;
+const TIMEOUT_MS = 5_000;
+const LIMIT_MS = 120_000;
 /**
  * No block without a transaction, and so none before both twins are up. Who comes later is refused: its record lacks votes
  * of the other that the chain holds.
  */
-const EMPTY_BLOCK_INTERVAL_ms = 600_000;
+const EMPTY_BLOCK_INTERVAL_MS = 600_000;
 
 let stage: SweepNetwork;
 /** Two processes with one key, neither of which has a past that the other's votes are missing in. */
@@ -34,9 +34,9 @@ let clients: readonly NodeClient[];
 
 before(async () => {
   stage = await SweepNetwork.open({
-    timeout_ms: TIMEOUT_ms,
+    timeoutMs: TIMEOUT_MS,
     indispensable: true,
-    emptyBlockInterval_ms: EMPTY_BLOCK_INTERVAL_ms,
+    emptyBlockIntervalMs: EMPTY_BLOCK_INTERVAL_MS,
   });
   const { directory, victim } = stage;
   first = new Victim(victim.home, victim.log, join(directory, 'control'));
@@ -77,8 +77,10 @@ function transactions(): () => Promise<void> {
   const seed = Buffer.from(readFileSync(localnetLayout(directory).loadSeed, 'utf8').trim(), 'hex');
   const source = new TransactionSource({ seed, networkId, txWindowBlocks });
   return async () => {
-    const { bytes: raw_hex_bytes } = source.next(0n);
-    await Promise.all(clients.map((client) => client.postJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes })));
+    const { bytes: rawHexBytes } = source.next(0n);
+    await Promise.all(
+      clients.map((client) => client.postJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes: rawHexBytes })),
+    );
   };
 }
 
@@ -126,7 +128,7 @@ test('twins with records of their own cannot be refused: what they sign burns th
         const row = await asStaked();
         return Number(row.paused) >= 0 ? row : undefined;
       },
-      LIMIT_ms,
+      LIMIT_MS,
     );
     assert.ok(BigInt(punished.staked) < staked, 'a part of the stake is burned');
     const { contradictions } = await findContradictions(statements, genesis, victim.address);

@@ -16,10 +16,10 @@ export default defineActor<P2pProtocol, P2pStart>({
   async start(context) {
     // Appended with one call a line: three threads share the file, and the system keeps their lines apart.
     const fd = openSync(process.env[STATEMENTS_FILE]!, 'a');
-    const heard_by = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
+    const heardBy = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
     let recorded = 0;
     const record = (from: Uint8Array, message: Uint8Array): void => {
-      writeSync(fd, `${JSON.stringify(lineOf(heard_by, from, message))}\n`);
+      writeSync(fd, `${JSON.stringify(lineOf(heardBy, from, message))}\n`);
       recorded++;
     };
     const behaviour = await p2p.start({
@@ -37,7 +37,7 @@ export default defineActor<P2pProtocol, P2pStart>({
       ...behaviour,
       async stop() {
         await behaviour.stop();
-        const end: EndLine = { end: true, heard_by, recorded, dropped: await droppedBy(context.metrics) };
+        const end: EndLine = { end: true, heard_by: heardBy, recorded, dropped: await droppedBy(context.metrics) };
         writeSync(fd, `${JSON.stringify(end)}\n`);
         closeSync(fd);
       },
@@ -45,12 +45,12 @@ export default defineActor<P2pProtocol, P2pStart>({
   },
 });
 
-function lineOf(heard_by: number, from: Uint8Array, message: Uint8Array): RecordLine {
+function lineOf(heardBy: number, from: Uint8Array, message: Uint8Array): RecordLine {
   const { statement } = readMessage(message);
   const { type, height, round, step, blockHash, justifyHash, signature } = statement;
   return {
     time: new Date().toISOString(),
-    heard_by,
+    heard_by: heardBy,
     sender: Buffer.from(from).toString('hex'),
     type,
     height: height.toString(),

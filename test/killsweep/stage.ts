@@ -14,23 +14,23 @@ import { createLog } from '../../runtime/logging.ts';
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;
 
-const RESEND_ms = 200;
+const RESEND_MS = 200;
 /** Blocks follow each other quickly: most of the time something is being signed. */
-const BLOCK_INTERVAL_ms = 50;
+const BLOCK_INTERVAL_MS = 50;
 
 export interface SweepNetworkOptions {
   /**
    * Of a round: longer than the victim is away, so that it comes back into the view in which it died, where it could
    * contradict itself. With a shorter one the others would go on, and little would be proven.
    */
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
   /**
    * Votes count by stake, and the victim has 40 % of it: without its vote there is no quorum, and no height goes by while it
    * is dead. Else each validator has one vote, and three of the four are enough.
    */
   readonly indispensable: boolean;
   /** Between blocks without transactions, if that is to be longer than between others. */
-  readonly emptyBlockInterval_ms?: number;
+  readonly emptyBlockIntervalMs?: number;
 }
 
 /** A network of four validators on one PostgreSQL server, three of them in the observer's process. */
@@ -109,15 +109,15 @@ export class SweepNetwork {
 }
 
 function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: SweepNetworkOptions): void {
-  const { timeout_ms, indispensable, emptyBlockInterval_ms = BLOCK_INTERVAL_ms } = options;
+  const { timeoutMs, indispensable, emptyBlockIntervalMs = BLOCK_INTERVAL_MS } = options;
   const { genesis, config } = homeLayout(layout.home(number));
   edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({
     ...file,
     vote_weight: indispensable ? 'stake' : 'validator',
     // What is staked is in a pool: the sum follows from the stakes.
     pools: [],
-    block_interval_ms: BLOCK_INTERVAL_ms,
-    empty_block_interval_ms: emptyBlockInterval_ms,
+    block_interval_ms: BLOCK_INTERVAL_MS,
+    empty_block_interval_ms: emptyBlockIntervalMs,
     validators: file.validators.map((one) => {
       const staked = BigInt(one.staked_amount) * (indispensable && one.address === victim ? 2n : 1n);
       return { ...one, staked_amount: staked.toString() };
@@ -128,7 +128,7 @@ function prepareHome(layout: LocalnetLayout, number: number, victim: string, opt
     // Any: nobody asks for them, and others on this machine take ports, too.
     rpc: { port: 0 },
     telemetry: { port: 0 },
-    consensus: { timeout_ms, timeout_cap_ms: 2 * timeout_ms, resend_ms: RESEND_ms },
+    consensus: { timeout_ms: timeoutMs, timeout_cap_ms: 2 * timeoutMs, resend_ms: RESEND_MS },
   }));
 }
 

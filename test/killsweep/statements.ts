@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Line, RecordLine } from './record-line.ts';
 import { DECIDE, NEWROUND, PROPOSAL } from './statement.ts';
 
-const POLL_ms = 20;
+const POLL_MS = 20;
 
 /** Reads the observer's file while it grows, for what one validator says. */
 export class Follower {
@@ -55,19 +55,19 @@ export class Follower {
   }
 
   /** Resolves when the validator has voted, or led, at a later height; false if it does not in time. */
-  votesAfter(height: bigint, limit_ms: number): Promise<boolean> {
-    return this.#comes(() => this.height > height, limit_ms);
+  votesAfter(height: bigint, limitMs: number): Promise<boolean> {
+    return this.#comes(() => this.height > height, limitMs);
   }
 
   /** Resolves when the validator has led one height more to its end; false if it does not in time. */
-  leads(limit_ms: number): Promise<boolean> {
+  leads(limitMs: number): Promise<boolean> {
     this.read();
     const before = this.decided;
-    return this.#comes(() => this.decided > before, limit_ms);
+    return this.#comes(() => this.decided > before, limitMs);
   }
 
-  async #comes(hasCome: () => boolean, limit_ms: number): Promise<boolean> {
-    for (const end = performance.now() + limit_ms; ; await sleep(POLL_ms)) {
+  async #comes(hasCome: () => boolean, limitMs: number): Promise<boolean> {
+    for (const end = performance.now() + limitMs; ; await sleep(POLL_MS)) {
       this.read();
       if (hasCome()) return true;
       if (performance.now() >= end) return false;

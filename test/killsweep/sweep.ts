@@ -9,22 +9,22 @@ import { Follower } from './statements.ts';
 import { Victim } from './victim.ts';
 
 /** A victim is back in three seconds; on a machine that has other work in fifteen. */
-const TIMEOUT_ms = 20_000;
+const TIMEOUT_MS = 20_000;
 /** A broken victim has nothing to hold it back: no round is lost, and none needs to end. */
-const BROKEN_TIMEOUT_ms = 60_000;
+const BROKEN_TIMEOUT_MS = 60_000;
 /**
  * From the end of a height that the victim leads to the middle of the next one, in signatures: three heights of four, its
  * NEWROUND, its first proposal and its vote for it. The next is for what votes of others led to: they have the proposal.
  */
 const WRITES_TO_NEXT_LEAD = 16;
 /** For a start and a vote: what a victim cannot say again costs a round of the others, or two. */
-const LIMIT_ms = 120_000;
+const LIMIT_MS = 120_000;
 /** Between two looks at whether the victim runs at all. */
-const LOOK_ms = 1_000;
+const LOOK_MS = 1_000;
 /** Between two looks at all that was heard. */
-const JUDGE_ms = 500;
+const JUDGE_MS = 500;
 /** A point that is not reached by then never is: two rounds may be lost on the way. */
-const POINT_LIMIT_ms = 120_000;
+const POINT_LIMIT_MS = 120_000;
 
 /** What came of a sweep. */
 export interface SweepResult {
@@ -53,8 +53,8 @@ export interface SweepOptions {
 
 /** Kills the victim at each point of the plan and lets it come back. @throws when it does not come back, or dies otherwise */
 export async function sweep({ points, seed, progress, stop }: SweepOptions): Promise<SweepResult> {
-  return onStage(TIMEOUT_ms, async (stage, victim, follower) => {
-    const began_ms = performance.now();
+  return onStage(TIMEOUT_MS, async (stage, victim, follower) => {
+    const beganMs = performance.now();
     const run = new Run(victim, follower, progress, points);
     for (const point of planKillPoints(points, seed)) {
       if (stop?.aborted) break;
@@ -63,9 +63,9 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
     await run.returns();
     await victim.stop();
     await stage.endObserver();
-    const duration_s = Math.round((performance.now() - began_ms) / 1_000);
+    const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
     const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
-    return { seed, points, ...run.figures(), starts: victim.starts, duration_s, observed };
+    return { seed, points, ...run.figures(), starts: victim.starts, duration_s: durationSeconds, observed };
   });
 }
 
@@ -82,12 +82,12 @@ export interface BrokenResult {
  * makes another proposal than before. The checker must see it, or sees nothing.
  */
 export async function brokenSweep({ points, seed, progress }: SweepOptions): Promise<BrokenResult> {
-  return onStage(BROKEN_TIMEOUT_ms, async (stage, victim, follower) => {
+  return onStage(BROKEN_TIMEOUT_MS, async (stage, victim, follower) => {
     victim.lie();
     const run = new Run(victim, follower, progress, points);
     for (let count = 1; ; count++) {
       await run.returns();
-      if (!(await follower.leads(LIMIT_ms))) throw new Error('the victim leads no height to its end');
+      if (!(await follower.leads(LIMIT_MS))) throw new Error('the victim leads no height to its end');
       const nth = WRITES_TO_NEXT_LEAD + ((seed + count) % 3);
       // Late in a busy machine, it is one of the steps that follow.
       const place = { phase: 'voting', target: 'record', call: 'writeSync', moment: 'before' } as const;
@@ -104,7 +104,7 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
 /** Whoever contradicted itself is punished by the others, and may not vote again: so that is looked for first. */
 async function verdictOnReturn(stage: SweepNetwork, follower: Follower): Promise<Verdict> {
   const before = follower.height;
-  for (const end = performance.now() + LIMIT_ms; ; await sleep(JUDGE_ms)) {
+  for (const end = performance.now() + LIMIT_MS; ; await sleep(JUDGE_MS)) {
     const voted = await follower.votesAfter(before, 0);
     const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
     if (voted || observed.contradictions.length > 0) return observed;
@@ -113,10 +113,10 @@ async function verdictOnReturn(stage: SweepNetwork, follower: Follower): Promise
 }
 
 async function onStage<T>(
-  timeout_ms: number,
+  timeoutMs: number,
   play: (stage: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const stage = await SweepNetwork.open({ timeout_ms, indispensable: true });
+  const stage = await SweepNetwork.open({ timeoutMs, indispensable: true });
   const { home, log, address } = stage.victim;
   const victim = new Victim(home, log, join(stage.directory, 'control'));
   const follower = new Follower(stage.statements, address);
@@ -164,13 +164,13 @@ class Run {
   /** Has the victim die at the point. @param after what happens to its files then */
   async kill(point: Point, after = (): void => losePower(this.#victim.files, point)): Promise<void> {
     const victim = this.#victim;
-    const begun_ms = performance.now();
+    const begunMs = performance.now();
     if (point.phase === 'voting') await this.returns();
     else await victim.stop();
     victim.arm(point);
     if (!victim.runs) victim.start();
     const name = nameOf(point);
-    if (!(await victim.diesAt(point, POINT_LIMIT_ms))) {
+    if (!(await victim.diesAt(point, POINT_LIMIT_MS))) {
       victim.disarm();
       this.#notReached.push(`${name}, call ${point.nth}`);
       this.#progress(`${point.id}/${this.#points} ${name}: not reached`);
@@ -182,16 +182,16 @@ class Run {
     count(this.#byLastSigned, last ? kindOf(last) : 'nothing');
     count(this.#byKind, name);
     after();
-    const took_s = ((performance.now() - begun_ms) / 1_000).toFixed(1);
+    const tookSeconds = ((performance.now() - begunMs) / 1_000).toFixed(1);
     const where = last ? `height ${last.height}, round ${last.round}, ${kindOf(last)} signed` : 'nothing signed';
-    this.#progress(`${point.id}/${this.#points} ${name}, call ${point.nth}: ${where}, ${took_s} s`);
+    this.#progress(`${point.id}/${this.#points} ${name}, call ${point.nth}: ${where}, ${tookSeconds} s`);
   }
 
   /** Starts the victim if it is dead, and waits until it has voted at a later height than where it died. @throws if not */
   async returns(): Promise<void> {
     if (!this.#victim.runs) this.#victim.start();
-    const end = performance.now() + LIMIT_ms;
-    while (!(await this.#follower.votesAfter(this.#goal, LOOK_ms))) {
+    const end = performance.now() + LIMIT_MS;
+    while (!(await this.#follower.votesAfter(this.#goal, LOOK_MS))) {
       if (this.#victim.runs && performance.now() < end) continue;
       throw new Error(`the victim does not vote after height ${this.#goal}\n${this.#victim.lastWords()}`);
     }

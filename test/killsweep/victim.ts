@@ -73,10 +73,10 @@ export class Victim {
    * Resolves when it died at its point: false if it did not get there in time.
    * @throws if it ended in any other way
    */
-  async diesAt(point: Point, limit_ms: number): Promise<boolean> {
+  async diesAt(point: Point, limitMs: number): Promise<boolean> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<null>((resolve) => {
-      timer = setTimeout(() => resolve(null), limit_ms);
+      timer = setTimeout(() => resolve(null), limitMs);
     });
     const how = await Promise.race([this.#ended, late]);
     clearTimeout(timer);

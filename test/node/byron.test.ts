@@ -11,10 +11,10 @@ import { BIN, potoroo } from '../support/command.ts';
 const LOCALNET = ['byron', 'localnet'];
 const K = 5;
 /** A loaded machine of two cores needs tens of seconds to start three nodes. */
-const TIMEOUT_ms = 300_000;
+const TIMEOUT_MS = 300_000;
 
 it('nodes of the Byron era take turns, and one that was away for more than k blocks catches up', {
-  timeout: TIMEOUT_ms,
+  timeout: TIMEOUT_MS,
 }, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-net-'));
   const node = async (action: string): Promise<void> => {

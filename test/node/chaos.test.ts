@@ -14,7 +14,7 @@ const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 /** A plan with a single endless loop, for each costs the time of the watchdog; others by hand. */
 const SEED = process.env.POTOROO_CHAOS_SEED ?? '673';
 /** It takes a minute; a loaded machine of two cores needs several times as long. */
-const TIMEOUT_ms = 480_000;
+const TIMEOUT_MS = 480_000;
 
 let directory: string;
 before(() => {
@@ -32,7 +32,7 @@ function potoroo(...parameters: string[]): Promise<{ code: number | null; stdout
   });
 }
 
-it('loses nothing whatever is killed, and tells why each actor died', { timeout: TIMEOUT_ms }, async () => {
+it('loses nothing whatever is killed, and tells why each actor died', { timeout: TIMEOUT_MS }, async () => {
   const run = ['--validators', '1', '--no-relays', '--blocks', '5', '--load', '20', '--chaos', 'all', '--seed', SEED];
   const { code, stdout, stderr } = await potoroo('localnet', ...run);
   assert.equal(code, 0, stderr);

@@ -21,7 +21,7 @@ import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts
 const pictures = process.env.POTOROO_PICTURES ?? '';
 
 /** What the page promises for news. */
-const PROMPT_ms = 2_000;
+const PROMPT_MS = 2_000;
 
 const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
@@ -69,9 +69,9 @@ describe('the web page', { skip }, () => {
 
   test('the first view is there within a second, and moves', async () => {
     const { page, ...rest } = await open();
-    await page.locator('.latest .huge a').waitFor({ timeout: PROMPT_ms });
-    const shown_ms = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]!.startTime);
-    assert.ok(shown_ms < 1_000, `${shown_ms} ms`);
+    await page.locator('.latest .huge a').waitFor({ timeout: PROMPT_MS });
+    const shownMs = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]!.startTime);
+    assert.ok(shownMs < 1_000, `${shownMs} ms`);
     const before = await latest(page);
     await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
     await close(rest);
@@ -96,7 +96,7 @@ describe('the web page', { skip }, () => {
     await page
       .locator('td .received', { hasText: /1.234567/ })
       .first()
-      .waitFor({ timeout: PROMPT_ms });
+      .waitFor({ timeout: PROMPT_MS });
     await close(rest);
   });
 

@@ -10,14 +10,14 @@ type Kind = (typeof KINDS)[number];
 /** Something was away for a time. */
 export interface Outage {
   readonly kind: Kind;
-  readonly from_ms: number;
-  readonly to_ms: number;
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
-const LONGEST_PAUSE_ms = 4_000;
-const LONGEST_REST_ms = 2_000;
+const LONGEST_PAUSE_MS = 4_000;
+const LONGEST_REST_MS = 2_000;
 /** Claims are made meanwhile, but the servicer does not give up yet. */
-const STALL_ms = 6_000;
+const STALL_MS = 6_000;
 
 /** Kills each part by turns, at moments that the seed decides, and starts it again; the backend is also held up for a while. */
 export async function injectFault(
@@ -28,13 +28,13 @@ export async function injectFault(
   const outages: Outage[] = [];
   for (let blow = 0; blow < blows; blow++) {
     const kind = KINDS[blow % KINDS.length]!;
-    await sleep(random.fraction() * LONGEST_PAUSE_ms);
+    await sleep(random.fraction() * LONGEST_PAUSE_MS);
     if (kind === 'stall') await sessionEnds(scene);
-    const from_ms = performance.now();
+    const fromMs = performance.now();
     await killAndStart(scene, kind, random);
-    const to_ms = performance.now();
-    say(`${blow + 1}: ${kind} was away for ${((to_ms - from_ms) / 1e3).toFixed(1)} s`);
-    outages.push({ kind, from_ms, to_ms });
+    const toMs = performance.now();
+    say(`${blow + 1}: ${kind} was away for ${((toMs - fromMs) / 1e3).toFixed(1)} s`);
+    outages.push({ kind, fromMs, toMs });
   }
   return outages;
 }
@@ -47,7 +47,7 @@ async function sessionEnds({ network }: Deployment): Promise<void> {
 
 async function killAndStart(scene: Deployment, kind: Kind, random: Random): Promise<void> {
   const { servicers, backend, gateway, network } = scene;
-  const rest_ms = random.fraction() * LONGEST_REST_ms;
+  const restMs = random.fraction() * LONGEST_REST_MS;
   if (kind === 'node') {
     // The one that servicers and gateway ask.
     for (const action of ['kill', 'start']) {
@@ -55,11 +55,11 @@ async function killAndStart(scene: Deployment, kind: Kind, random: Random): Prom
     }
     return;
   }
-  if (kind === 'stall') return backend.holdUp(STALL_ms);
+  if (kind === 'stall') return backend.holdUp(STALL_MS);
   const servicer = servicers[Math.floor(random.fraction() * servicers.length)]!;
   const part = { backend, gateway, servicer }[kind];
   await part.end('SIGKILL');
-  await sleep(rest_ms);
+  await sleep(restMs);
   await part.start();
 }
 
@@ -75,6 +75,6 @@ const EXPLAINS: Readonly<Record<Kind, (failure: Failure) => boolean>> = {
 
 export function isExplained(failure: Failure, outages: readonly Outage[]): boolean {
   return outages.some(
-    ({ kind, from_ms, to_ms }) => failure.from_ms < to_ms && failure.to_ms > from_ms && EXPLAINS[kind](failure),
+    ({ kind, fromMs, toMs }) => failure.fromMs < toMs && failure.toMs > fromMs && EXPLAINS[kind](failure),
   );
 }

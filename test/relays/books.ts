@@ -15,7 +15,7 @@ import { sha256 } from '../../wasm/hash.ts';
 import { potoroo } from '../support/command.ts';
 import type { ServicerHome } from './scene.ts';
 
-const LOOK_ms = 300;
+const LOOK_MS = 300;
 const claimsSchema = z.object({ claims: z.array(z.object({ session_height: z.int(), root: z.string() })) });
 const accountSchema = z.object({ coins: z.array(z.object({ amount: z.string() })) });
 
@@ -33,7 +33,7 @@ export class Accounting {
     this.#node = new NodeClient(nodeUrl);
     this.#kept = join(servicer.home, 'kept');
     mkdirSync(this.#kept);
-    this.#timer = setInterval(() => void this.#look(), LOOK_ms);
+    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
   /** True once nothing is open any more. */

@@ -18,8 +18,8 @@ import { CLIENTS, createDeployment, type Deployment, installClients, MNEMONIC, S
 
 const ASKERS = 16;
 /** A hundred blocks, on a machine that is busy with all this. */
-const SETTLEMENT_ms = 900_000;
-const SESSION_ms = 120_000;
+const SETTLEMENT_MS = 900_000;
+const SESSION_MS = 120_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -54,7 +54,7 @@ async function changeSessions({ network, url }: Deployment, sessions: number): P
   for (let session = 1; session <= sessions; session++) {
     const end = first + session * SESSION;
     const isThere = async () => (await network.height(1)) >= end;
-    await until(`height ${end}`, isThere, SESSION_ms);
+    await until(`height ${end}`, isThere, SESSION_MS);
     say(`${session} sessions`);
   }
   const failed: string[] = [];
@@ -78,7 +78,7 @@ async function resultOf(child: ChildProcess): Promise<{ code: number | null; rou
 }
 
 async function settle(books: readonly Accounting[], answered: ReadonlySet<string>): Promise<string[]> {
-  await until('all is settled', () => books.every(({ areClosed }) => areClosed), SETTLEMENT_ms);
+  await until('all is settled', () => books.every(({ areClosed }) => areClosed), SETTLEMENT_MS);
   const claimed = new Set<string>();
   const all: string[] = [];
   for (const book of books) {
@@ -106,7 +106,7 @@ async function trial(directory: string): Promise<string[]> {
     books = scene.homes.map((home) => new Accounting(home, scene.network.node(1).rpc_url));
     // A stake counts from the next session on.
     const isServed = async () => (await fetch(scene.url, { method: 'POST', body: '[]' })).status < 500;
-    await until('the first session', isServed, SESSION_ms);
+    await until('the first session', isServed, SESSION_MS);
     requests = new Requests(scene.url, Number(flags.rate), ASKERS);
     const faults = await changeSessions(scene, Number(flags.sessions));
     const { failures, answered } = requests;

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../support/command.ts';
 
 /** A machine that is busy with all the others. */
-const START_ms = 120_000;
+const START_MS = 120_000;
 
 /** A program that is killed at any moment, and started again. */
 export class ManagedProcess {
@@ -33,13 +33,13 @@ export class ManagedProcess {
         () => undefined,
       );
     };
-    await until(`an answer of ${this.#url}`, isUp, START_ms);
+    await until(`an answer of ${this.#url}`, isUp, START_MS);
   }
 
   /** Has it do nothing for a while, with all its connections open. */
-  async holdUp(time_ms: number): Promise<void> {
+  async holdUp(timeMs: number): Promise<void> {
     this.#process?.kill('SIGSTOP');
-    await sleep(time_ms);
+    await sleep(timeMs);
     this.#process?.kill('SIGCONT');
   }
 

@@ -6,15 +6,15 @@ import { sha256 } from '../../wasm/hash.ts';
 
 const HEADERS = { 'content-type': 'application/json' };
 /** Longer than the gateway tries. */
-const TIMEOUT_ms = 40_000;
+const TIMEOUT_MS = 40_000;
 /** Every so many requests one is a call that writes, and one a batch. */
 const ROUND = 10;
 const BATCH = 5;
 
 /** A request that was not answered by the service. */
 export interface Failure {
-  readonly from_ms: number;
-  readonly to_ms: number;
+  readonly fromMs: number;
+  readonly toMs: number;
   readonly writes: boolean;
   /** Status and code of the gateway, or what became of the connection. */
   readonly what: string;
@@ -44,9 +44,9 @@ export class Requests {
     this.#agent.destroy();
   }
 
-  async #askers(interval_ms: number): Promise<void> {
+  async #askers(intervalMs: number): Promise<void> {
     while (!this.#isOver) {
-      const next = sleep(Math.random() * 2 * interval_ms);
+      const next = sleep(Math.random() * 2 * intervalMs);
       await this.#ask();
       await next;
     }
@@ -60,16 +60,16 @@ export class Requests {
     const writing = { ...call(0), method: 'eth_sendRawTransaction', params: ['0x00'] };
     const calls = id % ROUND === 1 ? Array.from({ length: BATCH }, (_, one) => call(one)) : writes ? writing : call(0);
     const body = Buffer.from(JSON.stringify(calls));
-    const from_ms = performance.now();
+    const fromMs = performance.now();
     const what = await this.#send(body, [calls].flat().length, `"${id}.0"`);
-    if (what !== 'answered') this.failures.push({ from_ms, to_ms: performance.now(), writes, what });
+    if (what !== 'answered') this.failures.push({ fromMs, toMs: performance.now(), writes, what });
     else this.answered.add(payloadHash(body));
   }
 
   #send(body: Buffer, calls: number, id: string): Promise<string> {
     return new Promise((resolve) => {
       const lost = ({ code, message }: NodeJS.ErrnoException): void => resolve(`connection: ${code ?? message}`);
-      const options = { method: 'POST', agent: this.#agent, timeout: TIMEOUT_ms, headers: HEADERS };
+      const options = { method: 'POST', agent: this.#agent, timeout: TIMEOUT_MS, headers: HEADERS };
       const outgoing = request(this.#url, options, (incoming) => {
         const chunks: Buffer[] = [];
         incoming.on('data', (chunk: Buffer) => chunks.push(chunk));

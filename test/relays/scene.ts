@@ -13,10 +13,10 @@ export const SERVICE = '0021';
 /** Development accounts of every Ethereum node that has some. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
 const SERVICERS = 2;
-const APPLICATION_STAKE_uPOKT = '1500000000000';
-const SERVICER_STAKE_uPOKT = '15000000000';
+const APPLICATIONSTAKEUPOKT = '1500000000000';
+const SERVICERSTAKEUPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
-const SERVICER_MONEY_uPOKT = '15100000000';
+const SERVICERMONEYUPOKT = '15100000000';
 /** Blocks of a session. A block a second: whoever is killed has time to come back for its claims and proofs. */
 export const SESSION = 20;
 const GENESIS = {
@@ -123,8 +123,8 @@ export function installClients(): void {
 function stakingIn(network: LocalNetwork) {
   const accounts = join(network.directory, 'accounts');
   const payers = readdirSync(accounts).map((name) => join(accounts, name));
-  const node_url = network.node(1).rpc_url;
-  const submit = (...parameters: string[]): Promise<void> => order(...parameters, '--node', node_url, '--wait');
+  const nodeUrl = network.node(1).rpc_url;
+  const submit = (...parameters: string[]): Promise<void> => order(...parameters, '--node', nodeUrl, '--wait');
   const homeWith = async (home: string, section: object, keys: string): Promise<KeyInfo> => {
     mkdirSync(home, { recursive: true });
     writeFileSync(join(home, 'config.json'), JSON.stringify(section));
@@ -137,20 +137,20 @@ function stakingIn(network: LocalNetwork) {
     ): Promise<ServicerHome> {
       const services = { [SERVICE]: { url: backendUrl } };
       const { address, path } = await homeWith(
-        ...[home, { servicer: { port, node_url, services } }, homeLayout(home).servicerKeys],
+        ...[home, { servicer: { port, node_url: nodeUrl, services } }, homeLayout(home).servicerKeys],
       );
       const { address: output } = await createKey(join(home, 'output'), { unencrypted: true });
-      await submit('account', 'send', payers[index]!, address, SERVICER_MONEY_uPOKT);
+      await submit('account', 'send', payers[index]!, address, SERVICERMONEYUPOKT);
       const url = `http://127.0.0.1:${port}`;
-      await submit('servicer', 'stake', path, SERVICER_STAKE_uPOKT, SERVICE, url, '--output', output);
+      await submit('servicer', 'stake', path, SERVICERSTAKEUPOKT, SERVICE, url, '--output', output);
       return { home, address, output };
     },
     async application(home: string, port: number): Promise<void> {
       const payer = payers.at(-1)!;
       const application = /([0-9a-f]{40})/.exec(payer)![1]!;
-      const gateway = { port, node_url, applications: [{ address: application }] };
+      const gateway = { port, node_url: nodeUrl, applications: [{ address: application }] };
       const { address } = await homeWith(home, { gateway }, homeLayout(home).gatewayKeys);
-      await submit('application', 'stake', payer, APPLICATION_STAKE_uPOKT, SERVICE);
+      await submit('application', 'stake', payer, APPLICATIONSTAKEUPOKT, SERVICE);
       await submit('application', 'delegate', payer, address);
     },
   };

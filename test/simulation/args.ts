@@ -119,15 +119,15 @@ function rulesNamed(name: string): BrokenRulesName {
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
   const { nodes, faults, rules } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
-  const faults_ms = order.faults_ms ?? (real ? REAL_FAULTS_MS : undefined);
-  return { seed, nodes, faults, rules, real, ...(faults_ms !== undefined && { faults_ms }) };
+  const faultsMs = order.faults_ms ?? (real ? REAL_FAULTS_MS : undefined);
+  return { seed, nodes, faults, rules, real, ...(faultsMs !== undefined && { faultsMs }) };
 }
 
 /** The command that runs it again. */
-export function commandOf({ seed, nodes, faults, rules, faults_ms }: Drawn): string {
+export function commandOf({ seed, nodes, faults, rules, faultsMs }: Drawn): string {
   const all = faults.join() === ALL_FAULTS.join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
-  return `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faults_ms}${rules ? ` --rules ${rules}` : ''}`;
+  return `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}${rules ? ` --rules ${rules}` : ''}`;
 }
 
 export function help(): string {

@@ -22,7 +22,7 @@ function network(validators: number, options: { manual?: boolean; seed?: bigint 
   const world = new World(keys, seededRandom(options.seed ?? 3n));
   for (const { address } of keys.validators.list) {
     const manual = options.manual ?? false;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms: 0, manual });
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual });
   }
   for (const node of world.nodes) node.start();
   return world;
@@ -32,10 +32,10 @@ function height(node: SimulatedNode): number {
   return node.disk.committed.length;
 }
 
-function reach(world: World, goal: number, within_ms = 60_000) {
+function reach(world: World, goal: number, withinMs = 60_000) {
   const places = () => world.nodes.map((node) => `${height(node)}/${node.state?.view.round}`).join(' ');
   assert.ok(
-    world.run(within_ms, () => world.nodes.every((node) => height(node) >= goal)),
+    world.run(withinMs, () => world.nodes.every((node) => height(node) >= goal)),
     `stuck at ${places()}`,
   );
 }
@@ -67,7 +67,7 @@ test('seven validators on a line go on, though three who seem to be connected wi
   const world = new World(keys, seededRandom(3n));
   for (const [index, { address }] of keys.validators.list.entries()) {
     const liar = index < 6 && index % 2 === 0;
-    const node = world.add({ address, rules: rulesWith(keys), signer: 'safe', liar, skew_ms: 0, manual: false });
+    const node = world.add({ address, rules: rulesWith(keys), signer: 'safe', liar, skewMs: 0, manual: false });
     if (!liar) continue;
     const hears = () => undefined;
     node.mask = { says: () => [], hears, passes: () => null, claims: (one) => one, serves: () => [] };
@@ -131,8 +131,8 @@ test('a transaction shortens the wait for the next block', () => {
   world.run(600);
   for (const node of world.nodes) node.input({ kind: 'mempool', transactions: 1 });
   reach(world, 3);
-  const interval_ms = Number(world.nodes[0]!.disk.tip().timestamp_ms - timestamp_ms);
-  assert.ok(interval_ms >= 500 && interval_ms < 900, `${interval_ms} ms`);
+  const intervalMs = Number(world.nodes[0]!.disk.tip().timestamp_ms - timestamp_ms);
+  assert.ok(intervalMs >= 500 && intervalMs < 900, `${intervalMs} ms`);
 });
 
 test('a block that one validator decided alone is proposed again and decided by the others', () => {
@@ -174,8 +174,8 @@ test('one clock that runs ahead by less than the allowance does not stop the oth
   const keys = modelKeys(4);
   const world = new World(keys, seededRandom(1n));
   keys.validators.list.forEach(({ address }, index) => {
-    const skew_ms = index === 0 ? 4_000 : 0;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms, manual: false });
+    const skewMs = index === 0 ? 4_000 : 0;
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs, manual: false });
   });
   for (const node of world.nodes) node.start();
   reach(world, 10, 15_000);
@@ -185,8 +185,8 @@ test('a clock that is wrong by more makes its proposals be refused, nothing wors
   const keys = modelKeys(4);
   const world = new World(keys, seededRandom(1n));
   keys.validators.list.forEach(({ address }, index) => {
-    const skew_ms = index === 0 ? 60_000 : 0;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms, manual: false });
+    const skewMs = index === 0 ? 60_000 : 0;
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs, manual: false });
   });
   for (const node of world.nodes) node.start();
   reach(world, 8);

@@ -10,16 +10,16 @@ import { World } from './world.ts';
 function network(keys: Keys, settings: Partial<WorldSettings>, seed = 1n): World {
   const world = new World(keys, seededRandom(seed), settings);
   for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms: 0, manual: false });
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
   }
   for (const node of world.nodes) node.start();
   return world;
 }
 
-function reach(world: World, height: number, within_ms: number) {
+function reach(world: World, height: number, withinMs: number) {
   const heights = () => world.nodes.map(({ disk }) => disk.committed.length);
   assert.ok(
-    world.run(within_ms, () => heights().every((one) => one >= height)),
+    world.run(withinMs, () => heights().every((one) => one >= height)),
     `${heights()}`,
   );
 }

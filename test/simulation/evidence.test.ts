@@ -17,12 +17,12 @@ test('a validator that runs twice gives evidence against itself, and nobody else
       rules,
       signer: 'signs anything',
       liar: true,
-      skew_ms: 7 * twin,
+      skewMs: 7 * twin,
       manual: false,
     });
   }
   for (const { address } of honest) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms: 0, manual: false });
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
   }
   for (const node of world.nodes) node.start();
   const evidence = () => world.honest.flatMap((node) => node.evidence);
@@ -41,7 +41,7 @@ test('an honest network accuses nobody, whatever is lost, repeated or restarted'
   const keys = realKeys(4);
   const world = new World(keys, seededRandom(4n));
   for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skew_ms: 0, manual: false });
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
   }
   for (const node of world.nodes) node.start();
   world.network.weather = { loss: 0.1, duplication: 0.2, lateness: 0.2, reordering: 0, trouble: 0.02 };

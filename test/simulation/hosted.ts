@@ -56,7 +56,7 @@ export class HostedValidator {
       definition,
       config: configs.get(definition.protocol.name) ?? {},
     })) as unknown as HostedActor[];
-    this.host = new SingleThreadHost(actors, { seed: 1n, start_ms: GENESIS_MS });
+    this.host = new SingleThreadHost(actors, { seed: 1n, startMs: GENESIS_MS });
   }
 
   /** @param home directory of its key and its record, which a former life may have left */
@@ -97,13 +97,13 @@ export class HostedValidator {
     }
   }
 
-  /** Lets virtual time pass until it has said such a message. @throws if it does not within `limit_ms` */
-  async says(wanted: (message: ConsensusMessage) => boolean, limit_ms: number): Promise<ConsensusMessage> {
-    for (const end_ms = this.host.clock.now() + limit_ms; this.host.clock.now() < end_ms; await this.host.advance(10)) {
+  /** Lets virtual time pass until it has said such a message. @throws if it does not within `limitMs` */
+  async says(wanted: (message: ConsensusMessage) => boolean, limitMs: number): Promise<ConsensusMessage> {
+    for (const endMs = this.host.clock.now() + limitMs; this.host.clock.now() < endMs; await this.host.advance(10)) {
       const found = this.said.find(wanted);
       if (found) return found;
     }
-    throw new Error(`it did not say so within ${limit_ms} ms of its time`);
+    throw new Error(`it did not say so within ${limitMs} ms of its time`);
   }
 
   /**

@@ -62,7 +62,7 @@ function network({ seed, maxBytes = 1 << 20, tear, circumstances = () => '' }: O
       rules: rulesWith(keys),
       signer: 'safe',
       liar: false,
-      skew_ms: world.chance.between(-200, 200),
+      skewMs: world.chance.between(-200, 200),
       manual: false,
       journal,
     });
@@ -112,7 +112,7 @@ test('a life that replays its journal is in the state in which the one before it
       if ((await count(metrics.replayed)) === replayed) continue;
       recovered += 1;
       // What the new life begins with, the old one would have gone on with.
-      step(before, { kind: 'recovered' }, world.now_ms + node.options.skew_ms);
+      step(before, { kind: 'recovered' }, world.nowMs + node.options.skewMs);
       assert.deepEqual(comparable(node.state!), comparable(before), `seed ${seed}, death ${death}`);
     }
     for (const { node, metrics } of nodes) {
@@ -138,10 +138,10 @@ test('no fork and recovery when nodes die, together too, and journals survive wh
   for (let seed = 101; seed <= 112; seed++) {
     const { world, nodes } = network({ seed, tear: lose });
     trouble(world);
-    for (let at_ms = 200; at_ms < 15_000; at_ms += world.chance.between(100, 1_500)) {
+    for (let atMs = 200; atMs < 15_000; atMs += world.chance.between(100, 1_500)) {
       const all = world.chance.happens(0.2);
       const one = world.chance.between(0, nodes.length);
-      world.after(at_ms, () => {
+      world.after(atMs, () => {
         for (const [index, { node }] of nodes.entries()) {
           if (!all && index !== one) continue;
           node.crash();
@@ -201,7 +201,7 @@ test('an input that ends the core ends it once: the journal that has it is not r
   const sequence = lengthOf(first.path);
   const number = first.node.state!.nextNumber;
   const poison = {
-    now_ms: world.now_ms,
+    now_ms: world.nowMs,
     number,
     input: { kind: 'message', message: null },
   } as unknown as JournaledInput;
@@ -226,7 +226,7 @@ test('a validator whose record was replaced by an old copy goes on with what it 
 test('a replay that takes another course than the recorded one is given up', async () => {
   const { world, first } = running();
   const { nextNumber } = first.node.state!;
-  const other = { now_ms: world.now_ms, number: nextNumber + 1, input: { kind: 'rebound' } } as const;
+  const other = { nowMs: world.nowMs, number: nextNumber + 1, input: { kind: 'rebound' } } as const;
   const sequence = lengthOf(first.path);
   assert.equal(await reborn(first, () => appendFileSync(first.path, encodeInput(sequence, other))), 'diverged');
 });
@@ -250,7 +250,7 @@ test('another software, other settings, and what is no journal are begun without
   circumstances = 'others';
   assert.equal(await reborn(first), 'other_circumstances');
   assert.equal(await reborn(first, () => writeFileSync(first.path, 'POTCJRN unknown')), 'unreadable');
-  assert.equal(await count(first.metrics.torn_bytes), 'POTCJRN unknown'.length);
+  assert.equal(await count(first.metrics.tornBytes), 'POTCJRN unknown'.length);
   assert.equal(await reborn(first, () => writeFileSync(first.path, new Uint8Array((1 << 20) + 1))), 'too_large');
   reach(world, nodes, 2);
 });

@@ -27,7 +27,7 @@ export class FaultInjector {
   readonly world: World;
   readonly #seed: number;
   readonly #faults: ReadonlySet<Fault>;
-  readonly #end_ms: number;
+  readonly #endMs: number;
   /** How likely a kind of fault is part of this run: some runs have few kinds, and blocks; others have all at once. */
   readonly #density: number;
   readonly #counts: FaultCounts = {};
@@ -36,11 +36,11 @@ export class FaultInjector {
   /** What befalls the next leader that says this step: few hear it. */
   #ambush: { readonly step: number; readonly chance: RandomSource; strike(leader: SimulatedNode): void } | null = null;
 
-  constructor(world: World, seed: number, faults: ReadonlySet<Fault>, duration_ms: number, coalition: Coalition) {
+  constructor(world: World, seed: number, faults: ReadonlySet<Fault>, durationMs: number, coalition: Coalition) {
     this.world = world;
     this.#seed = seed;
     this.#faults = faults;
-    this.#end_ms = duration_ms;
+    this.#endMs = durationMs;
     this.#density = RandomSource.of(seed, 'density').pick([0.2, 0.35, 0.5, 0.9]);
     const chance = RandomSource.of(seed, 'siege');
     const besieged = faults.has('siege') && coalition.members.length > 0 && chance.happens(0.6);
@@ -75,7 +75,7 @@ export class FaultInjector {
     this.world.network.weather = { ...CALM };
     this.world.network.heal();
     for (const node of this.world.nodes) {
-      node.slowness_ms = 0;
+      node.slownessMs = 0;
       node.start();
     }
   }
@@ -183,9 +183,9 @@ export class FaultInjector {
     this.#often('slow-disk', [500, 3_000], (chance) => {
       this.#count('slow-disk');
       const node = chance.pick(this.world.nodes);
-      node.slowness_ms = chance.between(50, 800);
+      node.slownessMs = chance.between(50, 800);
       this.world.after(chance.between(500, 3_000), () => {
-        node.slowness_ms = 0;
+        node.slownessMs = 0;
       });
     });
   }
@@ -193,26 +193,22 @@ export class FaultInjector {
   /** Not a fault: transactions shorten the wait for a block. */
   #mempool() {
     const chance = RandomSource.of(this.#seed, 'mempool');
-    for (let at_ms = FIRST_MS; at_ms < this.#end_ms; at_ms += chance.between(300, 2_000)) {
+    for (let atMs = FIRST_MS; atMs < this.#endMs; atMs += chance.between(300, 2_000)) {
       const transactions = chance.between(0, 2);
-      this.world.after(at_ms, () => {
+      this.world.after(atMs, () => {
         for (const node of this.world.nodes) node.input({ kind: 'mempool', transactions });
       });
     }
   }
 
   /** Lets a fault happen at times drawn from its own dice. */
-  #often(fault: Fault, [least_ms, most_ms]: readonly [number, number], happen: (chance: RandomSource) => void) {
+  #often(fault: Fault, [leastMs, mostMs]: readonly [number, number], happen: (chance: RandomSource) => void) {
     const chance = RandomSource.of(this.#seed, fault);
     if (!this.#faults.has(fault) || !chance.happens(this.#density)) return;
-    for (
-      let at_ms = FIRST_MS + chance.between(0, most_ms);
-      at_ms < this.#end_ms;
-      at_ms += chance.between(least_ms, most_ms)
-    ) {
-      const at = RandomSource.of(this.#seed, `${fault} ${at_ms}`);
-      this.world.after(at_ms, () => {
-        this.world.trace.note(this.world.now_ms, '--', fault);
+    for (let atMs = FIRST_MS + chance.between(0, mostMs); atMs < this.#endMs; atMs += chance.between(leastMs, mostMs)) {
+      const at = RandomSource.of(this.#seed, `${fault} ${atMs}`);
+      this.world.after(atMs, () => {
+        this.world.trace.note(this.world.nowMs, '--', fault);
         happen(at);
       });
     }

@@ -21,7 +21,7 @@ export class Network {
   readonly #timeline: Timeline;
   readonly #chance: RandomSource;
   /** When the last message of a way arrives. */
-  readonly #busy_ms = new Map<number, number>();
+  readonly #busyMs = new Map<number, number>();
   readonly #cut = new Set<number>();
   /** Who is connected with whom, both ways; null: everyone with everyone. */
   #links: ReadonlySet<number> | null = null;
@@ -85,27 +85,27 @@ export class Network {
       counts.lost++;
       return;
     }
-    const arrival_ms = this.#arrival_ms(wayBetween(from, to));
-    this.#timeline.after(arrival_ms - this.#timeline.now_ms, () => {
+    const arrivalMs = this.#arrivalMs(wayBetween(from, to));
+    this.#timeline.after(arrivalMs - this.#timeline.nowMs, () => {
       if (this.reaches(from, to)) deliver();
       else counts.cut++;
     });
   }
 
-  #arrival_ms(way: number): number {
+  #arrivalMs(way: number): number {
     const { weather, counts } = this;
-    const { now_ms } = this.#timeline;
-    const flight_ms = this.#chance.between(1, 30);
+    const { nowMs } = this.#timeline;
+    const flightMs = this.#chance.between(1, 30);
     if (this.#chance.happens(weather.reordering)) {
       counts.reordered++;
-      return now_ms + flight_ms + this.#chance.between(0, 200);
+      return nowMs + flightMs + this.#chance.between(0, 200);
     }
     const late = this.#chance.happens(weather.lateness);
     if (late) counts.delayed++;
-    const own_ms = now_ms + flight_ms + (late ? this.#chance.between(50, 1_000) : 0);
-    const arrival_ms = Math.max(own_ms, this.#busy_ms.get(way) ?? 0);
-    this.#busy_ms.set(way, arrival_ms);
-    return arrival_ms;
+    const ownMs = nowMs + flightMs + (late ? this.#chance.between(50, 1_000) : 0);
+    const arrivalMs = Math.max(ownMs, this.#busyMs.get(way) ?? 0);
+    this.#busyMs.set(way, arrivalMs);
+    return arrivalMs;
   }
 }
 

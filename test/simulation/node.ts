@@ -35,7 +35,7 @@ export interface NodeOptions {
   /** Its key is a byzantine one: nothing that it does breaks an invariant. */
   readonly liar: boolean;
   /** How far its clock is off, in ms. */
-  readonly skew_ms: number;
+  readonly skewMs: number;
   /** How much faster its clock runs: 0.01 is a hundredth. */
   readonly drift?: number;
   readonly manual: boolean;
@@ -71,14 +71,14 @@ export type Crash = 'actor' | 'process' | 'power';
 
 /** The world around a node. */
 export interface NodeEnvironment {
-  readonly now_ms: number;
+  readonly nowMs: number;
   readonly keys: Keys;
   readonly settings: WorldSettings;
   /** What its own actors do, and what its crash leaves. */
   readonly chance: RandomSource;
   readonly trouble: number;
   readonly intercept: (node: SimulatedNode, effect: Effect) => boolean;
-  after(delay_ms: number, run: () => void): void;
+  after(delayMs: number, run: () => void): void;
   post(from: SimulatedNode, letters: readonly SimulatedMessage[]): void;
   /** Passes on what another one said, to those who miss it. */
   relay(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
@@ -139,11 +139,11 @@ export class SimulatedNode {
   state: State | null = null;
   mask: Mask | null = null;
   /** How much longer its disk takes to sync. */
-  slowness_ms = 0;
+  slownessMs = 0;
   crashes = 0;
   readonly #world: NodeEnvironment;
   readonly #signer: SignerModel;
-  readonly #busyUntil_ms = new Map<Service, number>();
+  readonly #busyUntilMs = new Map<Service, number>();
   /** The latest token of each. */
   readonly #timers = new Map<TimerName, number>();
   /** What the actors of an ended process had under way happens no more. */
@@ -177,7 +177,7 @@ export class SimulatedNode {
     const own = { ...settings, networkId: NETWORK_ID, self: address };
     const start = { settings: own, rules, tip: this.disk.tip(), record: this.record, manual, mempool: 0 };
     this.#journal = this.options.journal?.() ?? null;
-    const begun = this.#journal?.recover(start, this.#now_ms()) ?? begin(start, this.#now_ms());
+    const begun = this.#journal?.recover(start, this.#nowMs()) ?? begin(start, this.#nowMs());
     this.state = begun.state;
     this.#journal?.follow(begun.state);
     this.#world.stepped(this, 'starts', null);
@@ -193,7 +193,7 @@ export class SimulatedNode {
     this.crashes++;
     if (how === 'actor') return;
     this.#process++;
-    this.#busyUntil_ms.clear();
+    this.#busyUntilMs.clear();
     const { chance } = this.#world;
     this.disk.interrupt(() => chance.happens(0.5));
     if (how === 'power') this.disk.record.lose(chance.happens(0.5));
@@ -209,7 +209,7 @@ export class SimulatedNode {
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
     const heard = equalBytes(message.address, from) ? message : { ...message, via: from };
-    if (isRedundant(this.state, heard, this.#now_ms())) return;
+    if (isRedundant(this.state, heard, this.#nowMs())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;
     this.#world.stepped(this, 'hears', message);
     this.mask?.hears(message);
@@ -218,8 +218,8 @@ export class SimulatedNode {
 
   #take(input: Input) {
     if (!this.state) return;
-    this.#journal?.append(this.state, input, this.#now_ms());
-    const effects = step(this.state, input, this.#now_ms());
+    this.#journal?.append(this.state, input, this.#nowMs());
+    const effects = step(this.state, input, this.#nowMs());
     this.#journal?.follow(this.state);
     this.#perform(effects);
   }
@@ -230,9 +230,9 @@ export class SimulatedNode {
     return { ...message, address: this.options.address, signature: this.#world.sign(this, message) };
   }
 
-  #now_ms(): number {
-    const { skew_ms, drift = 0 } = this.options;
-    return Math.round(GENESIS_MS + (this.#world.now_ms - GENESIS_MS) * (1 + drift) + skew_ms);
+  #nowMs(): number {
+    const { skewMs, drift = 0 } = this.options;
+    return Math.round(GENESIS_MS + (this.#world.nowMs - GENESIS_MS) * (1 + drift) + skewMs);
   }
 
   #perform(effects: readonly Effect[]) {
@@ -265,8 +265,8 @@ export class SimulatedNode {
       case 'setTimer': {
         const { timer, token } = effect;
         this.#timers.set(timer, token);
-        const delay_ms = Math.ceil(effect.delay_ms / (1 + (this.options.drift ?? 0)));
-        world.after(delay_ms, () => {
+        const delayMs = Math.ceil(effect.delayMs / (1 + (this.options.drift ?? 0)));
+        world.after(delayMs, () => {
           if (life === this.crashes && this.#timers.get(timer) === token) this.input({ kind: 'timer', timer, token });
         });
         return;
@@ -297,24 +297,24 @@ export class SimulatedNode {
     const world = this.#world;
     const { chance } = world;
     const service = SERVICE[ask.kind];
-    const begin_ms = Math.max(world.now_ms, this.#busyUntil_ms.get(service) ?? 0) + chance.between(0, 8);
+    const beginMs = Math.max(world.nowMs, this.#busyUntilMs.get(service) ?? 0) + chance.between(0, 8);
     // A block is more than a record: the leader says DECIDE while it commits.
-    const [least_ms, most_ms] = ask.kind === 'commit' ? COMMIT_MS : SYNC_MS;
-    const sync_ms = chance.between(least_ms, most_ms) + this.slowness_ms;
-    if (service !== 'network') this.#busyUntil_ms.set(service, begin_ms + sync_ms);
+    const [leastMs, mostMs] = ask.kind === 'commit' ? COMMIT_MS : SYNC_MS;
+    const syncMs = chance.between(leastMs, mostMs) + this.slownessMs;
+    if (service !== 'network') this.#busyUntilMs.set(service, beginMs + syncMs);
     const life = this.crashes;
     const process = this.#process;
     const answer = (input: Input) => {
       if (life === this.crashes && this.state && isRequestPending(this.state, id)) this.input(input);
     };
-    world.after(begin_ms - world.now_ms, () => {
+    world.after(beginMs - world.nowMs, () => {
       if (process !== this.#process) return;
       const work = attempt(id, () => {
         if (chance.happens(world.trouble)) throw new Error('the actor is in trouble');
         return this.#begin(id, ask);
       });
       if (!work.durable) return answer(work.finish());
-      world.after(sync_ms, () => {
+      world.after(syncMs, () => {
         if (process === this.#process) answer(attempt(id, () => fixed(work.finish())).finish());
       });
     });

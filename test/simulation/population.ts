@@ -12,7 +12,7 @@ import { type Keys, rulesWith } from './keys.ts';
 import type { NodeOptions } from './node.ts';
 import type { World } from './world.ts';
 
-/** Within this, two clocks differ by less than a validator tolerates (TEST_SETTINGS.maxClockDrift_ms), drift included. */
+/** Within this, two clocks differ by less than a validator tolerates (TEST_SETTINGS.maxClockDriftMs), drift included. */
 const SKEW_MS = 2_000;
 /** A hundred times what a bad quartz does. */
 const DRIFT = 0.01;
@@ -39,7 +39,7 @@ export function populate(
   const roles = byzantineRoles(seed, keys, faults);
   list.forEach(({ address }, index) => {
     // Drawn whether used or not: another fault less must not set other clocks.
-    const skew_ms = clocks.between(-SKEW_MS, SKEW_MS);
+    const skewMs = clocks.between(-SKEW_MS, SKEW_MS);
     const drift = (clocks.between(-100, 101) / 100) * DRIFT;
     const skewed = faults.has('skew');
     const drifts = faults.has('drift');
@@ -49,7 +49,7 @@ export function populate(
     const common: Omit<NodeOptions, 'rules' | 'signer'> = {
       address,
       liar: role !== undefined,
-      skew_ms: skewed ? skew_ms : 0,
+      skewMs: skewed ? skewMs : 0,
       drift: drifts ? drift : 0,
       manual: false,
     };

@@ -55,7 +55,7 @@ function counted(count: number, what: string): string {
 export function formatFailure(failed: FailedRun): string {
   return [
     `seed ${failed.scenario.seed} violates ${failed.violation.message}`,
-    `after ${(failed.at_ms / 1_000).toFixed(3)} s of virtual time and ${failed.steps} steps; the last of them:`,
+    `after ${(failed.atMs / 1_000).toFixed(3)} s of virtual time and ${failed.steps} steps; the last of them:`,
     ...failed.history.slice(-EVENTS),
     `again: ${commandOf(failed.scenario)}`,
     ...(failed.violation.cause instanceof Error ? [`${failed.violation.cause.stack}`] : []),

@@ -45,8 +45,8 @@ async function run(order: SimulationArgs): Promise<number> {
 /** Says now and then how far it is, and in the end, or when it is interrupted, what it came to. */
 async function runWatched(order: SimulationArgs): Promise<Tally> {
   const tally = emptyTally();
-  const began_ms = performance.now();
-  const seconds = () => (performance.now() - began_ms) / 1_000;
+  const beganMs = performance.now();
+  const seconds = () => (performance.now() - beganMs) / 1_000;
   const tell = () => console.error(formatProgress(tally, order.seeds, seconds()));
   const conclude = () =>
     console.log(order.json ? formatJson(tally, seconds(), order.rules) : formatSummary(tally, seconds()));

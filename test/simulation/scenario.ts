@@ -26,7 +26,7 @@ export interface Scenario {
   /** A known mistake, made by all honest nodes: the simulation must find it. */
   readonly rules?: BrokenRulesName | null;
   /** How long faults go on, in ms of virtual time; drawn from the seed unless given. */
-  readonly faults_ms?: number;
+  readonly faultsMs?: number;
   /** Signatures by Ed25519. */
   readonly real?: boolean;
 }
@@ -40,7 +40,7 @@ export interface Outcome {
   readonly steps: number;
   readonly faults: FaultCounts;
   /** Virtual time from the end of the faults until all had committed three more blocks. */
-  readonly recovery_ms: number;
+  readonly recoveryMs: number;
   /** Digest of all that happened. */
   readonly digest: string;
 }
@@ -55,19 +55,19 @@ export class FailedRun extends Error {
   readonly scenario: Drawn;
   readonly violation: Violation;
   /** Virtual time from the start, in ms. */
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly steps: number;
   /** Heights that honest nodes had committed. */
   readonly height: number;
   /** The last events, oldest first. */
   readonly history: readonly string[];
 
-  constructor(scenario: Drawn, violation: Violation, world: World, began_ms: number) {
+  constructor(scenario: Drawn, violation: Violation, world: World, beganMs: number) {
     super(`seed ${scenario.seed}: ${violation.message}`, { cause: violation });
     this.name = 'FailedRun';
     this.scenario = scenario;
     this.violation = violation;
-    this.at_ms = world.now_ms - began_ms;
+    this.atMs = world.nowMs - beganMs;
     this.steps = world.steps;
     this.height = world.judge.height;
     this.history = world.trace.last(HISTORY);
@@ -83,21 +83,21 @@ const HISTORY = 60;
  */
 export function simulate(scenario: Scenario, broken: BrokenRules | null = mistakeOf(scenario)): Outcome {
   const drawn = draw(scenario);
-  const { seed, nodes, faults_ms, real } = drawn;
+  const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
   const settings = drawSettings(own);
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
   const world = new World(keys, seededRandom(BigInt(seed)), settings);
-  const began_ms = world.now_ms;
+  const beganMs = world.nowMs;
   try {
     const { coalition, counts } = populate(world, seed, faults, broken);
     const starts = RandomSource.of(seed, 'starts');
     for (const node of world.nodes) world.after(starts.between(0, 300), () => node.start());
-    const misfortune = new FaultInjector(world, seed, faults, faults_ms, coalition);
-    world.run(faults_ms);
+    const misfortune = new FaultInjector(world, seed, faults, faultsMs, coalition);
+    world.run(faultsMs);
     misfortune.end();
-    const calm_ms = world.now_ms;
+    const calmMs = world.nowMs;
     recover(world);
     // With a broken rule honest nodes hand on what is false, and are rightly accused of it.
     if (!broken) checkAccusations(world);
@@ -108,11 +108,11 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
       height: world.judge.height,
       steps: world.steps,
       faults: counts,
-      recovery_ms: world.now_ms - calm_ms,
+      recoveryMs: world.nowMs - calmMs,
       digest: world.trace.digest(),
     };
   } catch (error) {
-    if (error instanceof Violation) throw new FailedRun(drawn, error, world, began_ms);
+    if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);
     throw error;
   }
 }
@@ -136,21 +136,21 @@ function draw(scenario: Scenario): Drawn {
   const { seed, faults = ALL_FAULTS, rules = null, real = false } = scenario;
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
-  const faults_ms = scenario.faults_ms ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
-  return { seed, nodes, faults, rules, faults_ms, real };
+  const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
+  return { seed, nodes, faults, rules, faultsMs, real };
 }
 
 /** Quick rounds, so that much happens in a short time. */
 function drawSettings(chance: RandomSource): Partial<WorldSettings> {
-  const timeout_ms = chance.between(300, 1_200);
-  const blockInterval_ms = chance.between(100, 400);
+  const timeoutMs = chance.between(300, 1_200);
+  const blockIntervalMs = chance.between(100, 400);
   return {
-    blockInterval_ms,
-    emptyBlockInterval_ms: blockInterval_ms + chance.between(0, 400),
-    timeout_ms,
+    blockIntervalMs,
+    emptyBlockIntervalMs: blockIntervalMs + chance.between(0, 400),
+    timeoutMs,
     election: chance.happens(0.4) ? 'sortition' : 'round_robin',
-    timeoutCap_ms: 5_000,
-    resend_ms: chance.between(250, 600),
+    timeoutCapMs: 5_000,
+    resendMs: chance.between(250, 600),
   };
 }
 
@@ -160,17 +160,17 @@ function recover(world: World) {
   const reached = Math.max(...honest.map(({ disk }) => disk.committed.length));
   const goal = reached + BLOCKS_AFTER;
   const there = () => honest.every((node) => node.disk.committed.length >= goal && judge.takesPart(node, reached));
-  const calm_ms = world.now_ms;
+  const calmMs = world.nowMs;
   world.run(RECOVERY_MS, () => there() || world.judge.height >= goal + BLOCKS_BEHIND);
   if (there()) return;
   const places = honest.map((node) => {
     const idle = judge.takesPart(node, reached) ? '' : ' does not vote';
     return `${node.name} ${node.disk.committed.length}/${node.state?.view.round}${idle}`;
   });
-  const after_ms = world.now_ms - calm_ms;
+  const afterMs = world.nowMs - calmMs;
   throw new Violation(
     'liveness',
-    `not all vote and reach height ${goal} in ${after_ms} ms of calm: ${places.join(', ')}`,
+    `not all vote and reach height ${goal} in ${afterMs} ms of calm: ${places.join(', ')}`,
   );
 }
 

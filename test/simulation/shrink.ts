@@ -23,9 +23,9 @@ export function shrink(failed: FailedRun): FailedRun {
   for (const fault of failed.scenario.faults) {
     attempt({ faults: best.scenario.faults.filter((one) => one !== fault) });
   }
-  let time_ms = Math.min(best.scenario.faults_ms, Math.ceil(best.at_ms));
-  for (let cut_ms = time_ms >> 1; cut_ms >= LEAST_CUT_MS; cut_ms >>= 1) {
-    if (attempt({ faults_ms: time_ms - cut_ms })) time_ms -= cut_ms;
+  let timeMs = Math.min(best.scenario.faultsMs, Math.ceil(best.atMs));
+  for (let cutMs = timeMs >> 1; cutMs >= LEAST_CUT_MS; cutMs >>= 1) {
+    if (attempt({ faultsMs: timeMs - cutMs })) timeMs -= cutMs;
   }
   for (let nodes = LEAST_NODES; nodes < failed.scenario.nodes; nodes++) if (attempt({ nodes })) break;
   return best;

@@ -21,7 +21,7 @@ export class LockAttack {
   readonly #chance: RandomSource;
   readonly #coalition: Coalition;
   /** The height kept open, and since when. */
-  #open: { readonly height: bigint; readonly since_ms: number } | null = null;
+  #open: { readonly height: bigint; readonly sinceMs: number } | null = null;
   /** The height that was looked at last: one siege for each. */
   #seen = 0n;
 
@@ -37,7 +37,7 @@ export class LockAttack {
     if (!message || message.type !== MESSAGE_PROPOSE || message.step < STEP_PREPARE) return letters;
     const isMember = this.#coalition.has(from.options.address);
     if (this.#open) {
-      const over = message.height > this.#open.height || this.#world.now_ms > this.#open.since_ms + LONGEST_MS;
+      const over = message.height > this.#open.height || this.#world.nowMs > this.#open.sinceMs + LONGEST_MS;
       if (!over && !isMember) return [];
       this.#open = null;
       this.#world.network.heal();
@@ -47,7 +47,7 @@ export class LockAttack {
     if (!this.#coalition.isReady(message.height, message.round)) return letters;
     this.#seen = message.height;
     this.count++;
-    this.#open = { height: message.height, since_ms: this.#world.now_ms };
+    this.#open = { height: message.height, sinceMs: this.#world.nowMs };
     this.#world.after(FLIGHT_MS, () => this.#open && this.#world.isolate(from));
     return this.#chance.sample(letters, this.#chance.between(1, letters.length + 1));
   }

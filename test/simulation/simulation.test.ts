@@ -50,7 +50,7 @@ test('so do networks too small to tolerate a faulty validator', () => {
 
 test('so does a star whose centre is a round ahead of the others', () => run(343, 1, { nodes: [4, 10] }));
 
-test('so does one with real signatures', () => run(100, 1, { nodes: 4, faults_ms: 2_000, real: true }));
+test('so does one with real signatures', () => run(100, 1, { nodes: 4, faultsMs: 2_000, real: true }));
 
 test('the same seed gives the same run, in this process and in another one', () => {
   const scenario: Scenario = { seed: 5, nodes: [4, 10] };

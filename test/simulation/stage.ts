@@ -57,7 +57,7 @@ export class ScriptRunner {
       case 'twin':
         return silent(this.#twin(this.#node(rest[0])));
       case 'run':
-        return silent(this.#on.run(duration_ms(rest[0])));
+        return silent(this.#on.run(durationMs(rest[0])));
       case 'crash':
         return silent(this.#each(rest, (node) => node.crash('process')));
       case 'power':
@@ -103,7 +103,7 @@ export class ScriptRunner {
   }
 
   #add(world: World, address: Uint8Array, liar: boolean): SimulatedNode {
-    return world.add({ address, rules: rulesWith(world.keys), signer: 'safe', liar, skew_ms: 0, manual: false });
+    return world.add({ address, rules: rulesWith(world.keys), signer: 'safe', liar, skewMs: 0, manual: false });
   }
 
   /** Replaces a node by two that have its key: honest both, and each with a disk of its own. */
@@ -181,14 +181,14 @@ export class ScriptRunner {
   #expect(words: readonly string[]) {
     const [what = '', ...rest] = words;
     const within = rest.indexOf('within');
-    const limit_ms = within < 0 ? AT_ONCE_MS : duration_ms(rest[within + 1]);
+    const limitMs = within < 0 ? AT_ONCE_MS : durationMs(rest[within + 1]);
     const head = within < 0 ? rest : rest.slice(0, within);
     const on = head.indexOf('on');
     const subject = on < 0 ? head : head.slice(0, on);
     const nodes = on < 0 ? this.#on.nodes.filter(({ up }) => up) : head.slice(on + 1).map((name) => this.#node(name));
     const holds = this.#expectation(what, subject);
     const missing = () => nodes.filter((node) => holds(node) !== true);
-    this.#on.run(limit_ms, () => missing().length === 0);
+    this.#on.run(limitMs, () => missing().length === 0);
     const [first] = missing();
     if (first) throw new Error(`expected ${words.join(' ')}, but ${holds(first)}`);
   }
@@ -254,7 +254,7 @@ function statusOf(node: SimulatedNode): string {
 }
 
 /** `2s` or `500ms`. */
-function duration_ms(text: string | undefined): number {
+function durationMs(text: string | undefined): number {
   const match = /^(\d+)(ms|s)$/.exec(text ?? '');
   if (!match) throw new Error(`a time is written 2s or 500ms, not "${text}"`);
   return Number(match[1]) * (match[2] === 's' ? 1_000 : 1);

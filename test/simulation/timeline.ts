@@ -1,19 +1,19 @@
 import { GENESIS_MS } from './disk.ts';
 
 interface Task {
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly order: number;
   readonly run: () => void;
 }
 
 /** Virtual time: what is due, in order of time and then of entry, in a binary heap. */
 export class Timeline {
-  now_ms = GENESIS_MS;
+  nowMs = GENESIS_MS;
   readonly #tasks: Task[] = [];
   #order = 0;
 
-  after(delay_ms: number, run: () => void) {
-    const task = { at_ms: this.now_ms + Math.max(0, delay_ms), order: this.#order++, run };
+  after(delayMs: number, run: () => void) {
+    const task = { atMs: this.nowMs + Math.max(0, delayMs), order: this.#order++, run };
     this.#tasks.push(task);
     for (let at = this.#tasks.length - 1; at > 0; ) {
       const parent = (at - 1) >> 1;
@@ -25,16 +25,16 @@ export class Timeline {
   }
 
   /** Runs until the time is over or `done`; false if the time was over first. */
-  run(duration_ms: number, done: () => boolean = () => false): boolean {
-    const end_ms = this.now_ms + duration_ms;
+  run(durationMs: number, done: () => boolean = () => false): boolean {
+    const endMs = this.nowMs + durationMs;
     while (!done()) {
       const next = this.#tasks[0];
-      if (!next || next.at_ms > end_ms) {
-        this.now_ms = end_ms;
+      if (!next || next.atMs > endMs) {
+        this.nowMs = endMs;
         return false;
       }
       this.#pop();
-      this.now_ms = next.at_ms;
+      this.nowMs = next.atMs;
       next.run();
     }
     return true;
@@ -56,5 +56,5 @@ export class Timeline {
 }
 
 function isBefore(a: Task, b: Task): boolean {
-  return a.at_ms < b.at_ms || (a.at_ms === b.at_ms && a.order < b.order);
+  return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 }

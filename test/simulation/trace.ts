@@ -6,7 +6,7 @@ const KEPT = 400;
 const STEPS = ['', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 
 interface Entry {
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly who: string;
   readonly what: string;
   readonly message: ConsensusMessage | null;
@@ -19,12 +19,12 @@ export class Trace {
   #a = 0x811c9dc5;
   #b = 0x9e3779b9;
 
-  note(at_ms: number, who: string, what: string, message: ConsensusMessage | null = null) {
-    this.#mix(at_ms);
+  note(atMs: number, who: string, what: string, message: ConsensusMessage | null = null) {
+    this.#mix(atMs);
     for (let i = 0; i < who.length; i++) this.#mix(who.charCodeAt(i));
     for (let i = 0; i < what.length; i++) this.#mix(what.charCodeAt(i));
     if (message) this.#mixMessage(message);
-    this.#entries[this.#next] = { at_ms, who, what, message };
+    this.#entries[this.#next] = { atMs, who, what, message };
     this.#next = (this.#next + 1) % KEPT;
   }
 
@@ -36,8 +36,8 @@ export class Trace {
   /** The last `count` events, oldest first, a line for each. */
   last(count: number): string[] {
     const ordered = [...this.#entries.slice(this.#next), ...this.#entries.slice(0, this.#next)];
-    return ordered.slice(-count).map(({ at_ms, who, what, message }) => {
-      const time = ((at_ms - GENESIS_MS) / 1_000).toFixed(3).padStart(8);
+    return ordered.slice(-count).map(({ atMs, who, what, message }) => {
+      const time = ((atMs - GENESIS_MS) / 1_000).toFixed(3).padStart(8);
       return `${time} ${who.padEnd(2)} ${what}${message ? ` ${inWords(message)}` : ''}`;
     });
   }

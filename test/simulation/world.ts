@@ -58,8 +58,8 @@ export class World implements NodeEnvironment {
     this.settings = { ...TEST_SETTINGS, ...settings };
   }
 
-  get now_ms(): number {
-    return this.#timeline.now_ms;
+  get nowMs(): number {
+    return this.#timeline.nowMs;
   }
 
   get trouble(): number {
@@ -80,17 +80,17 @@ export class World implements NodeEnvironment {
     return node;
   }
 
-  after(delay_ms: number, run: () => void) {
-    this.#timeline.after(delay_ms, run);
+  after(delayMs: number, run: () => void) {
+    this.#timeline.after(delayMs, run);
   }
 
   /**
    * Runs until the time is over or `done`; false if the time was over first.
    * @throws Violation: of an invariant, or because a core threw
    */
-  run(duration_ms: number, done?: () => boolean): boolean {
+  run(durationMs: number, done?: () => boolean): boolean {
     try {
-      return this.#timeline.run(duration_ms, done);
+      return this.#timeline.run(durationMs, done);
     } catch (error) {
       if (error instanceof Violation) throw error;
       throw new Violation('crash', error instanceof Error ? error.message : String(error), { cause: error });
@@ -179,12 +179,12 @@ export class World implements NodeEnvironment {
   }
 
   committed(node: SimulatedNode, height: number) {
-    this.trace.note(this.now_ms, node.name, `commits height ${height}`);
+    this.trace.note(this.nowMs, node.name, `commits height ${height}`);
     this.judge.committed(node, height);
   }
 
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null) {
     this.steps++;
-    this.trace.note(this.now_ms, node.name, what, message);
+    this.trace.note(this.nowMs, node.name, what, message);
   }
 }

@@ -30,8 +30,8 @@ const NODES = 4;
 /** Keeps seeds short enough to retype. */
 const SEEDS = 1_000_000;
 /** Generous, because one machine runs all four nodes. */
-const RECOVERY_ms = 180_000;
-const LOOK_ms = 20;
+const RECOVERY_MS = 180_000;
+const LOOK_MS = 20;
 /** New blocks are committed while the heights are being read. */
 const MAX_LAG_BLOCKS = 2;
 
@@ -86,7 +86,7 @@ async function waitForRecovery(network: Localnet): Promise<void> {
     const heights = (await network.heights()).map((height) => height ?? -1);
     return Math.min(...heights) >= Math.max(before + 1, Math.max(...heights) - MAX_LAG_BLOCKS);
   };
-  await until('all nodes follow the chain', follow, RECOVERY_ms);
+  await until('all nodes follow the chain', follow, RECOVERY_MS);
 }
 
 /** Runs the test and returns the violated guarantees. */
@@ -100,7 +100,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     await network.start();
     await waitForRecovery(network);
     const records = status.nodes.map(({ home }) => loadConfig(home).signer.record_file);
-    const watches = records.map((file) => new SafetyWatch(file, LOOK_ms));
+    const watches = records.map((file) => new SafetyWatch(file, LOOK_MS));
     const load = loadOn(
       layout,
       status.nodes.map(({ rpc_url }) => rpc_url),
@@ -108,7 +108,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     );
     await load.start();
     for (const [index, fault] of planFaults(Number(flags.seed), Number(flags.blows), NODES).entries()) {
-      await sleep(fault.after_ms);
+      await sleep(fault.afterMs);
       const { kind, node } = fault;
       report(`${index + 1}: ${kind} ${node}${kind === 'rollback' ? ` by ${fault.blocks} blocks` : ''}`);
       // Other nodes must have the blocks that are rolled back. The other faults may overlap.
@@ -117,7 +117,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     }
     await waitForRecovery(network);
     load.halt();
-    await until('all that was accepted is committed', () => isSettled(load.figures()), RECOVERY_ms);
+    await until('all that was accepted is committed', () => isSettled(load.figures()), RECOVERY_MS);
     const accepted = load.acceptedHashes();
     const { difference, committed, repeated, height } = await network.verify(0, accepted);
     for (const watch of watches) watch.stop();

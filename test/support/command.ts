@@ -5,24 +5,24 @@ import { fileURLToPath } from 'node:url';
 /** The command that users run. */
 export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 
-const POLL_ms = 100;
+const POLL_MS = 100;
 /** A loaded machine of two cores needs tens of seconds for what takes five. */
-const LIMIT_ms = 60_000;
+const LIMIT_MS = 60_000;
 /** A node waits 25 s for its database before it gives up. */
-const COMMAND_LIMIT_ms = 45_000;
+const COMMAND_LIMIT_MS = 45_000;
 
 /** Looks until there is something to see: anything but `undefined` and `false`. */
 export async function until<T>(
   what: string,
   look: () => T | false | undefined | Promise<T | false | undefined>,
-  limit_ms = LIMIT_ms,
+  limitMs = LIMIT_MS,
 ): Promise<T> {
-  const end = performance.now() + limit_ms;
+  const end = performance.now() + limitMs;
   for (;;) {
     const found = await look();
     if (found !== undefined && found !== false) return found;
-    if (performance.now() > end) throw new Error(`not within ${limit_ms} ms: ${what}`);
-    await sleep(POLL_ms);
+    if (performance.now() > end) throw new Error(`not within ${limitMs} ms: ${what}`);
+    await sleep(POLL_MS);
   }
 }
 
@@ -38,7 +38,7 @@ export function potoroo(...parameters: string[]): Promise<Outcome> {
     const child = execFile(
       process.execPath,
       [BIN, ...parameters],
-      { timeout: COMMAND_LIMIT_ms },
+      { timeout: COMMAND_LIMIT_MS },
       (_error, stdout, stderr) => resolve({ code: child.exitCode, stdout, stderr }),
     );
     child.stdin?.end();

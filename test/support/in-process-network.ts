@@ -20,7 +20,7 @@ import { createLog } from '../../runtime/logging.ts';
 import { assertOneChain, loadOn } from './load.ts';
 
 /** A loaded machine of two cores needs tens of seconds for what takes five. */
-const LIMIT_ms = 60_000;
+const LIMIT_MS = 60_000;
 /** What stays of a home that begins from scratch. */
 const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);
 
@@ -120,7 +120,7 @@ export class InProcessNetwork {
   async until(what: string, look: () => Promise<boolean> | boolean): Promise<void> {
     let failure = '';
     const found = async (): Promise<boolean> => look();
-    for (const end = performance.now() + LIMIT_ms; performance.now() < end; await sleep(50)) {
+    for (const end = performance.now() + LIMIT_MS; performance.now() < end; await sleep(50)) {
       try {
         if (await found()) return;
       } catch (error) {
@@ -131,7 +131,7 @@ export class InProcessNetwork {
     const actors = this.victim
       .status()
       .map(({ name, phase, lastDeath }) => `${name} ${phase} ${lastDeath?.code ?? ''}`);
-    throw new Error(`not within ${LIMIT_ms} ms: ${[what, failure, ...states, ...actors].join('\n')}`);
+    throw new Error(`not within ${LIMIT_MS} ms: ${[what, failure, ...states, ...actors].join('\n')}`);
   }
 
   /** These nodes have committed that height. */

@@ -106,5 +106,5 @@ function overWire<T>(body: T): T {
 }
 
 function envelope(): Envelope {
-  return { from: 'test', trace: '', deadline_ms: systemClock.monotonic_ms() + 30_000 };
+  return { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 30_000 };
 }

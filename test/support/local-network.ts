@@ -6,7 +6,7 @@ import { exampleCall } from '../../cli/localnet/relays.ts';
 import { BIN, until } from './command.ts';
 
 /** Time for what all nodes must do, on a machine that is busy with them. */
-const LIMIT_ms = 90_000;
+const LIMIT_MS = 90_000;
 
 /** Blocks twice as often as by default. With more, the nodes of two networks would leave no time for what is tried. */
 const QUICK = { block_interval_ms: 250, empty_block_interval_ms: 500 };
@@ -82,7 +82,7 @@ export class LocalNetwork {
       }
     };
     try {
-      return await until(what, patient, LIMIT_ms);
+      return await until(what, patient, LIMIT_MS);
     } catch (error) {
       throw new Error(`${what}: ${error}\n${lastFailure}${this.#output}`);
     }

@@ -13,7 +13,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { systemRandom } from '../../runtime/random.ts';
 
-const TIMEOUT_ms = 5_000;
+const TIMEOUT_MS = 5_000;
 /** Peers serve no more at a time. */
 const MAX_BLOCKS = 64;
 /** What it claims to have beyond what there is: so it is asked in any case. */
@@ -103,7 +103,7 @@ export class LyingPeer {
   /** Before the first lie: who was lied to twice tells nothing any more. */
   async #learn(): Promise<readonly StoredBlock[]> {
     const request = encodeSyncRequest({ kind: 'blocks', from: 1n, count: MAX_BLOCKS });
-    const answer = decodeSyncResponse(await this.#network.request(this.#source, request, TIMEOUT_ms));
+    const answer = decodeSyncResponse(await this.#network.request(this.#source, request, TIMEOUT_MS));
     return answer.kind === 'blocks' ? answer.blocks : [];
   }
 }

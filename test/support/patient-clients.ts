@@ -5,7 +5,7 @@ import { NodeClient } from '../../cli/node-client.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 
 /** What is refused for the moment is tried again after this. */
-const PAUSE_ms = 25;
+const PAUSE_MS = 25;
 
 /** Results of a submission that mean: the transaction is durable here. */
 const ACCEPTED = new Set([0, 35, 95]);
@@ -46,11 +46,11 @@ export class PatientClients {
     const { code } = answer as { code: number };
     if (ACCEPTED.has(code)) this.accepted.push(hash);
     else this.unexpected.push(`result ${code}`);
-    await sleep(PAUSE_ms);
+    await sleep(PAUSE_MS);
   }
 
   async #reads(): Promise<void> {
-    for (; !this.#stopped; await sleep(PAUSE_ms)) await this.#patiently(() => this.#client.get('/v1/query/height'));
+    for (; !this.#stopped; await sleep(PAUSE_MS)) await this.#patiently(() => this.#client.get('/v1/query/height'));
   }
 
   async #patiently<T>(request: () => Promise<T>): Promise<T> {
@@ -66,7 +66,7 @@ export class PatientClients {
         }
         this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
       }
-      await sleep(PAUSE_ms);
+      await sleep(PAUSE_MS);
     }
   }
 }

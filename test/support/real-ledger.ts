@@ -111,5 +111,5 @@ export class RealLedger {
 }
 
 function envelope(): Envelope {
-  return { from: 'test', trace: '', deadline_ms: systemClock.monotonic_ms() + 10_000 };
+  return { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 10_000 };
 }

@@ -37,7 +37,7 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 export class StandInNode {
   height = 25;
   /** Since the latest block, ms. */
-  age_ms = 0;
+  ageMs = 0;
   stake = '1500000000000';
   /** Governance parameters. */
   params = PARAMS;
@@ -91,14 +91,17 @@ export class StandInNode {
   #answer(path: string, body: string): object {
     this.queries.set(path, (this.queries.get(path) ?? 0) + 1);
     if (path === '/v1/query/validators') {
-      return { validators: this.validatorUrls.map((service_url) => ({ service_url })), total_pages: 1 };
+      return { validators: this.validatorUrls.map((serviceUrl) => ({ service_url: serviceUrl })), total_pages: 1 };
     }
     if (path === '/v1/query/apps') return { apps: [{ address: toHex(this.application.address) }], total_pages: 1 };
     if (path === '/v1/health') {
-      return { height: this.height, block_time: new Date(Date.now() - this.age_ms).toISOString() };
+      return { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
     }
     if (path === '/v1/query/all_chain_params') {
-      return [...this.params].map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
+      return [...this.params].map(([parameterName, parameterValue]) => ({
+        parameter_name: parameterName,
+        parameter_value: parameterValue,
+      }));
     }
     if (path === '/v1/client/get_session') return this.#session(JSON.parse(body));
     return this.#chainAnswer(path, body) ?? { error: true, code: 'ROUTE_NOT_FOUND', message: path };
@@ -128,8 +131,8 @@ export class StandInNode {
     if (app_address !== toHex(this.application.address) || this.unstakedServices.test(chain)) {
       return { error: true, code: 'SESSION_APPLICATION_UNKNOWN', message: 'no' };
     }
-    const actor = ({ publicKey, address }: TestKey, service_url: string) => ({
-      ...{ address: toHex(address), public_key: toHex(publicKey), chains: ['0021'], service_url },
+    const actor = ({ publicKey, address }: TestKey, serviceUrl: string) => ({
+      ...{ address: toHex(address), public_key: toHex(publicKey), chains: ['0021'], service_url: serviceUrl },
       ...{ staked_amount: this.stake, output_addr: toHex(address) },
     });
     return {

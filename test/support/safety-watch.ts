@@ -14,9 +14,9 @@ export class SafetyWatch {
   readonly #signed = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(file: string, interval_ms: number) {
+  constructor(file: string, intervalMs: number) {
     this.#file = file;
-    this.#timer = setInterval(() => this.#look(), interval_ms);
+    this.#timer = setInterval(() => this.#look(), intervalMs);
   }
 
   /** Signatures seen so far. */

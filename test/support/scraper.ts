@@ -17,9 +17,9 @@ export class Scraper {
   }
 
   /** Scrapes again and again until it is stopped. */
-  start(interval_ms: number): void {
+  start(intervalMs: number): void {
     const run = async (): Promise<void> => {
-      for (; !this.#stopped; await sleep(interval_ms)) await this.scrape();
+      for (; !this.#stopped; await sleep(intervalMs)) await this.scrape();
     };
     this.#running = run();
   }

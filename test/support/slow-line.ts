@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 
 /** How often bytes move: a slow line seems steady to whoever waits for seconds. */
-const TICK_ms = 20;
+const TICK_MS = 20;
 
 export interface SlowLine {
   readonly port: number;
@@ -18,7 +18,7 @@ export async function slowLine(target: number, bytesPerSecond: number): Promise<
   const carry = (from: Socket, to: Socket): void => {
     let credit = 0;
     const timer = setInterval(() => {
-      credit = Math.min(credit + (bytesPerSecond * TICK_ms) / 1_000, bytesPerSecond / 10);
+      credit = Math.min(credit + (bytesPerSecond * TICK_MS) / 1_000, bytesPerSecond / 10);
       const bytes = Math.min(Math.floor(credit), from.readableLength);
       const piece = bytes > 0 ? (from.read(bytes) as Buffer | null) : null;
       if (piece === null) {
@@ -29,7 +29,7 @@ export async function slowLine(target: number, bytesPerSecond: number): Promise<
       credit -= piece.length;
       carried += piece.length;
       to.write(piece);
-    }, TICK_ms);
+    }, TICK_MS);
     timers.add(timer);
     for (const socket of [from, to]) socket.once('close', () => clearInterval(timer));
   };

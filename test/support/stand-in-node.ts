@@ -13,8 +13,8 @@ import { CHAOS_ACTORS } from '../../cli/localnet/chaos-plan.ts';
 import { homeLayout } from '../../config/home.ts';
 import type { ActorStatus } from '../../runtime/child-spec.ts';
 
-const BLOCK_ms = 100;
-const RECOVERY_ms = 20;
+const BLOCK_MS = 100;
+const RECOVERY_MS = 20;
 
 const home = process.argv[4]!;
 const { rpc, telemetry } = JSON.parse(readFileSync(join(home, 'config.json'), 'utf8')) as {
@@ -31,7 +31,7 @@ if (existsSync(failing)) {
 
 function height(): number {
   const genesis = JSON.parse(readFileSync(join(home, 'genesis.json'), 'utf8')) as { genesis_time: string };
-  return Math.floor((Date.now() - Date.parse(genesis.genesis_time)) / BLOCK_ms);
+  return Math.floor((Date.now() - Date.parse(genesis.genesis_time)) / BLOCK_MS);
 }
 
 function answer(url: URL): unknown {
@@ -49,7 +49,7 @@ function answer(url: URL): unknown {
       height: at,
       block_hash: `${kind}${at}`,
       state_hash: `s${at}`,
-      timestamp_ms: at * BLOCK_ms,
+      timestamp_ms: at * BLOCK_MS,
       hashes: [],
     }));
   }
@@ -67,7 +67,7 @@ class StandInActor {
 
   kill(): void {
     this.#up = false;
-    if (!existsSync(join(home, 'stubborn'))) setTimeout(() => this.#replace(), RECOVERY_ms);
+    if (!existsSync(join(home, 'stubborn'))) setTimeout(() => this.#replace(), RECOVERY_MS);
   }
 
   #replace(): void {
@@ -94,7 +94,7 @@ class StandInActor {
       up: this.#up,
       incarnation: this.#incarnation,
       restarts: this.#incarnation - 1,
-      recovery_ms: this.#incarnation > 1 ? RECOVERY_ms : null,
+      recovery_ms: this.#incarnation > 1 ? RECOVERY_MS : null,
       lastDeath: null,
     };
   }

@@ -43,8 +43,8 @@ async function restore(schema: string): Promise<void> {
   const database = new Database({
     ...{ url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined },
   });
-  const deadline_ms = systemClock.monotonic_ms() + 20_000;
-  await migrate(database, { schema, deadline_ms, log: silent, migrations: MIGRATIONS.slice(0, applied.length) });
+  const deadlineMs = systemClock.monotonicMs() + 20_000;
+  await migrate(database, { schema, deadlineMs, log: silent, migrations: MIGRATIONS.slice(0, applied.length) });
   await database.close();
   const sql = connect(server.url, schema);
   for (const { checksum } of await sql`select checksum from migration`) {

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, PENDING, Query, type QueryState } from './asking.ts';
 
-const TIMEOUT_ms = 10_000;
+const TIMEOUT_MS = 10_000;
 /** 429 and 502 come from proxies. */
 const TRANSIENT_STATUSES = [429, 502, 503, 504];
 
@@ -12,7 +12,7 @@ const TRANSIENT_STATUSES = [429, 502, 503, 504];
  */
 export async function fetchApi<T>(path: string, body?: object): Promise<T> {
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  const signal = AbortSignal.timeout(TIMEOUT_ms);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const unreachable = (): never => {
     throw new ApiError('UNREACHABLE', 'The node is not responding. It is restarting or stopped.', true);
   };

@@ -1,5 +1,5 @@
 /** An actor restarts in about a second. */
-const AGAIN_ms = 1_000;
+const AGAIN_MS = 1_000;
 
 /** An error response from the API, or no response (`UNREACHABLE`). */
 export class ApiError extends Error {
@@ -51,7 +51,7 @@ export class Query<T> {
       if (this.#isOver) return;
       this.#tell(this.#answer);
       if (!this.#answer.error?.isTransient) continue;
-      await new Promise((resolve) => setTimeout(resolve, AGAIN_ms));
+      await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
       this.#isWanted = true;
     }
     this.#isAsking = false;

@@ -6,7 +6,7 @@ import { ApiError, Query, type QueryState } from './asking.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
 import { lifePath, updateOutages } from './lifeline.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
-import { mergeSamples, type Sample, SPAN_ms, toPoints } from './samples.ts';
+import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
@@ -116,14 +116,14 @@ test('a validator misses only final blocks that it had to sign', () => {
   assert.equal(getSignedShare(ADDRESS, seen.slice(3)), null);
 });
 
-const sample = (time_ms: number): Sample => ({
-  ...{ time_ms, transactions_per_s: null, block_interval_ms: null, commit_ms: null },
+const sample = (timeMs: number): Sample => ({
+  ...{ time_ms: timeMs, transactions_per_s: null, block_interval_ms: null, commit_ms: null },
   ...{ mempool_transactions: 0, peers: 3, cpu: { p2p: 0.25 } },
 });
 
 test('history that arrives after live samples is merged before them', () => {
-  const merged = mergeSamples([sample(SPAN_ms + 500)], [sample(0), sample(1_000), sample(SPAN_ms + 500)]);
-  assert.deepEqual(merged, [sample(1_000), sample(SPAN_ms + 500)]);
+  const merged = mergeSamples([sample(SPAN_MS + 500)], [sample(0), sample(1_000), sample(SPAN_MS + 500)]);
+  assert.deepEqual(merged, [sample(1_000), sample(SPAN_MS + 500)]);
 });
 
 const actor = (part: Partial<Figures>): Figures => ({
@@ -131,24 +131,24 @@ const actor = (part: Partial<Figures>): Figures => ({
   ...{ mailbox: 0, delay_ms: 0, cpu: 0.25, memory_bytes: 0, heap_bytes: 0, external_bytes: 0 },
   ...part,
 });
-const death = (at_ms: number) => ({ time: new Date(at_ms).toISOString(), code: 'EXITED', message: '', report: null });
+const death = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });
 
 test('a lifeline breaks where its actor was down, for as long as the supervisor says', () => {
   let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: death(10_600) }));
-  assert.deepEqual(outages, [{ from_ms: 10_600, to_ms: null, reason: 'EXITED' }]);
+  assert.deepEqual(outages, [{ fromMs: 10_600, toMs: null, reason: 'EXITED' }]);
   outages = updateOutages(outages, 12_000, actor({ last_death: death(10_600), recovery_ms: 700 }));
-  assert.deepEqual(outages, [{ from_ms: 10_600, to_ms: 11_300, reason: 'EXITED' }]);
+  assert.deepEqual(outages, [{ fromMs: 10_600, toMs: 11_300, reason: 'EXITED' }]);
   outages = updateOutages(outages, 13_000, actor({ last_death: death(12_100), recovery_ms: 300 }));
   assert.deepEqual(
-    outages.map(({ to_ms }) => to_ms),
+    outages.map(({ toMs }) => toMs),
     [11_300, 12_400],
   );
-  outages = updateOutages(outages, 12_000 + SPAN_ms, actor({ last_death: death(12_100), recovery_ms: 300 }));
+  outages = updateOutages(outages, 12_000 + SPAN_MS, actor({ last_death: death(12_100), recovery_ms: 300 }));
   assert.equal(outages.length, 1, 'old outages are dropped');
 });
 
 test('the path of a lifeline shows CPU usage, with gaps where there are no samples', () => {
   const points = toPoints([0, 1_000, 9_000].map(sample), ({ cpu }) => cpu.p2p ?? null);
-  assert.equal(lifePath(points, SPAN_ms), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
-  assert.equal(lifePath([], SPAN_ms), '');
+  assert.equal(lifePath(points, SPAN_MS), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
+  assert.equal(lifePath([], SPAN_MS), '');
 });

@@ -16,7 +16,7 @@ const SILENCE_MS = 15_000;
 /** State of the subscription. When `away`, `reason` says why the node refuses it; null: the node does not respond. */
 export type Connection =
   | { readonly state: 'opening' | 'open' }
-  | { readonly state: 'away'; readonly since_ms: number; readonly reason: string | null };
+  | { readonly state: 'away'; readonly sinceMs: number; readonly reason: string | null };
 
 export const connection = signal<Connection>({ state: 'opening' });
 /** The latest `node` event. */
@@ -30,7 +30,7 @@ export const blocks = signal<readonly BlockLine[]>([]);
 /** Incremented after each refresh of the blocks. Views reload their data when it changes. */
 export const refreshCount = signal(0);
 /** Current time by the node's clock, which also dates the blocks. */
-export const now_ms = signal(Date.now());
+export const nowMs = signal(Date.now());
 
 /** How far the browser's clock is ahead of the node's. */
 let clockOffsetMs = 0;
@@ -42,8 +42,8 @@ const blockLoader = new Query(
   async () => {
     await new Promise((resolve) => setTimeout(resolve, nextRefreshMs - performance.now()));
     nextRefreshMs = performance.now() + REFRESH_MS;
-    const fetchLatest = async (per_page: number) =>
-      (await fetchApi<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page })).blocks;
+    const fetchLatest = async (perPage: number) =>
+      (await fetchApi<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page: perPage })).blocks;
     return refreshBlocks(blocks.value, tip, fetchLatest);
   },
   ({ value, error }) => {
@@ -67,7 +67,7 @@ export function follow(): void {
   subscribe(0);
   loadBlocks();
   setInterval(() => {
-    now_ms.value = Date.now() - clockOffsetMs;
+    nowMs.value = Date.now() - clockOffsetMs;
   }, TICK_MS);
   document.addEventListener('visibilitychange', loadBlocks);
 }
@@ -106,7 +106,7 @@ const REFUSED = 'The node has reached rpc.max_subscribers, or a proxy does not f
 
 async function reconnect(refusals: number): Promise<void> {
   const { value: before } = connection;
-  const away = before.state === 'away' ? before : ({ state: 'away', since_ms: now_ms.value, reason: null } as const);
+  const away = before.state === 'away' ? before : ({ state: 'away', sinceMs: nowMs.value, reason: null } as const);
   connection.value = away;
   // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
   const reason = await fetchApi('v1/node/actors').then(

@@ -4,7 +4,7 @@ import type { NodeEvent } from './answers.ts';
 export type Sample = HistorySample;
 
 /** The time span of charts and lifelines. */
-export const SPAN_ms = 120_000;
+export const SPAN_MS = 120_000;
 /** A longer pause between two samples is drawn as a gap. */
 const GAP_MS = 5_000;
 
@@ -18,15 +18,15 @@ export function toSample(event: NodeEvent): Sample {
   };
 }
 
-/** Merges recorded and live samples, whichever arrive first. The result is oldest first and covers SPAN_ms. */
+/** Merges recorded and live samples, whichever arrive first. The result is oldest first and covers SPAN_MS. */
 export function mergeSamples(known: readonly Sample[], fresh: readonly Sample[]): readonly Sample[] {
   const byTime = new Map([...known, ...fresh].map((sample) => [sample.time_ms, sample]));
   const sorted = [...byTime.values()].sort((a, b) => a.time_ms - b.time_ms);
-  return sorted.filter(({ time_ms }) => time_ms > sorted.at(-1)!.time_ms - SPAN_ms);
+  return sorted.filter(({ time_ms }) => time_ms > sorted.at(-1)!.time_ms - SPAN_MS);
 }
 
 export interface Point {
-  readonly at_ms: number;
+  readonly atMs: number;
   /** Null if unknown. */
   readonly value: number | null;
 }
@@ -34,8 +34,8 @@ export interface Point {
 /** One figure of the samples, with a null point in each gap so that a chart does not draw a line across it. */
 export function toPoints(samples: readonly Sample[], select: (sample: Sample) => number | null): Point[] {
   return samples.flatMap((sample, i) => {
-    const point = { at_ms: sample.time_ms, value: select(sample) };
+    const point = { atMs: sample.time_ms, value: select(sample) };
     const isAfterGap = i > 0 && sample.time_ms - samples[i - 1]!.time_ms > GAP_MS;
-    return isAfterGap ? [{ at_ms: sample.time_ms - 1, value: null }, point] : [point];
+    return isAfterGap ? [{ atMs: sample.time_ms - 1, value: null }, point] : [point];
   });
 }

@@ -47,8 +47,8 @@ export async function verify(address: string, proof: ProofDocument, blockHash: s
     return { kind: 'genesis', genesis: await (await fetch('v1/genesis')).text() };
   })();
   const proven = await answerOf({ proof, address, trust });
-  const since_ms = known !== null && blockHash === '' ? known.since_ms : Date.now();
-  const trusted: TrustedHeader = { header: proven.header, height: proof.height, since_ms };
+  const sinceMs = known !== null && blockHash === '' ? known.since_ms : Date.now();
+  const trusted: TrustedHeader = { header: proven.header, height: proof.height, since_ms: sinceMs };
   localStorage.setItem(keyOf(proof.network_id), JSON.stringify(trusted));
   return proven;
 }

@@ -29,7 +29,7 @@ export function BlockTable({ blocks }: { blocks: readonly BlockLine[] }) {
                 <Height value={one.height} />
               </td>
               <td>
-                <Time at_ms={one.timestamp_ms} />
+                <Time atMs={one.timestamp_ms} />
               </td>
               <td class="end number">{one.transactions === null ? UNKNOWN : formatNumber(one.transactions)}</td>
               <td class="end wide number">{one.size_bytes === null ? UNKNOWN : formatBytes(one.size_bytes)}</td>

@@ -6,14 +6,14 @@ import { formatCount, formatTime } from '../text/format.ts';
 interface ChartProps {
   /** Oldest first. */
   readonly points: readonly Point[];
-  readonly span_ms: number;
-  readonly now_ms: number;
+  readonly spanMs: number;
+  readonly nowMs: number;
   /** The value as text, with its unit. */
   readonly text: (value: number) => string;
   readonly label: string;
 }
 
-const HEIGHT_px = 132;
+const HEIGHT_PX = 132;
 /** Labels of the time axis, in seconds before the right edge. */
 const X_LABELS_S = [100, 60, 20];
 const CHARACTER_PX = 7;
@@ -23,17 +23,17 @@ const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) =>
 const LEAST_TOP = 2;
 
 /** A line chart over a sliding time window. */
-export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
+export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
   const box = useRef<HTMLDivElement>(null);
   const readout = useRef<HTMLParagraphElement>(null);
   const plot = useRef<uPlot | null>(null);
-  const right_ms = useRef(now_ms);
-  right_ms.current = now_ms;
+  const rightMs = useRef(nowMs);
+  rightMs.current = nowMs;
 
   // Created once; new points arrive through setData.
   useEffect(() => {
     const element = box.current!;
-    const range = (): [number, number] => [(right_ms.current - span_ms) / 1_000, right_ms.current / 1_000];
+    const range = (): [number, number] => [(rightMs.current - spanMs) / 1_000, rightMs.current / 1_000];
     const read = (of: uPlot): void => {
       const [at, value] = of.cursor.idx == null ? [] : of.data.map((values) => values[of.cursor.idx!]);
       readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatTime(at * 1_000)}`;
@@ -41,7 +41,7 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
     const options = { ...optionsOf(element.clientWidth, range, text), hooks: { setCursor: [read] } };
     const made = new uPlot(options, [[], []], element);
     plot.current = made;
-    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT_px }));
+    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
     observer.observe(element);
     return () => {
       observer.disconnect();
@@ -50,7 +50,7 @@ export function Chart({ points, span_ms, now_ms, text, label }: ChartProps) {
   }, []);
 
   useEffect(() => {
-    plot.current?.setData([points.map(({ at_ms }) => at_ms / 1_000), points.map(({ value }) => value)]);
+    plot.current?.setData([points.map(({ atMs }) => atMs / 1_000), points.map(({ value }) => value)]);
   }, [points]);
 
   const known = points.flatMap(({ value }) => (value === null ? [] : [value]));
@@ -70,7 +70,7 @@ function optionsOf(width: number, range: () => [number, number], text: (value: n
   const axis = { stroke: color('--soft'), font: '11px system-ui', ticks: { show: false } };
   return {
     width,
-    height: HEIGHT_px,
+    height: HEIGHT_PX,
     padding: [10, 4, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 7 } },

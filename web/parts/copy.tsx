@@ -22,7 +22,7 @@ export function Copy({ value, what }: { value: string; what: string }) {
 }
 
 /** How long the tick stays, ms. */
-const SHOWN_ms = 1_500;
+const SHOWN_MS = 1_500;
 
 async function copy(value: string): Promise<void> {
   // A page that did not come by TLS or from this machine has no clipboard of its own.
@@ -31,7 +31,7 @@ async function copy(value: string): Promise<void> {
   copied.value = value;
   setTimeout(() => {
     if (copied.value === value) copied.value = '';
-  }, SHOWN_ms);
+  }, SHOWN_MS);
 }
 
 function copyBySelection(value: string): void {

@@ -1,13 +1,13 @@
 import { findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
-import { connection, node, now_ms } from '../data/live.ts';
+import { connection, node, nowMs } from '../data/live.ts';
 
 /** Shorter disconnects, such as a restart of the rpc actor, are not shown. */
-const READ_ms = 1_500;
+const READ_MS = 1_500;
 
 /** Current problems and their fixes, shown above every view. */
 export function Problems() {
   const { value: link } = connection;
-  if (link.state === 'away') return now_ms.value - link.since_ms < READ_ms ? null : <Away reason={link.reason} />;
+  if (link.state === 'away') return nowMs.value - link.sinceMs < READ_MS ? null : <Away reason={link.reason} />;
   const causes = findRootCauses(node.value?.health.reasons ?? []);
   if (causes.length === 0) return null;
   return (

@@ -42,7 +42,7 @@ export function Proof({ address }: { address: string }) {
 
 /** The chain of evidence, from the balance to the trusted header. */
 function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBalance }) {
-  const since_ms = loadTrustedHeader(proof.network_id)?.since_ms ?? Date.now();
+  const sinceMs = loadTrustedHeader(proof.network_id)?.since_ms ?? Date.now();
   return (
     <>
       <h2>
@@ -65,7 +65,7 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBal
           which {formatNumber(proven.signers)} of {formatCount(proven.validators, 'validator')} signed.
         </li>
         <li>
-          Your browser first trusted this chain of headers <Time at_ms={since_ms} />.
+          Your browser first trusted this chain of headers <Time atMs={sinceMs} />.
         </li>
       </ol>
     </>

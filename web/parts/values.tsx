@@ -1,4 +1,4 @@
-import { now_ms } from '../data/live.ts';
+import { nowMs } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import {
   escapeInvisible,
@@ -68,11 +68,11 @@ export function Amount({ upokt }: { upokt: string }) {
 }
 
 /** A relative time, with the exact time as its tooltip. */
-export function Time({ at_ms, isWhole = false }: { at_ms: number; isWhole?: boolean }) {
-  const exact = formatDateTime(at_ms);
-  const since = formatAge(at_ms, now_ms.value);
+export function Time({ atMs, isWhole = false }: { atMs: number; isWhole?: boolean }) {
+  const exact = formatDateTime(atMs);
+  const since = formatAge(atMs, nowMs.value);
   return (
-    <time class="number" dateTime={new Date(at_ms).toISOString()} title={exact}>
+    <time class="number" dateTime={new Date(atMs).toISOString()} title={exact}>
       {isWhole ? `${exact} (${since})` : since}
     </time>
   );

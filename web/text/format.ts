@@ -43,8 +43,8 @@ export function formatBytes(value: number): string {
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000] as const;
 
 /** `412 ms`, `1.2 s`, `3 min`, `2 h 05 min`, `12 d 4 h`. */
-export function formatDuration(value_ms: number): string {
-  const ms = Math.max(0, value_ms);
+export function formatDuration(valueMs: number): string {
+  const ms = Math.max(0, valueMs);
   if (ms < SECOND) return `${formatNumber(Math.round(ms))} ms`;
   if (ms < MINUTE) return `${formatDecimal(ms / SECOND, 1)} s`;
   if (ms < HOUR) return `${formatNumber(Math.floor(ms / MINUTE))} min`;
@@ -53,18 +53,18 @@ export function formatDuration(value_ms: number): string {
   return `${formatNumber(Math.floor(ms / DAY))} d ${hours % 24} h`;
 }
 
-export function formatAge(at_ms: number, now_ms: number): string {
-  const since_ms = now_ms - at_ms;
-  if (since_ms < SECOND) return 'now';
-  return `${since_ms < MINUTE ? `${formatNumber(Math.floor(since_ms / SECOND))} s` : formatDuration(since_ms)} ago`;
+export function formatAge(atMs: number, nowMs: number): string {
+  const sinceMs = nowMs - atMs;
+  if (sinceMs < SECOND) return 'now';
+  return `${sinceMs < MINUTE ? `${formatNumber(Math.floor(sinceMs / SECOND))} s` : formatDuration(sinceMs)} ago`;
 }
 
-export function formatDateTime(at_ms: number): string {
-  return dateAndTime.format(at_ms);
+export function formatDateTime(atMs: number): string {
+  return dateAndTime.format(atMs);
 }
 
-export function formatTime(at_ms: number): string {
-  return timeOfDay.format(at_ms);
+export function formatTime(atMs: number): string {
+  return timeOfDay.format(atMs);
 }
 
 /** `1 block`, `2 blocks`. */

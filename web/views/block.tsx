@@ -58,7 +58,7 @@ function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswe
     <>
       <Facts
         facts={[
-          ['Time', <Time key="time" at_ms={Date.parse(header.timestamp)} isWhole />],
+          ['Time', <Time key="time" atMs={Date.parse(header.timestamp)} isWhole />],
           ['Hash', <Hex key="hash" value={header.block_hash} what="hash" isWhole />],
           ['Proposer', <Address key="proposer" value={header.proposer_addr} isWhole />],
           ['Transactions', formatNumber(block.transactions.length)],

@@ -28,7 +28,7 @@ function Report({ report }: { report: CrashReport }) {
       <p class="lead">{reason.message}</p>
       <Facts
         facts={[
-          ['Time', <Time key="when" at_ms={Date.parse(report.time)} isWhole />],
+          ['Time', <Time key="when" atMs={Date.parse(report.time)} isWhole />],
           ['Supervisor action', report.decision],
           ['Suspected message', report.blamed ?? 'none'],
           ['Incarnation', formatNumber(report.incarnation)],

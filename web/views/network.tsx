@@ -1,9 +1,9 @@
 import type { Actor } from '../data/answers.ts';
 import { useQuery } from '../data/ask.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
-import { blocks, connection, now_ms, refreshCount, samples } from '../data/live.ts';
+import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
-import { type Sample, SPAN_ms, toPoints } from '../data/samples.ts';
+import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
 import { QueryResult } from '../parts/answered.tsx';
 import { Chart } from '../parts/chart.tsx';
 import { BlockBars } from '../parts/pulse.tsx';
@@ -28,14 +28,14 @@ export function Network() {
 /** The latest block, its age, and the blocks before it. */
 function Head() {
   const latest = blocks.value[0];
-  const age_ms = latest === undefined ? null : Math.max(0, now_ms.value - latest.timestamp_ms);
+  const ageMs = latest === undefined ? null : Math.max(0, nowMs.value - latest.timestamp_ms);
   return (
     <section class="head" aria-label="Latest block">
       <div class="latest">
         <h2>Height</h2>
         <p class="huge number">{latest === undefined ? UNKNOWN : <Height value={latest.height} />}</p>
         <p class="soft">
-          <span class="number">{age_ms === null ? UNKNOWN : formatDuration(Math.floor(age_ms / 500) * 500)}</span> since
+          <span class="number">{ageMs === null ? UNKNOWN : formatDuration(Math.floor(ageMs / 500) * 500)}</span> since
           the last block
         </p>
       </div>
@@ -80,7 +80,7 @@ function Tile({ name, select, text }: Figure) {
     <div class="tile">
       <h2>{name}</h2>
       <p class="big number">{value === null ? UNKNOWN : text(value)}</p>
-      <Chart points={points} span_ms={SPAN_ms} now_ms={latest?.at_ms ?? now_ms.value} text={text} label={name} />
+      <Chart points={points} spanMs={SPAN_MS} nowMs={latest?.atMs ?? nowMs.value} text={text} label={name} />
     </div>
   );
 }

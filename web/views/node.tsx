@@ -1,9 +1,9 @@
 import type { Figures, NodeEvent } from '../data/answers.ts';
 import { useQuery } from '../data/ask.ts';
 import { lifePath } from '../data/lifeline.ts';
-import { node, now_ms, outages, samples } from '../data/live.ts';
+import { node, nowMs, outages, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
-import { SPAN_ms, toPoints } from '../data/samples.ts';
+import { SPAN_MS, toPoints } from '../data/samples.ts';
 import { Empty, Loading, QueryResult } from '../parts/answered.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
@@ -27,7 +27,7 @@ const GROUP_POLICIES: Readonly<Record<string, string>> = {
 };
 
 /** How long a crash is shown beside its actor. */
-const NEWS_ms = 60_000;
+const NEWS_MS = 60_000;
 /** A crash report is written and listed within this time of the crash. */
 const REPORT_DELAY_MS = 5_000;
 
@@ -149,25 +149,25 @@ function ActorRow({ actor, now }: { actor: Figures; now: number }) {
 /** The cause of a recent crash. */
 function LastDeath({ actor: { phase, last_death: death, recovery_ms } }: { actor: Figures }) {
   if (death === null) return null;
-  const at_ms = Date.parse(death.time);
-  if (phase === 'running' && now_ms.value - at_ms > NEWS_ms) return null;
+  const atMs = Date.parse(death.time);
+  if (phase === 'running' && nowMs.value - atMs > NEWS_MS) return null;
   const back = phase === 'running' && recovery_ms !== null ? `, recovered in ${formatDuration(recovery_ms)}` : '';
   return (
     <small class="soft">
       {death.report === null ? death.code : <a href={toHref('crash', death.report)}>{death.code}</a>}{' '}
-      {formatAge(at_ms, now_ms.value)}
+      {formatAge(atMs, nowMs.value)}
       {back}
     </small>
   );
 }
 
 /** Minimum width of an outage, so that it stays visible. */
-const LEAST_ms = 900;
+const LEAST_MS = 900;
 
 function Life({ name, now }: { name: string; now: number }) {
-  const left = now - SPAN_ms;
+  const left = now - SPAN_MS;
   return (
-    <svg viewBox={`0 0 ${SPAN_ms} 1`} preserveAspectRatio="none" aria-hidden="true">
+    <svg viewBox={`0 0 ${SPAN_MS} 1`} preserveAspectRatio="none" aria-hidden="true">
       <path
         class="work"
         d={lifePath(
@@ -175,13 +175,13 @@ function Life({ name, now }: { name: string; now: number }) {
           now,
         )}
       />
-      {outages.value[name]?.map(({ from_ms, to_ms, reason }) => (
+      {outages.value[name]?.map(({ fromMs, toMs, reason }) => (
         <rect
-          key={from_ms}
+          key={fromMs}
           class="break"
-          x={from_ms - left}
+          x={fromMs - left}
           y={0}
-          width={Math.max(LEAST_ms, (to_ms ?? now) - from_ms)}
+          width={Math.max(LEAST_MS, (toMs ?? now) - fromMs)}
           height={1}
         >
           <title>{reason}</title>
@@ -236,7 +236,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
                   {crashes.slice(0, REPORTS).map(({ name, actor, time, code, message }) => (
                     <tr key={name}>
                       <td>
-                        <Time at_ms={Date.parse(time)} />
+                        <Time atMs={Date.parse(time)} />
                       </td>
                       <td>{actor}</td>
                       <td class="written">

@@ -59,7 +59,7 @@ export interface Genesis {
   readonly addressMagic: number | undefined;
   /** The security parameter: the maximum rollback in blocks. */
   readonly k: number;
-  readonly startTime_s: number;
+  readonly startTimeSeconds: number;
   readonly parameters: Parameters;
   /** By genesis key hash. */
   readonly certificates: ReadonlyMap<string, Certificate>;
@@ -87,7 +87,7 @@ export function readGenesis(text: string): Genesis {
     magic: protocolMagic,
     addressMagic,
     k,
-    startTime_s: file.startTime,
+    startTimeSeconds: file.startTime,
     parameters: { ...plain, ...softforkRule, ...txFeePolicy },
     certificates: delegations(file, protocolMagic),
     entries: balances.map(([address, lovelace], i) => ({ transaction: ids[i] as Uint8Array, address, lovelace })),

@@ -15,8 +15,8 @@ export interface GenesisDelegation {
 export interface GenesisPlan {
   readonly magic: number;
   readonly k: number;
-  readonly startTime_s: number;
-  readonly slotDuration_ms: number;
+  readonly startTimeSeconds: number;
+  readonly slotDurationMs: number;
   readonly makers: readonly GenesisDelegation[];
   readonly balances: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[];
   /** AVVM balances, by 32-byte redeem key. */
@@ -35,11 +35,11 @@ export function makeGenesis(plan: GenesisPlan): string {
     return [hashKey(genesisKey), heavy] as const;
   });
   return JSON.stringify({
-    startTime: plan.startTime_s,
+    startTime: plan.startTimeSeconds,
     protocolConsts: { k: plan.k, protocolMagic: plan.magic, vssMinTTL: 2, vssMaxTTL: 6 },
     blockVersionData: {
       scriptVersion: 0,
-      slotDuration: plan.slotDuration_ms.toString(),
+      slotDuration: plan.slotDurationMs.toString(),
       maxBlockSize: '2000000',
       maxHeaderSize: '2000000',
       maxTxSize: '4096',

@@ -19,9 +19,9 @@ import forgeActor from './index.ts';
 import { formatKeyFile } from './io/keys.ts';
 
 const genesis = genesisText();
-const { startTime_s, certificates } = readGenesis(genesis);
+const { startTimeSeconds, certificates } = readGenesis(genesis);
 const ORIGIN = { slot: 0n, hash: new Uint8Array() };
-const ENVELOPE: Envelope = { from: 'test', trace: '', deadline_ms: Number.POSITIVE_INFINITY };
+const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIVE_INFINITY };
 const MAKER = delegateOf(3);
 /** The first slot of this maker: genesis keys take turns in the order of their names. */
 const TURN = [...certificates.keys()]
@@ -29,7 +29,7 @@ const TURN = [...certificates.keys()]
   .findIndex((name) => hashKey(certificates.get(name)!.delegate) === hashKey(MAKER.key));
 
 function clockAt(slot: number): VirtualClock {
-  return new VirtualClock((startTime_s + slot) * 1000);
+  return new VirtualClock((startTimeSeconds + slot) * 1000);
 }
 
 /** The folder of a maker of blocks, with its keys. */

@@ -9,7 +9,7 @@ import { type Genesis, readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
 import { type ForgedBlock, makeBlock, makeBoundaryBlock } from '../chain/make-block.ts';
 import { CborReader } from '../chain/reader.ts';
-import { slotAt, slotStart_ms } from '../chain/slots.ts';
+import { slotAt, slotStartMs } from '../chain/slots.ts';
 import { readTransaction } from '../chain/transaction.ts';
 import type { BlockTemplate, StorageProtocol } from '../storage/protocol.ts';
 import type { ForgeStart } from './config.ts';
@@ -18,7 +18,7 @@ import { SlotRecord } from './io/slot-record.ts';
 import { type ForgeMetrics, forgeMetrics } from './metrics.ts';
 
 /** Timers overflow after a few weeks, and the clock may be adjusted in the meantime. */
-const LONGEST_WAIT_ms = 3_600_000;
+const LONGEST_WAIT_MS = 3_600_000;
 
 export interface Environment {
   readonly storage: Peer<StorageProtocol>;
@@ -68,9 +68,9 @@ export class Forge {
     const { clock } = this.#environment;
     const present = this.#present();
     const slot = present > this.#last ? present : this.#last + 1n;
-    const wait_ms = Math.max(0, slotStart_ms(this.#genesis, slot) - clock.now());
-    this.#cancel = clock.after(Math.min(wait_ms, LONGEST_WAIT_ms), () => {
-      if (wait_ms > LONGEST_WAIT_ms) this.start();
+    const waitMs = Math.max(0, slotStartMs(this.#genesis, slot) - clock.now());
+    this.#cancel = clock.after(Math.min(waitMs, LONGEST_WAIT_MS), () => {
+      if (waitMs > LONGEST_WAIT_MS) this.start();
       else void this.#look(slot).finally(() => this.start());
     });
   }

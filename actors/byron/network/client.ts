@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { backoff_ms } from '../../../net/backoff.ts';
+import { backoffMs } from '../../../net/backoff.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';
@@ -17,7 +17,7 @@ import { sleep } from './io/wait.ts';
 
 /** Pipelined requests, so that the next blocks arrive while one is processed. */
 const AHEAD = 50;
-const LONGEST_REST_ms = 5_000;
+const LONGEST_REST_MS = 5_000;
 
 export type ChainEvent =
   /** The next block, as [kind, block] for `decodeBlock`. */
@@ -59,7 +59,7 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
     } catch (error) {
       if (!hasBegun || hasCode(error, 'PEER_REFUSED')) throw error;
       if (failures === 0) yield { type: 'lost', reason: (error as Error).message };
-      await sleep(systemClock, backoff_ms(failures, systemRandom.fraction(), LONGEST_REST_ms));
+      await sleep(systemClock, backoffMs(failures, systemRandom.fraction(), LONGEST_REST_MS));
     } finally {
       connection.close(new CodedError('PEER_CLOSED', 'the client closed the connection'));
     }

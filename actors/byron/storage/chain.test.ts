@@ -5,7 +5,7 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
 import { headerOf } from '../chain/block.ts';
 import { latin1 } from '../chain/hashes.ts';
-import { slotStart_ms } from '../chain/slots.ts';
+import { slotStartMs } from '../chain/slots.ts';
 import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing.ts';
 import { saveState } from '../ledger/core/saved-state.ts';
 import type { ChainDb } from './chain.ts';
@@ -104,7 +104,7 @@ test('what cannot be valid anywhere is not kept', async (t) => {
   const foreign = grow(FIRST, 1, 1, { maker: signer(99) });
   assert.equal((await chain.add(bytesOf(foreign))).refused?.code, 'BYRON_DELEGATE');
   assert.equal((await chain.add([unsigned.bytes.subarray(0, -1)])).refused?.code, 'BYRON_MALFORMED');
-  const slots = (BigInt(Date.now()) / 1000n - BigInt(genesis.startTime_s)) * 1n;
+  const slots = (BigInt(Date.now()) / 1000n - BigInt(genesis.startTimeSeconds)) * 1n;
   const early = grow(FIRST, 1, Number(slots) + 60);
   assert.equal((await chain.add(bytesOf(early))).refused?.code, 'BYRON_FUTURE');
   assert.equal(chain.blocks.branches.size, 4);
@@ -117,7 +117,7 @@ test('what is new at the tip must have a signature that other nodes take, too', 
   const [second] = grow(first, 1, 0, { sign: withTorsion }) as [Grown];
   const old = await chainOf(t, [FIRST, first]);
   assert.equal((await old.add([second.bytes])).refused, null);
-  const clock = { ...systemClock, now: () => slotStart_ms(genesis, second.slot) };
+  const clock = { ...systemClock, now: () => slotStartMs(genesis, second.slot) };
   const fresh = await openChain(temporaryDirectory(t), { clock });
   t.after(() => fresh.close());
   const { added, refused } = await fresh.add(bytesOf([FIRST, first, second]));

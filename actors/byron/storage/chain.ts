@@ -32,7 +32,7 @@ const BATCH = 512;
 const SNAPSHOT_BLOCKS = 2_000;
 /** Minimum time between snapshots, as a multiple of the last one's duration, so that large ones do not slow the node. */
 const SNAPSHOT_REST = 20;
-const PROGRESS_ms = 5_000;
+const PROGRESS_MS = 5_000;
 /** Rolled-back blocks whose hashes are kept: more than the largest rollback on mainnet. */
 const FORKS_KEPT = 10_000;
 
@@ -78,7 +78,7 @@ export class ChainDb {
   #work: Promise<unknown> | undefined;
   #isClosing = false;
   #finalSinceSnapshot = 0;
-  #nextSnapshot_ms = 0;
+  #nextSnapshotMs = 0;
 
   private constructor(
     options: ChainDbOptions,
@@ -203,7 +203,7 @@ export class ChainDb {
     const { clock, log } = this.#options;
     const { tip } = this.#ledger.state;
     let place = immutable.next(tip && immutable.find(tip.slot, tip.hash));
-    let shown_ms = clock.monotonic_ms();
+    let shownMs = clock.monotonicMs();
     for (let blocks = 0; place !== undefined; await turn()) {
       const batch: Uint8Array[] = [];
       for (; place !== undefined && batch.length < BATCH; place = immutable.next(place))
@@ -211,8 +211,8 @@ export class ChainDb {
       for (const checked of checkBlocks(batch.map(decodeBlock), this.blocks.genesis.magic)) this.#ledger.apply(checked);
       blocks += batch.length;
       this.#finalSinceSnapshot += batch.length;
-      if (clock.monotonic_ms() - shown_ms < PROGRESS_ms) continue;
-      shown_ms = clock.monotonic_ms();
+      if (clock.monotonicMs() - shownMs < PROGRESS_MS) continue;
+      shownMs = clock.monotonicMs();
       log.info({ blocks, slot: this.tip?.slot, of: immutable.tip?.slot }, 'replaying the chain');
     }
   }
@@ -361,8 +361,8 @@ export class ChainDb {
 
   #saveState(): void {
     const { clock, log } = this.#options;
-    const start_ms = clock.monotonic_ms();
-    if (this.#snapshot !== undefined || this.#finalSinceSnapshot < SNAPSHOT_BLOCKS || start_ms < this.#nextSnapshot_ms)
+    const startMs = clock.monotonicMs();
+    if (this.#snapshot !== undefined || this.#finalSinceSnapshot < SNAPSHOT_BLOCKS || startMs < this.#nextSnapshotMs)
       return;
     this.#finalSinceSnapshot = 0;
     const former = new PastLedgerView(this.#ledger.state, this.#undos, this.blocks.genesis.k);
@@ -375,8 +375,8 @@ export class ChainDb {
         ),
       )
       .finally(() => {
-        const end_ms = clock.monotonic_ms();
-        this.#nextSnapshot_ms = end_ms + SNAPSHOT_REST * (end_ms - start_ms);
+        const endMs = clock.monotonicMs();
+        this.#nextSnapshotMs = endMs + SNAPSHOT_REST * (endMs - startMs);
         this.#snapshot = undefined;
       });
     this.#snapshot = { former, done };

@@ -5,7 +5,7 @@ import { LruMap } from '../../../wasm/lru.ts';
 import { type Block, decodeBlock, decodeHeader, type Header, headerOf } from '../chain/block.ts';
 import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { hashKey, latin1 } from '../chain/hashes.ts';
-import { slotAt, slotStart_ms } from '../chain/slots.ts';
+import { slotAt, slotStartMs } from '../chain/slots.ts';
 import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
 import { type Tip, validateEnvelope } from '../ledger/core/succession.ts';
 import { baseOf, type ChainState, endOf, tipOf } from './blocks.ts';
@@ -13,7 +13,7 @@ import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
 import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 
 /** Allowed clock skew. */
-const TOLERANCE_ms = 2_000;
+const TOLERANCE_MS = 2_000;
 /** Cache size for delegates named by certificates in blocks outside the selected chain. */
 const HEIRS_KEPT = 1_024;
 /** Limit on blocks outside the selected chain: a multiple of k, with a minimum. */
@@ -91,7 +91,7 @@ export class BlockPrecheck {
     const makers = new Set(this.#makers());
     const horizon = (tipOf(this.#blocks)?.slot ?? 0n) + 2n * BigInt(genesis.k);
     let last = this.#endAt(after);
-    let early_ms = 0;
+    let earlyMs = 0;
     for (const [index, { kind, header: bytes }] of headers.entries()) {
       try {
         const header = decodeHeader(kind, bytes);
@@ -100,17 +100,17 @@ export class BlockPrecheck {
         const isKnown = this.isKnown(header, hash);
         if (!isKnown) {
           if (last !== undefined && immutable.tip !== undefined && last.slot < immutable.tip.slot) throw tooDeep();
-          early_ms = Math.max(early_ms, this.#checkTime(header));
+          earlyMs = Math.max(earlyMs, this.#checkTime(header));
           // Beyond the horizon, certificates in the blocks in between may have changed the delegates.
           if (slot <= horizon) this.#checkMaker(header, makers);
         }
         wanted.push(!isKnown);
         last = { hash, slot, number: header.number, isBoundary: header.isBoundary };
       } catch (error) {
-        return { wanted, early_ms, refused: refusalOf(index, error) };
+        return { wanted, earlyMs, refused: refusalOf(index, error) };
       }
     }
-    return { wanted, early_ms, refused: null };
+    return { wanted, earlyMs, refused: null };
   }
 
   #endAt(point: Point): Tip | undefined {
@@ -142,10 +142,10 @@ export class BlockPrecheck {
   /** Returns the time until the block's slot begins. */
   #checkTime(header: Header): number {
     const slot = this.#slotOf(header);
-    const early_ms = slotStart_ms(this.#blocks.genesis, slot) - this.#clock.now();
-    if (early_ms <= TOLERANCE_ms) return Math.max(0, early_ms);
-    const message = `Slot ${slot} begins in ${Math.ceil(early_ms / 1000)} s. Check this machine's clock.`;
-    throw new CodedError('BYRON_FUTURE', message, { slot, early_ms });
+    const earlyMs = slotStartMs(this.#blocks.genesis, slot) - this.#clock.now();
+    if (earlyMs <= TOLERANCE_MS) return Math.max(0, earlyMs);
+    const message = `Slot ${slot} begins in ${Math.ceil(earlyMs / 1000)} s. Check this machine's clock.`;
+    throw new CodedError('BYRON_FUTURE', message, { slot, early_ms: earlyMs });
   }
 
   /**

@@ -18,7 +18,7 @@ import type { MempoolItem, SubmitResult } from './protocol.ts';
 /** Items validated before yielding to the event loop. A signature takes an eighth of a millisecond. */
 const TURN_ITEMS = 32;
 /** Maximum wait for room. The request itself times out after 30 s. */
-const ROOM_ms = 20_000;
+const ROOM_MS = 20_000;
 
 export interface MempoolAdmissionOptions {
   readonly genesis: Genesis;
@@ -69,10 +69,10 @@ export class MempoolAdmission {
       return this.#refuse(kind, digest(bytes), new CodedError('BYRON_MEMPOOL_DECODE', message), new Uint8Array());
     }
     const { id } = item;
-    const deadline_ms = this.#options.clock.monotonic_ms() + ROOM_ms;
+    const deadlineMs = this.#options.clock.monotonicMs() + ROOM_MS;
     while (this.mempool.get(id) === undefined && !this.mempool.hasRoomFor(item)) {
-      const left_ms = deadline_ms - this.#options.clock.monotonic_ms();
-      if (wait && left_ms > 0) await this.#room(left_ms);
+      const leftMs = deadlineMs - this.#options.clock.monotonicMs();
+      if (wait && leftMs > 0) await this.#room(leftMs);
       else {
         const message = `The mempool is full (${this.mempool.count} items). Submit again after the next blocks.`;
         return this.#refuse(kind, id, new CodedError('BYRON_MEMPOOL_FULL', message), new Uint8Array());
@@ -124,14 +124,14 @@ export class MempoolAdmission {
     mempoolBytes.set(this.mempool.bytes);
   }
 
-  #room(most_ms: number): Promise<void> {
+  #room(mostMs: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         cancel();
         this.#waiting.delete(wake);
         resolve();
       };
-      const cancel = this.#options.clock.after(most_ms, wake);
+      const cancel = this.#options.clock.after(mostMs, wake);
       this.#waiting.add(wake);
     });
   }

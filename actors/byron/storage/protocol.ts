@@ -119,15 +119,15 @@ export const storageProtocol = defineProtocol('storage', {
     >('sync', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
     /**
      * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has one
-     * flag per header up to the rejected one: true if its body is missing. `early_ms` is the time until the last header's
+     * flag per header up to the rejected one: true if its body is missing. `earlyMs` is the time until the last header's
      * slot begins; hold it back until then. Headers beyond the allowed clock skew are rejected. Add the bodies before
      * offering the next headers.
      * @throws BYRON_POINT_UNKNOWN
      */
     wanted: question<
       { after: Point; headers: TaggedHeader[] },
-      { wanted: boolean[]; early_ms: number; refused: Rejection | null }
-    >('sync', 10_000, ['after', 'headers'], ['wanted', 'early_ms', 'refused']),
+      { wanted: boolean[]; earlyMs: number; refused: Rejection | null }
+    >('sync', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
     /**
      * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
      * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures are

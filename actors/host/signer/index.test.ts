@@ -65,9 +65,9 @@ async function hosted(
 test('an encrypted key is opened with the password of a file, at each start', async () => {
   const { seed } = validators[1]!;
   const key = await createKey(join(home, 'encrypted'), { password: 'secret', name: 'validator', seed });
-  const password_file = join(home, 'password');
-  writeFileSync(password_file, 'secret\n', { mode: 0o600 });
-  const { host, peer } = await hosted('encrypted-record', { key_file: key.path, password_file });
+  const passwordFile = join(home, 'password');
+  writeFileSync(passwordFile, 'secret\n', { mode: 0o600 });
+  const { host, peer } = await hosted('encrypted-record', { key_file: key.path, password_file: passwordFile });
   const identity = () => answered(host, peer.ask('identity', {}));
   assert.deepEqual((await identity()).address, validators[1]!.address);
   await host.kill('signer');

@@ -154,9 +154,9 @@ export class Signer {
     const decision = decide(state, checked, sha256(bytes));
     if (decision.kind === 'repeat') return decision.signature;
     const signature = sign(this.#seed, bytes);
-    const started_ns = this.#clock.monotonic_ns();
+    const startedNs = this.#clock.monotonicNs();
     this.#record.write({ state: decision.next(signature) });
-    this.#metrics.record_seconds.observe(Number(this.#clock.monotonic_ns() - started_ns) / 1e9);
+    this.#metrics.record_seconds.observe(Number(this.#clock.monotonicNs() - startedNs) / 1e9);
     const type = checked.type === MESSAGE_VOTE ? 'vote' : 'propose';
     this.#metrics.signatures.inc({ type, step: String(checked.step) });
     return signature;
@@ -254,9 +254,9 @@ export class Signer {
     return vrfProve(this.#seed, electionInput({ ...place, networkId: this.#networkId }));
   }
 
-  #certify(peerId: string, expires_ms: number): Uint8Array {
-    checkCertificateRequest(peerId, expires_ms, this.#clock.now());
-    const unsigned = { networkId: this.#networkId, peerId, expires_ms, publicKey: this.publicKey };
+  #certify(peerId: string, expiresMs: number): Uint8Array {
+    checkCertificateRequest(peerId, expiresMs, this.#clock.now());
+    const unsigned = { networkId: this.#networkId, peerId, expiresMs, publicKey: this.publicKey };
     return encodeCertificate({ ...unsigned, signature: sign(this.#seed, certificateSignBytes(unsigned)) });
   }
 }

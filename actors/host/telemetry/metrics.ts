@@ -35,15 +35,15 @@ export function processMetrics(registry: Registry): void {
 }
 
 function cpuCounter(name: string, help: string, kind: 'user' | 'system', registers: Registry[]): void {
-  let seen_us = 0;
+  let seenUs = 0;
   new Counter({
     name,
     help,
     registers,
     collect() {
-      const now_us = process.cpuUsage()[kind];
-      this.inc((now_us - seen_us) / 1e6);
-      seen_us = now_us;
+      const nowUs = process.cpuUsage()[kind];
+      this.inc((nowUs - seenUs) / 1e6);
+      seenUs = nowUs;
     },
   });
 }

@@ -46,13 +46,13 @@ async function start(
   config: Partial<TelemetryConfig> = {},
 ): Promise<Started> {
   const own = new Registry();
-  const address_file = join(folder, 'telemetry.url');
+  const addressFile = join(folder, 'telemetry.url');
   const context: Context<TelemetryProtocol, TelemetryConfig> = {
     name: 'telemetry',
     incarnation: 1,
     config: {
       ...telemetryConfigSchema.parse({ port: 0, cache_ms: 0, collect_timeout_ms: 100 }),
-      address_file,
+      address_file: addressFile,
       ...config,
     },
     clock: systemClock,
@@ -68,7 +68,7 @@ async function start(
   };
   running = await definition.start(context);
   await running.ready?.();
-  return { url: readFileSync(address_file, 'utf8').trim(), own };
+  return { url: readFileSync(addressFile, 'utf8').trim(), own };
 }
 
 async function observation(actor: string, fill: (registry: Registry) => void): Promise<Observation> {

@@ -24,12 +24,12 @@ const RETRYABLE_CODES = new Set([...UNAVAILABLE_CODES, 'INTAKE_FULL', 'JOURNAL_F
 /** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
 export async function submitEvidence(evidence: Evidence, court: EvidenceContext): Promise<void> {
   const { genesis, utility, clock, log } = court;
-  const maxAge_blocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
+  const maxAgeBlocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
   const { height, round, step } = evidence.first;
   const facts = { validator: toHex(evidence.address), height, round, step };
-  const transaction = evidenceTransaction(evidence, genesis.networkId, maxAge_blocks);
+  const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
   try {
-    const isWanted = () => court.isWanted(height + maxAge_blocks);
+    const isWanted = () => court.isWanted(height + maxAgeBlocks);
     const submit = () => utility.ask('submit', { transactions: [transaction] });
     const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);
     const result = answer?.results[0];

@@ -51,13 +51,13 @@ export async function retryWhileWanted<T>(
   once: () => Promise<T>,
   passing = TRANSIENT_CODES,
 ): Promise<T | null> {
-  for (let delay_ms = FIRST_DELAY_MS; isWanted(); delay_ms = Math.min(2 * delay_ms, LAST_DELAY_MS)) {
+  for (let delayMs = FIRST_DELAY_MS; isWanted(); delayMs = Math.min(2 * delayMs, LAST_DELAY_MS)) {
     try {
       return await once();
     } catch (error) {
       if (!passing.has(toErrorRecord(error).code)) throw error;
     }
-    await new Promise<void>((resolve) => clock.after(delay_ms, resolve));
+    await new Promise<void>((resolve) => clock.after(delayMs, resolve));
   }
   return null;
 }
@@ -136,8 +136,8 @@ const BLOCK_TIMEOUT_MS = 10_000;
 async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
   try {
     const request = requestOf(ask);
-    const patience_ms = 'timeout_ms' in ask ? ask.timeout_ms : BLOCK_TIMEOUT_MS;
-    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patience_ms });
+    const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
+    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind) return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };

@@ -11,8 +11,8 @@ function withTwoPeers() {
   const earshot = new Reachability(clock, 1_000);
   earshot.connected = [member(2).address, member(3).address];
   const validators = validatorSet([1, 2, 3, 4, 5].map(member));
-  const hasQuorumAt = (now_ms: number) => {
-    clock.moveTo(now_ms);
+  const hasQuorumAt = (nowMs: number) => {
+    clock.moveTo(nowMs);
     return earshot.hasQuorum(validators, member(1).address);
   };
   return { earshot, hasQuorumAt };

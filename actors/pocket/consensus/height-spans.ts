@@ -10,8 +10,8 @@ export class HeightSpans {
   readonly #clock: Clock;
   readonly #networkId: string;
   #height = -1n;
-  #since_ns = 0n;
-  #step = { name: '', since_ns: 0n };
+  #sinceNs = 0n;
+  #step = { name: '', sinceNs: 0n };
 
   constructor(tracer: Tracer, clock: Clock, networkId: string) {
     this.#tracer = tracer;
@@ -20,21 +20,21 @@ export class HeightSpans {
   }
 
   record(fact: CoreEvent): void {
-    const now_ns = this.#clock.monotonic_ns();
+    const nowNs = this.#clock.monotonicNs();
     if (fact.fact === 'view' && fact.height !== this.#height) {
       this.#height = fact.height;
-      this.#since_ns = now_ns;
-      this.#step = { name: '', since_ns: now_ns };
+      this.#sinceNs = nowNs;
+      this.#step = { name: '', sinceNs: nowNs };
     }
     if (fact.fact === 'step') {
       this.#noteStep();
-      this.#step = { name: PHASES[fact.step]!, since_ns: now_ns };
+      this.#step = { name: PHASES[fact.step]!, sinceNs: nowNs };
     }
     if (fact.fact === 'committed' && fact.height === this.#height) {
       this.#noteStep();
       const about = { height: Number(fact.height), round: fact.round, block: fact.blockHash };
-      this.#tracer.note({ trace: this.#trace, name: 'height', since_ns: this.#since_ns, isRoot: true, about });
-      this.#step = { name: '', since_ns: now_ns };
+      this.#tracer.note({ trace: this.#trace, name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });
+      this.#step = { name: '', sinceNs: nowNs };
     }
   }
 
@@ -43,7 +43,7 @@ export class HeightSpans {
   }
 
   #noteStep(): void {
-    const { name, since_ns } = this.#step;
-    if (name !== '') this.#tracer.note({ trace: this.#trace, name, since_ns });
+    const { name, sinceNs } = this.#step;
+    if (name !== '') this.#tracer.note({ trace: this.#trace, name, sinceNs });
   }
 }

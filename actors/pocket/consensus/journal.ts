@@ -82,14 +82,14 @@ export class Journal {
    * forever.
    * @returns null if no journal matches `start`. In that case, call `begin` and then `follow`.
    */
-  recover(start: Start, now_ms: number): StartResult | null {
+  recover(start: Start, nowMs: number): StartResult | null {
     return this.#attempt(() => {
       const past = this.#read();
       if (!past) return null;
       this.#sequence = past.inputs.length + 1;
-      this.#write({ now_ms, number: 0, input: { kind: 'recovered' } });
+      this.#write({ nowMs, number: 0, input: { kind: 'recovered' } });
       if (!this.#isKept) return null;
-      const outcome = recover(start, past, now_ms);
+      const outcome = recover(start, past, nowMs);
       if ('unfit' in outcome) return this.#discard(outcome.unfit, outcome.error);
       this.#resume(outcome.state, past);
       return outcome;
@@ -97,11 +97,11 @@ export class Journal {
   }
 
   /** Writes an input before the core processes it. */
-  append(s: State, input: Input, now_ms: number): void {
+  append(s: State, input: Input, nowMs: number): void {
     if (!this.#isKept) return;
     this.#attempt(() => {
       if (this.#file.length > this.#options.maxBytes / 2) this.#renew(s, (bytes) => this.#file.replace(bytes));
-      if (this.#isKept) this.#write({ now_ms, number: s.nextNumber, input });
+      if (this.#isKept) this.#write({ nowMs, number: s.nextNumber, input });
     });
   }
 
@@ -136,7 +136,7 @@ export class Journal {
     const torn = this.#file.length - whole;
     if (torn > 0) {
       this.#file.cut(whole);
-      metrics.torn_bytes.inc(torn);
+      metrics.tornBytes.inc(torn);
       log.warn({ torn, records: payloads.length }, 'truncated a torn write at the end of the consensus journal');
     }
     const [first, ...others] = payloads;

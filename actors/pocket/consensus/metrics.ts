@@ -39,7 +39,7 @@ interface JournalMetrics {
   readonly bytes: Gauge;
   readonly records: Counter;
   readonly replayed: Counter;
-  readonly torn_bytes: Counter;
+  readonly tornBytes: Counter;
   readonly discarded: Counter<'reason'>;
   readonly failures: Counter;
 }
@@ -152,7 +152,7 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
         'journal_replayed',
         'Inputs replayed when this actor started. 0 means that it started without a journal',
       ),
-      torn_bytes: counter('journal_torn_bytes', 'Bytes of torn writes truncated from the end of the journal'),
+      tornBytes: counter('journal_torn_bytes', 'Bytes of torn writes truncated from the end of the journal'),
       discarded: counter(
         'journal_discarded',
         'Journals discarded, by reason. other_tip is normal. With any other reason, a restart costs the current round',

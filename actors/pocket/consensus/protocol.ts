@@ -17,9 +17,9 @@ export interface ConsensusState {
   /** The error code and message if the signer is unreachable or refuses all requests. Empty otherwise. */
   signer: string;
   /** Seconds since the last commit if the chain is stalled, otherwise 0. */
-  stalled_s: number;
+  stalledSeconds: number;
   /** Seconds without an authenticated peer, if that has lasted too long and other validators exist. Otherwise 0. */
-  alone_s: number;
+  aloneSeconds: number;
 }
 
 /** The progress of catching up with the network. */
@@ -67,8 +67,8 @@ export const consensusProtocol = defineProtocol('consensus', {
         'quorum',
         'sync',
         'signer',
-        'stalled_s',
-        'alone_s',
+        'stalledSeconds',
+        'aloneSeconds',
       ],
     ),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */

@@ -40,12 +40,12 @@ test('a signer that has stopped signing is an error when it begins and once a mi
 test('no block for a minute, or for ten intervals of blocks where these are longer, is a standstill', () => {
   const { reporter, clock } = reporting();
   clock.moveTo(60_000);
-  assert.equal(reporter.stalled_s(1_000), 0);
+  assert.equal(reporter.stalledSeconds(1_000), 0);
   clock.moveTo(61_500);
-  assert.equal(reporter.stalled_s(1_000), 61);
-  assert.equal(reporter.stalled_s(60_000), 0);
+  assert.equal(reporter.stalledSeconds(1_000), 61);
+  assert.equal(reporter.stalledSeconds(60_000), 0);
   reporter.report({ fact: 'committed', height: 1n, round: 0, blockHash: '', synced: false });
-  assert.equal(reporter.stalled_s(1_000), 0);
+  assert.equal(reporter.stalledSeconds(1_000), 0);
 });
 
 test('a request that fails again and again is told once a minute', () => {
@@ -72,16 +72,16 @@ test('the log says what a validator waits for, and that nothing comes', () => {
 test('a node without a peer for a minute is alone, counted from when it lost the last one', () => {
   const { reporter, clock } = reporting();
   clock.moveTo(61_500);
-  assert.equal(reporter.alone_s, 61);
+  assert.equal(reporter.aloneSeconds, 61);
   reporter.setPeerCount(2);
-  assert.equal(reporter.alone_s, 0);
+  assert.equal(reporter.aloneSeconds, 0);
   clock.moveTo(200_000);
   reporter.setPeerCount(0);
   clock.moveTo(260_000);
   reporter.setPeerCount(0);
-  assert.equal(reporter.alone_s, 0);
+  assert.equal(reporter.aloneSeconds, 0);
   clock.moveTo(262_000);
-  assert.equal(reporter.alone_s, 62);
+  assert.equal(reporter.aloneSeconds, 62);
 });
 
 test('the target and the rate of syncing are those of the moment, whatever was reported last', async () => {

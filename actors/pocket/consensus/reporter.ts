@@ -43,11 +43,11 @@ export class Reporter {
   readonly #clock: Clock;
   readonly #reminders = new RateLimiter(REMINDERS, MAX_REMINDERS);
   readonly #countedPeers = new Set<string>();
-  #phase: { step: number; since_ns: bigint } | null = null;
+  #phase: { step: number; sinceNs: bigint } | null = null;
   /** When the last block was committed, or when this actor started. */
-  #block_ns: bigint;
+  #blockNs: bigint;
   /** When the last peer disconnected, or when this actor started. Null while a peer is connected. */
-  #alone_ns: bigint | null;
+  #aloneNs: bigint | null;
   /** Whether a quorum is reachable. Null before the first check. */
   #reportQuorum: boolean | null = null;
   /** Why the signer cannot sign, or null if it can. */
@@ -57,8 +57,8 @@ export class Reporter {
     this.metrics = metrics;
     this.#log = log;
     this.#clock = clock;
-    this.#block_ns = clock.monotonic_ns();
-    this.#alone_ns = this.#block_ns;
+    this.#blockNs = clock.monotonicNs();
+    this.#aloneNs = this.#blockNs;
     metrics.signs.set(1);
   }
 
@@ -68,22 +68,22 @@ export class Reporter {
   }
 
   /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
-  stalled_s(interval_ms: number): number {
-    const passed_s = this.#secondsSince(this.#block_ns);
-    const patience_s = Math.max(MIN_STALL_S, (STALL_BLOCKS * interval_ms) / 1_000);
-    return passed_s > patience_s ? Math.floor(passed_s) : 0;
+  stalledSeconds(intervalMs: number): number {
+    const passedSeconds = this.#secondsSince(this.#blockNs);
+    const patienceSeconds = Math.max(MIN_STALL_S, (STALL_BLOCKS * intervalMs) / 1_000);
+    return passedSeconds > patienceSeconds ? Math.floor(passedSeconds) : 0;
   }
 
   /** Seconds without a peer if the node is isolated, otherwise 0. */
-  get alone_s(): number {
-    const passed_s = this.#alone_ns === null ? 0 : this.#secondsSince(this.#alone_ns);
-    return passed_s > ISOLATION_S ? Math.floor(passed_s) : 0;
+  get aloneSeconds(): number {
+    const passedSeconds = this.#aloneNs === null ? 0 : this.#secondsSince(this.#aloneNs);
+    return passedSeconds > ISOLATION_S ? Math.floor(passedSeconds) : 0;
   }
 
   /** @param peers the number of peers with a two-way connection */
   setPeerCount(peers: number) {
-    if (peers > 0) this.#alone_ns = null;
-    else this.#alone_ns ??= this.#clock.monotonic_ns();
+    if (peers > 0) this.#aloneNs = null;
+    else this.#aloneNs ??= this.#clock.monotonicNs();
   }
 
   /** Logs when the quorum is lost and when it is restored. */
@@ -103,11 +103,11 @@ export class Reporter {
   }
 
   /** Logs a warning if the chain is stalled. `interval_ms` is the longest block interval. */
-  reportStall(interval_ms: number) {
-    const stalled_s = this.stalled_s(interval_ms);
-    if (stalled_s === 0) return;
-    const facts = { seconds: stalled_s, peers: this.#alone_ns === null, quorum: this.#reportQuorum === true };
-    this.#log.warn(facts, `no new block for ${stalled_s} s: run \`potoroo status\` to find the cause`);
+  reportStall(intervalMs: number) {
+    const stalledSeconds = this.stalledSeconds(intervalMs);
+    if (stalledSeconds === 0) return;
+    const facts = { seconds: stalledSeconds, peers: this.#aloneNs === null, quorum: this.#reportQuorum === true };
+    this.#log.warn(facts, `no new block for ${stalledSeconds} s: run \`potoroo status\` to find the cause`);
   }
 
   /** Clears the signer error after a signature or a reconnect. The next request shows whether it really signs. */
@@ -148,7 +148,7 @@ export class Reporter {
       case 'step':
         return this.#step(fact.step);
       case 'committed':
-        this.#block_ns = this.#clock.monotonic_ns();
+        this.#blockNs = this.#clock.monotonicNs();
         if (!fact.synced) this.#goesOn();
         metrics.blocks.inc({ how: fact.synced ? 'sync' : 'vote' });
         return this.#log.debug(fact, 'block decided and committed');
@@ -172,8 +172,8 @@ export class Reporter {
   }
 
   /** Records the duration of one phase of a block. */
-  observePhase(phase: string, since_ns: bigint) {
-    this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(since_ns));
+  observePhase(phase: string, sinceNs: bigint) {
+    this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(sinceNs));
   }
 
   #view(fact: Extract<CoreEvent, { fact: 'view' }>) {
@@ -187,8 +187,8 @@ export class Reporter {
 
   #step(step: number) {
     const name = this.#phase && PHASES[this.#phase.step];
-    if (this.#phase && name) this.observePhase(name, this.#phase.since_ns);
-    this.#phase = { step, since_ns: this.#clock.monotonic_ns() };
+    if (this.#phase && name) this.observePhase(name, this.#phase.sinceNs);
+    this.#phase = { step, sinceNs: this.#clock.monotonicNs() };
     this.metrics.step.set(step);
   }
 
@@ -276,7 +276,7 @@ export class Reporter {
     return this.#reminders.take(what, 1, this.#clock.now());
   }
 
-  #secondsSince(since_ns: bigint): number {
-    return Number(this.#clock.monotonic_ns() - since_ns) / 1e9;
+  #secondsSince(sinceNs: bigint): number {
+    return Number(this.#clock.monotonicNs() - sinceNs) / 1e9;
   }
 }

@@ -66,8 +66,8 @@ function told() {
     log: pino({ level: 'silent' }),
     isWanted: () => true,
   });
-  const pass = async (duration_ms: number): Promise<void> => {
-    const end = clock.now() + duration_ms;
+  const pass = async (durationMs: number): Promise<void> => {
+    const end = clock.now() + durationMs;
     do {
       await new Promise((resolve) => setImmediate(resolve));
     } while ((clock.next() ?? end) < end && clock.step());

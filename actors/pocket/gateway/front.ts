@@ -44,11 +44,11 @@ export class RequestHandler {
     const [, service, rest] = ROUTE.exec(incoming.url ?? '') ?? [];
     if (service === undefined) throw new CodedError('GATEWAY_ROUTE_UNKNOWN', GATEWAY_ERRORS.GATEWAY_ROUTE_UNKNOWN);
     const { path, key } = withoutKey(rest!);
-    const begun_ms = clock.monotonic_ms();
-    const application = clients.admit(keyIn(incoming) ?? key, begun_ms);
+    const begunMs = clock.monotonicMs();
+    const application = clients.admit(keyIn(incoming) ?? key, begunMs);
     const request = requestOf(incoming, path, body);
     const response = await relayer.relay(application, service, request);
-    metrics.duration.observe({ service }, (clock.monotonic_ms() - begun_ms) / 1e3);
+    metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);
     metrics.requests.inc({ service, status: String(response.status) });
     const headers = response.headers.flatMap(({ name, value }) => [name, value]);
     return { status: response.status, headers, body: response.body };

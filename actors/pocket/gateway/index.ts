@@ -26,7 +26,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
   const sender = new BatchSender(gateway, random, (address, port) => targets.isAllowed(address, port));
-  const relayer = new Relayer({ sessions, sender, keys, metrics, clock, random, log, timeout_ms: gateway.timeout_ms });
+  const relayer = new Relayer({ sessions, sender, keys, metrics, clock, random, log, timeoutMs: gateway.timeout_ms });
   const front = new RequestHandler({ clients: new Clients(gateway.applications), relayer, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });

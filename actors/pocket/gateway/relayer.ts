@@ -20,7 +20,7 @@ import type { GatewayMetrics } from './metrics.ts';
 const MAX_TRIES = 3;
 /** These codes usually mean that the session has changed, so they do not count as a servicer failure at first. */
 const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
-const PAUSE_ms = 100;
+const PAUSE_MS = 100;
 /** Warnings about blocked servicer addresses. The metric counts every attempt. */
 const WARNING_RATE = { perSecond: 1 / 60, burst: 5 };
 
@@ -32,7 +32,7 @@ export interface RelayerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
 }
 
 /** Relays a request to a servicer, and retries with another one if that fails. */
@@ -47,19 +47,19 @@ export class Relayer {
 
   /** @param application the paying application, 40 hex digits. @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER */
   async relay(application: string, service: string, request: HttpRequest): Promise<HttpResponse> {
-    const { clock, sessions, sender, metrics, timeout_ms } = this.#parts;
+    const { clock, sessions, sender, metrics, timeoutMs } = this.#parts;
     const kind = classifyRequest(request);
     const payload = encodeHttpRequest(request);
     const units = countComputeUnits(request.body);
-    const until_ms = clock.monotonic_ms() + timeout_ms;
+    const untilMs = clock.monotonicMs() + timeoutMs;
     const tried = new Set<string>();
     /** For each servicer that has rejected a session: the height of that session. */
     const rejections = new Map<string, bigint>();
     /** The last faulty response. It is returned if no servicer does better. */
     let fallback: HttpResponse | undefined;
     let reason = 'no servicer is available';
-    while (tried.size < MAX_TRIES && clock.monotonic_ms() < until_ms) {
-      const session = await this.#session(application, service, until_ms);
+    while (tried.size < MAX_TRIES && clock.monotonicMs() < untilMs) {
+      const session = await this.#session(application, service, untilMs);
       const route = this.#route(session, service, tried, rejections);
       if (route === undefined) break;
       const name = `${service} ${toHex(route.servicer.address)}`;
@@ -70,7 +70,7 @@ export class Relayer {
         // The session was open after all, so the servicers that rejected it are at fault.
         for (const [other, height] of rejections) {
           if (other !== name && height === session.session_height)
-            this.#standing.recordFailure(other, clock.monotonic_ms());
+            this.#standing.recordFailure(other, clock.monotonicMs());
         }
         return outcome.response;
       }
@@ -79,11 +79,11 @@ export class Relayer {
       if (SESSION_CODES.has(reason)) {
         rejections.set(name, session.session_height);
         sessions.invalidate(application, session, service);
-        await pause(PAUSE_ms);
+        await pause(PAUSE_MS);
         continue;
       }
       if (reason === 'HTTP_ADDRESS_BLOCKED') this.#warnBlocked(route);
-      this.#standing.recordFailure(name, clock.monotonic_ms());
+      this.#standing.recordFailure(name, clock.monotonicMs());
       tried.add(toHex(route.servicer.output_addr));
       if ('response' in outcome) fallback = outcome.response;
       if (!kind.isRepeatable && ('response' in outcome || outcome.mayBeDone)) break;
@@ -94,7 +94,7 @@ export class Relayer {
 
   #warnBlocked({ servicer }: Route): void {
     const { log, clock } = this.#parts;
-    if (!this.#warnings.take('', 1, clock.monotonic_ms())) return;
+    if (!this.#warnings.take('', 1, clock.monotonicMs())) return;
     log.warn(
       { servicer: toHex(servicer.address), url: servicer.service_url },
       'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses',
@@ -102,18 +102,18 @@ export class Relayer {
   }
 
   /** Retries until the deadline while the node is unreachable, because it may be restarting. */
-  async #session(application: string, service: string, until_ms: number): Promise<Session> {
+  async #session(application: string, service: string, untilMs: number): Promise<Session> {
     const { sessions, clock } = this.#parts;
     for (;;) {
       try {
         return await sessions.current(application, service);
       } catch (error) {
         const { code, message } = toErrorRecord(error);
-        const isTransient = code.startsWith('HTTP_') && clock.monotonic_ms() < until_ms;
+        const isTransient = code.startsWith('HTTP_') && clock.monotonicMs() < untilMs;
         if (!isTransient) {
           throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${code}: ${message}`);
         }
-        await pause(PAUSE_ms);
+        await pause(PAUSE_MS);
       }
     }
   }
@@ -140,7 +140,7 @@ export class Relayer {
     const nameOf = ({ address }: Session['servicers'][number]): string => `${service} ${toHex(address)}`;
     const willing = others.filter((one) => rejections.get(nameOf(one)) !== session.session_height);
     const candidates = willing.length > 0 ? willing : others;
-    const servicer = this.#standing.choose(candidates, nameOf, clock.monotonic_ms(), random.fraction());
+    const servicer = this.#standing.choose(candidates, nameOf, clock.monotonicMs(), random.fraction());
     return servicer && { session, service, servicer, signer: { publicKey: fromHex(key.publicKey), seed: key.seed } };
   }
 }

@@ -125,8 +125,10 @@ test('on a public network a loopback servicer needs the allow-list', async (t) =
   // The gateway only classifies a validator's address. It never connects to it.
   world.node.validatorUrls = ['1.2.3.4:42069'];
   const rogue = await stakeRogueServicer(world, responseOf(RESULT));
-  const call = async (allowed_private_addresses: string[]) =>
-    (await fetch(`${await world.gateway({ allowed_private_addresses })}/v1/0021`, CALL)).text();
+  const call = async (allowedPrivateAddresses: string[]) =>
+    (
+      await fetch(`${await world.gateway({ allowed_private_addresses: allowedPrivateAddresses })}/v1/0021`, CALL)
+    ).text();
   assert.match(await call([]), /HTTP_ADDRESS_BLOCKED/);
   assert.match(await call(['127.0.0.1:1']), /HTTP_ADDRESS_BLOCKED/);
   assert.equal(rogue.batches, 0);

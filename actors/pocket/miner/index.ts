@@ -16,7 +16,7 @@ import { minerMetrics } from './metrics.ts';
 import { type MinerProtocol, minerProtocol, type RelayLogId, type ServedRelays } from './protocol.ts';
 
 /** The interval between syncs. A power failure loses at most this much of the logs. */
-const SYNC_ms = 1_000;
+const SYNC_MS = 1_000;
 /** Concurrent appends. Each is one write. */
 const PARALLEL = 256;
 
@@ -84,7 +84,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     } catch (error) {
       log.error({ error: toErrorRecord(error) }, 'failed to sync the relay logs to disk');
     }
-    if (!isStopped) cancel = clock.after(SYNC_ms, () => void keep());
+    if (!isStopped) cancel = clock.after(SYNC_MS, () => void keep());
   };
 
   chain.start();

@@ -21,7 +21,7 @@ import type { ServedRelays } from './protocol.ts';
 /** The session from 20 to 29 is claimed from 31 on, and settled long before this. */
 const [CLAIMED, SETTLED] = [31, 500];
 
-const ENVELOPE: Envelope = { from: 'test', trace: '', deadline_ms: Number.POSITIVE_INFINITY };
+const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIVE_INFINITY };
 /** uPOKT from which a claim needs a proof in any case. The block of the stand-in does not draw this one. */
 const UNDRAWN = '20000000';
 

@@ -23,7 +23,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const ENVELOPE: Envelope = { from: 'test', trace: '', deadline_ms: systemClock.monotonic_ms() + 60_000 };
+const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };
 
 async function actor(index: number, port: number, peers: string[]) {
   const emitted: { type: string; body: Record<string, unknown> }[] = [];
@@ -74,7 +74,7 @@ describe('the p2p actor', () => {
     assert.ok(listed.peers.some(({ address, connected }) => connected && address.length === 40));
     const request = encodeSyncRequest({ kind: 'block', blockHash: new Uint8Array(32) });
     const reply = await second.behaviour.ask.request(
-      { to: addressOfValidator(0), request, patience_ms: 5_000 },
+      { to: addressOfValidator(0), request, patienceMs: 5_000 },
       ENVELOPE,
     );
     assert.ok(decodeSyncResponse(reply.response).kind === 'block');

@@ -48,8 +48,8 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       },
       ask: {
         peers: () => network.peers(),
-        request: async ({ to, request, patience_ms }) => ({
-          response: await network.request(to, request, patience_ms),
+        request: async ({ to, request, patienceMs }) => ({
+          response: await network.request(to, request, patienceMs),
         }),
       },
       on: listen(persistenceProtocol, {

@@ -37,13 +37,13 @@ export const p2pProtocol = defineProtocol('p2p', {
   ask: {
     /**
      * Sends one canonical SyncRequest to the authenticated peer with this address, which need not be a validator.
-     * `patience_ms` is an inactivity timeout, because a response of several megabytes can take longer on a slow link.
+     * `patienceMs` is an inactivity timeout, because a response of several megabytes can take longer on a slow link.
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
-    request: question<{ to: Uint8Array; request: Uint8Array; patience_ms: number }, { response: Uint8Array }>(
+    request: question<{ to: Uint8Array; request: Uint8Array; patienceMs: number }, { response: Uint8Array }>(
       'sync',
       65_000,
-      ['to', 'request', 'patience_ms'],
+      ['to', 'request', 'patienceMs'],
       ['response'],
     ),
     peers: question<object, { self: PeerInfo; peers: PeerInfo[] }>('bulk', 5_000, [], ['self', 'peers']),

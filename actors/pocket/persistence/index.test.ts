@@ -358,7 +358,7 @@ describe('persistence', () => {
   });
 
   it('commits what it was asked to although the server is killed in between', async () => {
-    const actor = await startFresh({ timeout_ms: 15_000 });
+    const actor = await startFresh({ timeoutMs: 15_000 });
     await advance(actor, { payments: [pay(1, 1n)] });
     for (let round = 0; round < 3; round++) {
       const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));

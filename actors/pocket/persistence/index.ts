@@ -37,8 +37,8 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         commit: (body, envelope) => committer.commit(store, body, envelope),
         block: (body, envelope) => getBlock(store, body, envelope),
         blocks: (body, envelope) => getBlocks(store, body, envelope),
-        prove: (body, { deadline_ms }) =>
-          prove({ chain: store.chain.state, database: store.database }, body, deadline_ms),
+        prove: (body, { deadlineMs }) =>
+          prove({ chain: store.chain.state, database: store.database }, body, deadlineMs),
         headers: (body, envelope) => getHeaders(store, body, envelope),
         changes: (body, envelope) => getValidatorSetChanges(store, body, envelope),
         snapshots: (_, envelope) => listSnapshots(store, envelope),
@@ -50,7 +50,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         restoreChunk: ({ index, chunk }) => store.snapshots.put(index, chunk).then(() => ({})),
         restoreEnd: (_, envelope) => finishRestore(store, envelope),
         journal: (body, envelope) => addToJournal(store, body, envelope),
-        journaled: ({ after, limit }, { deadline_ms }) => store.journal.page(after, limit, deadline_ms),
+        journaled: ({ after, limit }, { deadlineMs }) => store.journal.page(after, limit, deadlineMs),
         forget: (body, envelope) => removeFromJournal(store, body, envelope),
       },
       // Not in `start`: an unreachable database must not delay the restart of other actors.

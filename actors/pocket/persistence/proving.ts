@@ -16,7 +16,7 @@ import type { ProofParts, ProofRequest } from './protocol.ts';
 export async function prove(
   { chain, database }: { chain: ChainState; database: Database },
   { height, tree, key }: ProofRequest,
-  deadline_ms: number,
+  deadlineMs: number,
 ): Promise<ProofParts> {
   const { header, commitQc, voters, tries } = chain.provable(height);
   const trieKey = trieKeyOf(tree, key);
@@ -25,9 +25,7 @@ export async function prove(
   const digest = tries.digest(tree, trieKey);
   // Rows are inserted, never updated: those of a committed height are the same later on.
   const value =
-    digest === null
-      ? null
-      : await database.run(deadline_ms, (sql) => readStateValue(sql, header.height, { tree, key }));
+    digest === null ? null : await database.run(deadlineMs, (sql) => readStateValue(sql, header.height, { tree, key }));
   if (digest !== null && (value === null || !equalBytes(sha256(value), digest))) {
     throw new CodedError(
       'STATE_CORRUPT',

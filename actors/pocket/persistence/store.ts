@@ -50,17 +50,17 @@ export async function openStore(context: Store['context']): Promise<Store> {
   if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
   const database = connect(settings.pool_size);
   try {
-    const deadlineMs = clock.monotonic_ms() + CONNECT_TIMEOUT_MS;
-    await migrate(database, { schema, deadline_ms: deadlineMs, log });
-    const startedMs = clock.monotonic_ms();
+    const deadlineMs = clock.monotonicMs() + CONNECT_TIMEOUT_MS;
+    await migrate(database, { schema, deadlineMs: deadlineMs, log });
+    const startedMs = clock.monotonicMs();
     const relays = relayRulesOf(genesis, config.relaysFrom);
-    const proofs = { heights: settings.proof_heights, memory_bytes: settings.proof_memory_mb * 2 ** 20 };
-    const chain = new LiveChain(await openChain(database, { genesis, relays, proofs, deadline_ms: deadlineMs, log }));
+    const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
+    const chain = new LiveChain(await openChain(database, { genesis, relays, proofs, deadlineMs: deadlineMs, log }));
     const journal = new Journal(database);
     await journal.count(deadlineMs);
     const { height } = chain.tip;
     const facts = { height, staged: chain.state.stagedBlocks, journaled: journal.size };
-    log.info({ database: database.address, ...facts, took_ms: clock.monotonic_ms() - startedMs }, 'chain opened');
+    log.info({ database: database.address, ...facts, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
     const snapshots = new Snapshots({
       ...{ genesis, relays, database, clock, log, metrics },
       directory: config.snapshots,
@@ -96,6 +96,6 @@ export function updateGauges({ chain: { state }, journal, metrics }: Store): voi
   metrics.staged.set(state.stagedBlocks);
   metrics.journal.set(journal.size);
   metrics.proofHeights.set(state.proofHeights);
-  metrics.proofBytes.set(tries.others_bytes);
+  metrics.proofBytes.set(tries.othersBytes);
   for (const tree of TREE_NAMES) metrics.trieLeaves.set({ tree }, tries.size(tree));
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-const timeout_ms = (standard: number, meaning: string) =>
+const timeoutMs = (standard: number, meaning: string) =>
   z.int().min(10).max(600_000).default(standard).describe(meaning);
 
 /** Browsers send origins without a path or a trailing slash. Any other form would never match. */
@@ -81,11 +81,11 @@ export const rpcConfigSchema = z.strictObject({
     .min(128 * 1024)
     .default(1024 * 1024)
     .describe('Maximum unsent bytes per subscriber. A subscriber that exceeds it is disconnected.'),
-  request_timeout_ms: timeout_ms(30_000, 'Timeout for receiving a whole request.'),
-  headers_timeout_ms: timeout_ms(10_000, 'Timeout for receiving the request headers.'),
-  keep_alive_timeout_ms: timeout_ms(5_000, 'Idle timeout of a keep-alive connection between requests.'),
-  idle_timeout_ms: timeout_ms(60_000, 'Timeout for a connection with no traffic.'),
-  drain_timeout_ms: timeout_ms(1_500, 'Time that in-flight requests get to finish during shutdown.'),
+  request_timeout_ms: timeoutMs(30_000, 'Timeout for receiving a whole request.'),
+  headers_timeout_ms: timeoutMs(10_000, 'Timeout for receiving the request headers.'),
+  keep_alive_timeout_ms: timeoutMs(5_000, 'Idle timeout of a keep-alive connection between requests.'),
+  idle_timeout_ms: timeoutMs(60_000, 'Timeout for a connection with no traffic.'),
+  drain_timeout_ms: timeoutMs(1_500, 'Time that in-flight requests get to finish during shutdown.'),
   database_connections: z.int().min(1).max(32).default(4).describe('Size of the read-only database connection pool.'),
   max_concurrent_queries: z
     .int()
@@ -93,7 +93,7 @@ export const rpcConfigSchema = z.strictObject({
     .max(10_000)
     .default(64)
     .describe('Maximum running or queued SQL queries. Further requests get 503.'),
-  statement_timeout_ms: timeout_ms(5_000, 'Timeout of one SQL statement. The client gets 504.'),
+  statement_timeout_ms: timeoutMs(5_000, 'Timeout of one SQL statement. The client gets 504.'),
 });
 
 export type RpcConfig = z.infer<typeof rpcConfigSchema>;

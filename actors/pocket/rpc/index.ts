@@ -21,7 +21,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   const database = new Database({
     ...context.config.database,
     connections: config.database_connections,
-    statementTimeout_ms: config.statement_timeout_ms,
+    statementTimeoutMs: config.statement_timeout_ms,
     maxQueries: config.max_concurrent_queries,
     clock,
     metrics,

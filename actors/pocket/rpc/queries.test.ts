@@ -456,7 +456,7 @@ test('the pool cannot write', async () => {
     url: server.url,
     schema: 'potoroo',
     connections: 1,
-    statementTimeout_ms: 1_000,
+    statementTimeoutMs: 1_000,
     maxQueries: 1,
     clock: systemClock,
     metrics: rpcMetrics(new Registry()),

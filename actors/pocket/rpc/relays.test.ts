@@ -45,8 +45,8 @@ after(async () => {
 });
 
 test('sessions, claims and actors are answered, the first two with proofs', async () => {
-  const ask = (chain: string, session_height?: number) =>
-    node.post('/v1/client/get_session', { app_address: app.hex, chain, session_height });
+  const ask = (chain: string, sessionHeight?: number) =>
+    node.post('/v1/client/get_session', { app_address: app.hex, chain, session_height: sessionHeight });
   const first = (await ask('0001')).body;
   answers.sessionResponse.parse(first);
   assert.deepEqual([first.session_height, first.session_number, first.servicers.length], [0, 0, 1]);

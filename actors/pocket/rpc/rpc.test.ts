@@ -399,12 +399,12 @@ test('a busy port names the port and the configuration key', async () => {
 });
 
 test('the address is published, and a next life takes the same port', async () => {
-  const address_file = join(folder, 'rpc.url');
-  const first = await startNode(healthyPeers(), { address_file });
+  const addressFile = join(folder, 'rpc.url');
+  const first = await startNode(healthyPeers(), { address_file: addressFile });
   const { url } = first;
-  assert.equal(readFileSync(address_file, 'utf8'), `${url}\n`);
+  assert.equal(readFileSync(addressFile, 'utf8'), `${url}\n`);
   await first.behaviour.stop();
-  const second = await start(healthyPeers(), { address_file });
+  const second = await start(healthyPeers(), { address_file: addressFile });
   assert.equal(second.url, url);
 });
 
@@ -412,12 +412,12 @@ test('a published port that somebody else took is replaced by a free one', async
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const taken = `http://127.0.0.1:${(other.address() as { port: number }).port}`;
-  const address_file = join(folder, 'rpc.url');
-  writeFileSync(address_file, `${taken}\n`);
-  const node = await start(healthyPeers(), { address_file });
+  const addressFile = join(folder, 'rpc.url');
+  writeFileSync(addressFile, `${taken}\n`);
+  const node = await start(healthyPeers(), { address_file: addressFile });
   assert.notEqual(node.url, taken);
   assert.equal((await node.get('/v1/version')).status, 200);
-  assert.equal(readFileSync(address_file, 'utf8'), `${node.url}\n`);
+  assert.equal(readFileSync(addressFile, 'utf8'), `${node.url}\n`);
   await new Promise((resolve) => other.close(resolve));
 });
 
@@ -434,13 +434,13 @@ test('connections beyond the limit are closed, counted, and the others go on', a
 
 test('stop waits for requests in work, but not for ever', async () => {
   // A stop that went by the default would cut this request.
-  const work_ms = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
+  const workMs = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
   const peers = healthyPeers();
   let reached = (): void => {};
   const inWork = () => new Promise<void>((resolve) => (reached = resolve));
   peers.consensus.state = () => {
     reached();
-    return new Promise((resolve) => setTimeout(() => resolve({ height: 1n, round: 0, step: 1 }), work_ms));
+    return new Promise((resolve) => setTimeout(() => resolve({ height: 1n, round: 0, step: 1 }), workMs));
   };
   const node = await startNode(peers, { drain_timeout_ms: 60_000 });
   const first = inWork();

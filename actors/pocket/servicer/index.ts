@@ -26,7 +26,7 @@ async function open(
   const miner = context.peer(minerProtocol);
   const backends = new Map(Object.entries(servicer.services).map(([id, one]) => [id, new Backend(one)]));
   metrics.watch(backends);
-  const sessions = new SessionCache({ api, chain, miner, clock, maxAge_ms: servicer.max_chain_age_ms });
+  const sessions = new SessionCache({ api, chain, miner, clock, maxAgeMs: servicer.max_chain_age_ms });
   const intake = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     ...{ sessions, backends, miner, metrics, log },

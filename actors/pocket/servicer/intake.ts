@@ -95,20 +95,20 @@ export class BatchHandler {
     { seed, backend, session }: { seed: Uint8Array; backend: Backend; session: ServedSession },
   ): Promise<Uint8Array> {
     const { check, backend: calling, record, relays: counted } = this.#parts.metrics;
-    const begun_ms = performance.now();
+    const begunMs = performance.now();
     const metas = metasOf(batch, session.id);
     const { batch: request, signed } = unverifiedBatch('request', batch.signer, metas, batch.signature);
     if (!(await this.#signatures.isValid(signed))) throw createServicerError('RELAY_SIGNATURE_INVALID');
     // Decode all requests before serving any: one malformed request rejects the batch.
     const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const hashes = hashMany('sha256', metas);
-    const checked_ms = performance.now();
+    const checkedMs = performance.now();
     const outcomes = await Promise.all(
       requests.map((call, i) =>
         this.#relay(call, { units: batch.relays[i]!.computeUnits, hash: digestAt(hashes, i), backend, session }),
       ),
     );
-    const served_ms = performance.now();
+    const servedMs = performance.now();
     const payloadHashes = hashMany(
       'sha256',
       outcomes.map(({ payload }) => payload),
@@ -118,9 +118,9 @@ export class BatchHandler {
     );
     const response = signBatch('response', seed, results);
     await this.#record(batch, { metas, request, results, response, outcomes });
-    check.observe((checked_ms - begun_ms) / 1e3);
-    calling.observe((served_ms - checked_ms) / 1e3);
-    record.observe((performance.now() - served_ms) / 1e3);
+    check.observe((checkedMs - begunMs) / 1e3);
+    calling.observe((servedMs - checkedMs) / 1e3);
+    record.observe((performance.now() - servedMs) / 1e3);
     for (const [code, count] of countsOf(outcomes)) counted.inc({ service: batch.service, code: String(code) }, count);
     const answers = outcomes.map((outcome, index) => ({ index, ...outcome }));
     return encodeRelayAnswers({ id: batch.id, signature: response.signature, answers, error: '' });

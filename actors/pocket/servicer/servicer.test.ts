@@ -154,10 +154,10 @@ test('every check of a batch has its status and code', async () => {
     const found = await send(body);
     assert.deepEqual([found.status, found.answers.error.split(':')[0]], [status, code]);
   }
-  node.age_ms = 60_000;
+  node.ageMs = 60_000;
   node.height++;
   assert.match((await sendUntil(503)).error, /^RELAY_NODE_BEHIND/);
-  node.age_ms = 0;
+  node.ageMs = 0;
   node.height++;
   await sendUntil(200);
   assert.equal((await fetch(`${servicer.url}/elsewhere`)).status, 404);

@@ -49,7 +49,7 @@ export class BatchAdmitter {
   /** Returns one result per transaction, in order. */
   async admit(transactions: readonly Uint8Array[], source: Source): Promise<SubmitResult[]> {
     const results: SubmitResult[] = transactions.map(() => ({ code: RESULT_OK, hash: '', message: '' }));
-    const since_ns = this.#context.clock.monotonic_ns();
+    const sinceNs = this.#context.clock.monotonicNs();
     const prepared = await this.#examine(transactions, results, source);
     const { nextHeight } = this.#keeper;
     const wellFormed = prepared.filter((one) => one !== null);
@@ -71,7 +71,7 @@ export class BatchAdmitter {
     if (source === 'submit') this.gossip(await this.#journal(results));
     if (source === 'journal') this.gossip(accepted.map(({ bytes }) => bytes));
     this.#count(results, source);
-    this.#trace(results, source, since_ns);
+    this.#trace(results, source, sinceNs);
     return results;
   }
 
@@ -85,8 +85,8 @@ export class BatchAdmitter {
    * Records a span for each transaction if tracing is enabled. It is the root span unless a client submitted the
    * transaction here.
    */
-  #trace(results: readonly SubmitResult[], source: Source, since_ns: bigint): void {
-    const work = { name: 'judged', since_ns, isRoot: source !== 'submit' };
+  #trace(results: readonly SubmitResult[], source: Source, sinceNs: bigint): void {
+    const work = { name: 'judged', sinceNs, isRoot: source !== 'submit' };
     for (const { hash, code } of results) {
       this.#context.tracer?.note({ trace: transactionTrace(hash), ...work, about: { source, code } });
     }

@@ -96,7 +96,7 @@ export class BlockExecutor {
 
   async #propose(terms: ProposalTerms, trace: string): Promise<{ block: Uint8Array; blockHash: Uint8Array }> {
     const stop = this.#metrics.propose_seconds.startTimer();
-    const since_ns = this.#context.clock.monotonic_ns();
+    const sinceNs = this.#context.clock.monotonicNs();
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
     const { chosen, parent, view } = await this.#select(ledgerTerms, trace);
     const transactions = chosen.map(({ bytes }) => bytes);
@@ -107,13 +107,13 @@ export class BlockExecutor {
     });
     this.#metrics.blockTransactions.observe(chosen.length);
     this.#room.note(chosen.length, 1_000 * stop());
-    this.#note('proposed', chosen, { since_ns, height: terms.height, trace });
+    this.#note('proposed', chosen, { sinceNs, height: terms.height, trace });
     return { block: encodeBlock({ header: decodeHeader(staged.header), transactions }), blockHash: staged.blockHash };
   }
 
   async #execute(bytes: Uint8Array, isDecided: boolean, trace: string): Promise<{ blockHash: Uint8Array }> {
     const stop = this.#metrics.apply_seconds.startTimer();
-    const since_ns = this.#context.clock.monotonic_ns();
+    const sinceNs = this.#context.clock.monotonicNs();
     const block = judged(() => decodeBlock(bytes));
     checkBlock(block, bytes.length, this.#rules);
     const prepared = await this.#examine(block);
@@ -136,7 +136,7 @@ export class BlockExecutor {
     );
     this.#metrics.blockTransactions.observe(prepared.length);
     this.#room.note(prepared.length, 1_000 * stop());
-    this.#note('executed', prepared, { since_ns, height, trace });
+    this.#note('executed', prepared, { sinceNs, height, trace });
     return { blockHash };
   }
 
@@ -144,11 +144,11 @@ export class BlockExecutor {
   #note(
     name: string,
     transactions: readonly PreparedTransaction[],
-    { since_ns, height, trace }: { since_ns: bigint; height: bigint; trace: string },
+    { sinceNs, height, trace }: { sinceNs: bigint; height: bigint; trace: string },
   ): void {
     const about = { height: Number(height), in: trace };
     for (const { hashHex } of transactions) {
-      this.#context.tracer?.note({ trace: transactionTrace(hashHex), name, since_ns, about });
+      this.#context.tracer?.note({ trace: transactionTrace(hashHex), name, sinceNs, about });
     }
   }
 

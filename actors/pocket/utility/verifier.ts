@@ -173,9 +173,9 @@ export class Verifier {
   }
 
   #timed<T>(work: () => T): T {
-    const began_ns = this.#clock.monotonic_ns();
+    const beganNs = this.#clock.monotonicNs();
     const result = work();
-    this.#metrics.verify_seconds.observe(Number(this.#clock.monotonic_ns() - began_ns) / 1e9);
+    this.#metrics.verify_seconds.observe(Number(this.#clock.monotonicNs() - beganNs) / 1e9);
     return result;
   }
 

@@ -6,7 +6,7 @@ import { type ControlServer, sendControlRequest, serveControlSocket } from '../.
 import { readStatus } from './files.ts';
 import type { ByronLocalnet } from './network.ts';
 
-const ORDER_TIMEOUT_ms = 60_000;
+const ORDER_TIMEOUT_MS = 60_000;
 
 const number = z.int().min(1);
 const orderSchema = z.discriminatedUnion('action', [
@@ -43,5 +43,5 @@ export function sendCommand(layout: LocalnetLayout, order: ByronControlCommand):
     );
   const { control } = readStatus(layout);
   if (control === null) throw absent();
-  return sendControlRequest(control, order, { timeout_ms: ORDER_TIMEOUT_ms, absent });
+  return sendControlRequest(control, order, { timeoutMs: ORDER_TIMEOUT_MS, absent });
 }

@@ -22,14 +22,14 @@ const NEIGHBOURS = 3;
 const ACCOUNTS = 8;
 const BALANCE = 1_000_000_000_000_000n;
 /** Time for the nodes of a new network to start. */
-const START_s = 3;
+const START_SECONDS = 3;
 
 export interface NetworkPlan {
   /** Undefined keeps the existing count, or means 3 for a new network. */
   readonly nodes: number | undefined;
   /** Undefined keeps the existing values, or means 10 and 1000 for a new network. */
   readonly k: number | undefined;
-  readonly slot_ms: number | undefined;
+  readonly slotMs: number | undefined;
   /** Connect each node only to its two neighbours, without peer sharing. */
   readonly isLine: boolean;
 }
@@ -83,7 +83,7 @@ function existing(layout: LocalnetLayout, plan: NetworkPlan): ByronLocalnetStatu
 
 function create(
   layout: LocalnetLayout,
-  { nodes: count = DEFAULT_NODES, k = 10, slot_ms = 1_000 }: NetworkPlan,
+  { nodes: count = DEFAULT_NODES, k = 10, slotMs = 1_000 }: NetworkPlan,
 ): ByronLocalnetStatus {
   const delegates = Array.from({ length: count }, newAccount);
   const makers = delegates.map((delegate): GenesisDelegation => {
@@ -92,8 +92,8 @@ function create(
   });
   const accounts = Array.from({ length: ACCOUNTS }, newAccount);
   const genesis = makeGenesis({
-    ...{ magic: MAGIC, k, makers, slotDuration_ms: slot_ms, redeemable: [] },
-    startTime_s: Math.ceil(Date.now() / 1000) + START_s,
+    ...{ magic: MAGIC, k, makers, slotDurationMs: slotMs, redeemable: [] },
+    startTimeSeconds: Math.ceil(Date.now() / 1000) + START_SECONDS,
     balances: accounts.map(({ key }) => ({ address: addressOfKey(key, MAGIC), lovelace: BALANCE })),
   });
   writeAccounts(layout, accounts);

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { slotStart_ms } from '../../../actors/byron/chain/slots.ts';
+import { slotStartMs } from '../../../actors/byron/chain/slots.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { localnetLayout } from '../../localnet/files.ts';
 import { LiveTable } from '../../localnet/table.ts';
@@ -15,7 +15,7 @@ import { ByronScreen } from './screen.ts';
 /** The fraction of a slot after which its block has reached all nodes. */
 const LOOK_AT = 0.6;
 /** Time for the last transfers to be included and for all nodes to reach the same tip. */
-const SETTLE_slots = 20n;
+const SETTLE_SLOTS = 20n;
 /** The amount of each generated transfer. */
 const AMOUNT = 1_000_000n;
 
@@ -79,9 +79,9 @@ async function run(
   /** Checks once per slot until the stop condition holds. */
   const each = async (isOver: (slot: bigint) => boolean, act: (slot: bigint) => Promise<void>): Promise<void> => {
     while (!isInterrupted && !isOver(network.slot)) {
-      const next_ms = slotStart_ms(network.genesis, network.slot + 1n) - Date.now();
-      const slot_ms = Number(network.genesis.parameters.slotDuration);
-      const woken = await Promise.race([sleep(next_ms + LOOK_AT * slot_ms), wish.interrupted]);
+      const nextMs = slotStartMs(network.genesis, network.slot + 1n) - Date.now();
+      const slotMs = Number(network.genesis.parameters.slotDuration);
+      const woken = await Promise.race([sleep(nextMs + LOOK_AT * slotMs), wish.interrupted]);
       isInterrupted = woken === 'interrupted';
       if (isInterrupted || network.slot < 0n) continue;
       await act(network.slot);
@@ -96,7 +96,7 @@ async function run(
     if (end === undefined) return EXIT_OK;
     const isSettled = (): boolean => network.agrees && network.payments.pending === 0;
     await each(
-      (slot) => isSettled() || slot > end + SETTLE_slots,
+      (slot) => isSettled() || slot > end + SETTLE_SLOTS,
       () => repeat(network),
     );
     return report(network, { first, isInterrupted, json, print: (text) => table.print(text) });

@@ -11,9 +11,9 @@ import type { ByronLocalnet, LocalnetNode } from './network.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
 const WORDS = [1, 4];
-const LOOK_TIMEOUT_ms = 1_000;
+const LOOK_TIMEOUT_MS = 1_000;
 /** Without a live table, print a line every this many slots. */
-const LINE_slots = 5n;
+const LINE_SLOTS = 5n;
 
 /** The display: a live table or periodic lines. */
 export class ByronScreen {
@@ -29,7 +29,7 @@ export class ByronScreen {
     this.#makers = new Map(network.members.map(({ node }) => [delegateOf(node.status.home), node.number]));
     const url = (port: number): string => `http://127.0.0.1:${port}`;
     this.#clients = network.members.map(
-      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeout_ms: LOOK_TIMEOUT_ms }),
+      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeoutMs: LOOK_TIMEOUT_MS }),
     );
   }
 
@@ -44,7 +44,7 @@ export class ByronScreen {
         this.#network.members.map((member, i) => this.#row(member, this.#clients[i] as NodeClient)),
       );
       this.#table.draw([place, ...formatColumns([COLUMNS, ...rows], WORDS), paid]);
-    } else if (slot % LINE_slots === 0n) {
+    } else if (slot % LINE_SLOTS === 0n) {
       const tips = this.#network.members.map(({ node, view }) =>
         node.status.state === 'running' ? view.tip : node.status.state,
       );

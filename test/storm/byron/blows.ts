@@ -7,9 +7,9 @@ import { type Reporter, runNetwork } from './network.ts';
 import type { RandomSource } from './sync.ts';
 
 const NODES = 5;
-const SLOT_ms = 500;
+const SLOT_MS = 500;
 /** Slots between two blows: some nodes are still catching up when the next one falls. */
-const PAUSE_slots = 3;
+const PAUSE_SLOTS = 3;
 /** Of the home of a node, what it writes itself. */
 const DATA = ['db', 'forge'];
 
@@ -37,9 +37,9 @@ export async function runCrashTest(
     say(`blow ${blow}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
     await node.start();
   };
-  const plan = { nodes: NODES, k: 20, slot_ms: SLOT_ms, isLine: false, slots: (count + 5) * PAUSE_slots };
+  const plan = { nodes: NODES, k: 20, slotMs: SLOT_MS, isLine: false, slots: (count + 5) * PAUSE_SLOTS };
   const { chain, broken } = await runNetwork(folder, plan, say, (network, slot) =>
-    slot % PAUSE_slots === 0 && blow < count && slot > 0 ? strike(network) : undefined,
+    slot % PAUSE_SLOTS === 0 && blow < count && slot > 0 ? strike(network) : undefined,
   );
   say(`${blow} blows, ${chain.length} blocks up to slot ${chain.at(-1)?.slot}`);
   return broken;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hashKey } from '../../../actors/byron/chain/hashes.ts';
-import { slotStart_ms } from '../../../actors/byron/chain/slots.ts';
+import { slotStartMs } from '../../../actors/byron/chain/slots.ts';
 import { readLeaderCredentials } from '../../../actors/byron/forge/io/keys.ts';
 import { type NetworkPlan, prepareNetwork } from '../../../cli/byron/localnet/make.ts';
 import { ByronLocalnet, type LocalnetNode } from '../../../cli/byron/localnet/network.ts';
@@ -12,7 +12,7 @@ import { BIN, until } from '../../support/command.ts';
 import { type BlockSummary, readStoredChain } from './stored-chain.ts';
 
 /** Time for the last payments to be in blocks on all nodes, one of which may still wait to be dialled again. */
-const SETTLE_ms = 240_000;
+const SETTLE_MS = 240_000;
 /** When a slot is half over, its block is everywhere, and what is submitted waits for the next one. */
 const MIDDLE = 0.5;
 const AMOUNT = 1_000_000n;
@@ -56,7 +56,7 @@ export async function runNetwork(
       if (member) await network.repeat(member).catch(() => undefined);
       return network.agrees && network.payments.pending === 0;
     };
-    await until('all nodes agree, and all payments are in blocks', settled, SETTLE_ms);
+    await until('all nodes agree, and all payments are in blocks', settled, SETTLE_MS);
   } finally {
     await network.stop();
     process.off('exit', lastResort);
@@ -65,8 +65,8 @@ export async function runNetwork(
 }
 
 async function untilMiddle({ genesis }: ByronLocalnet, slot: number): Promise<void> {
-  const middle_ms = slotStart_ms(genesis, BigInt(slot)) + MIDDLE * Number(genesis.parameters.slotDuration);
-  await sleep(Math.max(0, middle_ms - Date.now()));
+  const middleMs = slotStartMs(genesis, BigInt(slot)) + MIDDLE * Number(genesis.parameters.slotDuration);
+  await sleep(Math.max(0, middleMs - Date.now()));
 }
 
 async function pay(network: ByronLocalnet, slot: number, say: Reporter): Promise<void> {

@@ -13,9 +13,9 @@ import { filesByKind, truncateFile } from './files.ts';
 import type { Reporter } from './network.ts';
 
 /** Takes some seconds to fetch, and has states of the ledger beside the blocks. */
-const CHAIN_blocks = 60_000;
+const CHAIN_BLOCKS = 60_000;
 /** After it is up. */
-const LONGEST_LIFE_ms = 1_000;
+const LONGEST_LIFE_MS = 1_000;
 
 /** What falls when: the same seed gives the same. */
 export interface RandomSource {
@@ -28,7 +28,7 @@ export interface RandomSource {
  * It must start each time with all that it had, say what it repaired, and fetch nothing again but what was torn.
  */
 export async function runSyncTest(folder: string, { blows, seed }: RandomSource, say: Reporter): Promise<string[]> {
-  const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_blocks)]) });
+  const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_BLOCKS)]) });
   const follower = new Follower(join(folder, 'node'), server.port, say);
   const random = seededRandom(BigInt(seed));
   const broken: string[] = [];
@@ -38,20 +38,20 @@ export async function runSyncTest(folder: string, { blows, seed }: RandomSource,
     say(`${what}: it had ${had} blocks, opened with ${life.blocks}. ${life.repaired.join('; ')}`);
     return life;
   };
-  for (let blow = 1; blow <= blows && had < CHAIN_blocks; blow++) {
+  for (let blow = 1; blow <= blows && had < CHAIN_BLOCKS; blow++) {
     const { blocks } = await begin(`kill ${blow}`);
     if (blocks < had) broken.push(`kill ${blow}: ${had - blocks} blocks were lost`);
-    await sleep(random.fraction() * LONGEST_LIFE_ms);
+    await sleep(random.fraction() * LONGEST_LIFE_MS);
     had = (await follower.look()).blocks;
     await follower.kill();
   }
   await begin('the last kill');
   const complete = async (): Promise<number | undefined> => {
     const { blocks, fetched } = await follower.look();
-    return blocks === CHAIN_blocks ? fetched : undefined;
+    return blocks === CHAIN_BLOCKS ? fetched : undefined;
   };
   await until('the whole chain', complete);
-  had = CHAIN_blocks;
+  had = CHAIN_BLOCKS;
   for (const name of filesByKind(follower.database)) {
     await follower.kill();
     truncateFile(join(follower.database, name));

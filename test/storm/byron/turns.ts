@@ -1,9 +1,9 @@
 import { type Reporter, runNetwork } from './network.ts';
 
 /** Of k = 10. */
-const EPOCH_slots = 100;
-const KILLED_AT = 1.5 * EPOCH_slots;
-const BACK_AT = 2.5 * EPOCH_slots;
+const EPOCH_SLOTS = 100;
+const KILLED_AT = 1.5 * EPOCH_SLOTS;
+const BACK_AT = 2.5 * EPOCH_SLOTS;
 /** A busy machine may cost a node its slot now and then. */
 const MISSED_SHARE = 0.02;
 /** Of the node that was killed, until it has caught up. */
@@ -25,7 +25,7 @@ export async function runLeaderScheduleTest(
   say: Reporter,
 ): Promise<string[]> {
   const down: number[] = [];
-  const plan = { nodes, k: EPOCH_slots / 10, slot_ms: 1_000, slots, isLine };
+  const plan = { nodes, k: EPOCH_SLOTS / 10, slotMs: 1_000, slots, isLine };
   const { chain, broken, makers } = await runNetwork(folder, plan, say, (network, slot) => {
     const { node } = network.member(nodes);
     if (slot !== KILLED_AT && slot !== BACK_AT) return undefined;

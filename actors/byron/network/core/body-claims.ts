@@ -2,34 +2,34 @@ import { toHex } from '../../../../wasm/bytes.ts';
 import type { OfferedHeader } from './header.ts';
 
 /** A peer that sends nothing for this long loses its blocks to another peer. */
-export const STALL_ms = 10_000;
+export const STALL_MS = 10_000;
 
 /** Tracks which peer is fetching which block, so that a block is requested twice only after a stall. */
 export class InFlightBlocks<P> {
   readonly #takers = new Map<string, P>();
   /** When each peer last sent a block. */
-  readonly #progress_ms = new Map<P, number>();
+  readonly #progressMs = new Map<P, number>();
 
   /** Assigns these blocks to the peer, up to the first one that another peer is fetching. */
-  take(peer: P, blocks: readonly OfferedHeader[], now_ms: number): readonly OfferedHeader[] {
+  take(peer: P, blocks: readonly OfferedHeader[], nowMs: number): readonly OfferedHeader[] {
     const isFree = ({ point }: OfferedHeader): boolean => {
       const taker = this.#takers.get(toHex(point.hash));
-      return taker === undefined || taker === peer || now_ms - (this.#progress_ms.get(taker) ?? 0) >= STALL_ms;
+      return taker === undefined || taker === peer || nowMs - (this.#progressMs.get(taker) ?? 0) >= STALL_MS;
     };
     const end = blocks.findIndex((block) => !isFree(block));
     const taken = end < 0 ? blocks : blocks.slice(0, end);
     for (const { point } of taken) this.#takers.set(toHex(point.hash), peer);
-    if (taken.length > 0) this.#progress_ms.set(peer, now_ms);
+    if (taken.length > 0) this.#progressMs.set(peer, nowMs);
     return taken;
   }
 
-  progressed(peer: P, now_ms: number): void {
-    this.#progress_ms.set(peer, now_ms);
+  progressed(peer: P, nowMs: number): void {
+    this.#progressMs.set(peer, nowMs);
   }
 
   /** Releases all blocks assigned to the peer. */
   release(peer: P): void {
     for (const [hash, taker] of this.#takers) if (taker === peer) this.#takers.delete(hash);
-    this.#progress_ms.delete(peer);
+    this.#progressMs.delete(peer);
   }
 }

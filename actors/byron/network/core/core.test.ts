@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Point } from '../../storage/protocol.ts';
 import { reachOf } from './address.ts';
-import { InFlightBlocks, STALL_ms } from './body-claims.ts';
+import { InFlightBlocks, STALL_MS } from './body-claims.ts';
 import { Candidate } from './candidate.ts';
 import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';
@@ -74,8 +74,8 @@ test('a block is fetched by one peer, and by the next one if that stalls', () =>
   assert.deepEqual(slots(claims.take('b', blocks, 0)), [1]);
   assert.deepEqual(slots(claims.take('b', blocks.slice(1), 0)), []);
   claims.progressed('a', 5_000);
-  assert.deepEqual(claims.take('c', blocks.slice(1), STALL_ms), []);
-  assert.deepEqual(slots(claims.take('c', blocks.slice(1), 5_000 + STALL_ms)), [2, 3, 4]);
+  assert.deepEqual(claims.take('c', blocks.slice(1), STALL_MS), []);
+  assert.deepEqual(slots(claims.take('c', blocks.slice(1), 5_000 + STALL_MS)), [2, 3, 4]);
   claims.release('c');
   assert.deepEqual(slots(claims.take('b', blocks, 20_000)), [1, 2, 3, 4]);
 });
@@ -137,7 +137,7 @@ test('addresses are told apart by who can dial them', () => {
 });
 
 test('questions of local clients are answered as nodes of the time do', () => {
-  const calendar = { start_ms: 1_506_203_091_000, slot_ms: 20_000, k: 2_160 };
+  const calendar = { startMs: 1_506_203_091_000, slotMs: 20_000, k: 2_160 };
   const tip = { point: at(3), blockNumber: 300n };
   const ask = (query: string, where = tip): string => toHex(answerQuery(bytesOf(query), where, calendar));
   // 23 September 2017 is day 266; 21:44:51 UTC.

@@ -16,11 +16,11 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** @param time_us from any clock; only the low 32 bits are sent */
-export function encodeFrame({ protocol, from, payload }: Frame, time_us: number): Uint8Array {
+/** @param timeUs from any clock; only the low 32 bits are sent */
+export function encodeFrame({ protocol, from, payload }: Frame, timeUs: number): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + payload.length);
   const view = new DataView(bytes.buffer);
-  view.setUint32(0, time_us % 2 ** 32);
+  view.setUint32(0, timeUs % 2 ** 32);
   view.setUint16(4, protocol | (from === 'responder' ? FROM_RESPONDER : 0));
   view.setUint16(6, payload.length);
   bytes.set(payload, HEADER_BYTES);

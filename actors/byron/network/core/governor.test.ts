@@ -11,13 +11,9 @@ const peer = (port: number): PeerAddress => ({ host: '127.0.0.1', port });
 const peers = (first: number, count: number): PeerAddress[] => Array.from({ length: count }, (_, i) => peer(first + i));
 
 /** Does what is decided: every dial succeeds. */
-function settle(governor: Governor, now_ms: number): void {
-  for (
-    let actions = governor.decide(now_ms, fraction);
-    actions.length > 0;
-    actions = governor.decide(now_ms, fraction)
-  ) {
-    for (const { do: what, peer: one } of actions) if (what === 'dial') governor.onConnected(one, now_ms);
+function settle(governor: Governor, nowMs: number): void {
+  for (let actions = governor.decide(nowMs, fraction); actions.length > 0; actions = governor.decide(nowMs, fraction)) {
+    for (const { do: what, peer: one } of actions) if (what === 'dial') governor.onConnected(one, nowMs);
   }
 }
 
@@ -52,11 +48,11 @@ test('a peer that fails rests longer each time; a stranger is forgotten, one of 
     if (isLocal) governor.setLocal([{ peers: [peer(1)], hot: 1, warm: 1, advertise: false }], 0);
     else governor.learn([peer(1)], 0);
     const times: number[] = [];
-    for (let now_ms = 0, last_ms = 0; now_ms < 1_000_000; now_ms += 500) {
-      for (const action of governor.decide(now_ms, fraction)) {
-        times.push(Math.round((now_ms - last_ms) / 1_000));
-        last_ms = now_ms;
-        governor.onDisconnected(action.peer, now_ms, 0.5);
+    for (let nowMs = 0, lastMs = 0; nowMs < 1_000_000; nowMs += 500) {
+      for (const action of governor.decide(nowMs, fraction)) {
+        times.push(Math.round((nowMs - lastMs) / 1_000));
+        lastMs = nowMs;
+        governor.onDisconnected(action.peer, nowMs, 0.5);
       }
     }
     return times;
@@ -68,9 +64,8 @@ test('a peer that fails rests longer each time; a stranger is forgotten, one of 
 test('a good connection makes up for failures, and a faulty peer is left alone for as long as it must', () => {
   const governor = new Governor(TARGETS, 0);
   governor.setLocal([{ peers: [peer(1)], hot: 1, warm: 1, advertise: false }], 0);
-  const dialledAt = (from_ms: number): number => {
-    for (let now_ms = from_ms; ; now_ms += 500)
-      if (governor.decide(now_ms, fraction).length > 0) return now_ms - from_ms;
+  const dialledAt = (fromMs: number): number => {
+    for (let nowMs = fromMs; ; nowMs += 500) if (governor.decide(nowMs, fraction).length > 0) return nowMs - fromMs;
   };
   dialledAt(0);
   governor.onDisconnected(peer(1), 0, 0.5);

@@ -32,9 +32,9 @@ interface Known {
   proven: boolean;
   failures: number;
   /** Earliest next dial. */
-  rest_ms: number;
+  restMs: number;
   /** Start of the current phase. */
-  since_ms: number;
+  sinceMs: number;
 }
 
 /** `heat` promotes a peer to hot. `leave` closes its connection gracefully. */
@@ -44,105 +44,105 @@ export interface Action {
 }
 
 /** Bounds of the exponential backoff. */
-const FIRST_REST_ms = 5_000;
-const LONGEST_REST_ms = 160_000;
-const SPREAD_ms = 2_000;
+const FIRST_REST_MS = 5_000;
+const LONGEST_REST_MS = 160_000;
+const SPREAD_MS = 2_000;
 const FAILURES_MAX = 5;
 /** A connection that lasts this long resets the failure count. */
-const GOOD_ms = 120_000;
+const GOOD_MS = 120_000;
 const DIALS_AT_ONCE = 16;
 /** Churn interval. A fifth of the hot peers are replaced, so the node does not keep its first peers forever. */
-const CHURN_ms = 3_300_000;
+const CHURN_MS = 3_300_000;
 const CHURNED_PART = 5;
 
 /** The peer selection governor: decides which peers to dial, promote and drop. Time and randomness are parameters. */
 export class Governor {
   readonly #targets: Targets;
-  readonly #firstRest_ms: number;
+  readonly #firstRestMs: number;
   readonly #known = new Map<string, Known>();
   #groups: readonly LocalRootGroup[] = [];
-  #churn_ms: number;
+  #churnMs: number;
 
-  constructor(targets: Targets, now_ms: number, firstRest_ms = FIRST_REST_ms) {
+  constructor(targets: Targets, nowMs: number, firstRestMs = FIRST_REST_MS) {
     this.#targets = targets;
-    this.#firstRest_ms = firstRest_ms;
-    this.#churn_ms = now_ms + CHURN_ms;
+    this.#firstRestMs = firstRestMs;
+    this.#churnMs = nowMs + CHURN_MS;
   }
 
   /** Sets the local roots, as their names currently resolve. */
-  setLocal(groups: readonly LocalRootGroup[], now_ms: number): void {
+  setLocal(groups: readonly LocalRootGroup[], nowMs: number): void {
     this.#groups = groups;
-    for (const { peers, advertise } of groups) for (const peer of peers) this.#add(peer, advertise, now_ms, true);
+    for (const { peers, advertise } of groups) for (const peer of peers) this.#add(peer, advertise, nowMs, true);
   }
 
   /** Adds public roots or peers from peer sharing. */
-  learn(peers: readonly PeerAddress[], now_ms: number): void {
-    for (const peer of peers) this.#add(peer, true, now_ms, false);
+  learn(peers: readonly PeerAddress[], nowMs: number): void {
+    for (const peer of peers) this.#add(peer, true, nowMs, false);
   }
 
   /** Adds an inbound duplex connection, over which the peer can be followed. */
-  onInbound(peer: PeerAddress, now_ms: number): void {
-    const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, rest_ms: 0 };
-    this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', since_ms: now_ms });
+  onInbound(peer: PeerAddress, nowMs: number): void {
+    const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, restMs: 0 };
+    this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', sinceMs: nowMs });
   }
 
-  onConnected(peer: PeerAddress, now_ms: number): void {
+  onConnected(peer: PeerAddress, nowMs: number): void {
     const known = this.#known.get(idOf(peer));
     if (!known) return;
     known.proven = true;
-    this.#enter(known, 'warm', now_ms);
+    this.#enter(known, 'warm', nowMs);
   }
 
   /**
    * Records a failed dial or a closed connection.
    * @param fraction random, in [0, 1)
-   * @param least_ms minimum time before the next dial
+   * @param leastMs minimum time before the next dial
    */
-  onDisconnected(peer: PeerAddress, now_ms: number, fraction: number, least_ms = 0): void {
+  onDisconnected(peer: PeerAddress, nowMs: number, fraction: number, leastMs = 0): void {
     const known = this.#known.get(idOf(peer));
     // A cold peer was dropped deliberately and already has its backoff.
     if (!known || known.phase === 'cold') return;
-    const wasGood = known.phase !== 'dialling' && now_ms - known.since_ms >= GOOD_ms;
+    const wasGood = known.phase !== 'dialling' && nowMs - known.sinceMs >= GOOD_MS;
     known.failures = wasGood ? 1 : known.failures + 1;
     if (known.isInbound || (known.failures > FAILURES_MAX && !this.#isLocal(known))) {
       this.#known.delete(idOf(peer));
       return;
     }
-    const doubled_ms = Math.min(LONGEST_REST_ms, this.#firstRest_ms * 2 ** (known.failures - 1));
-    const spread_ms = Math.min(SPREAD_ms, doubled_ms / 2) * (2 * fraction - 1);
-    known.rest_ms = now_ms + Math.max(least_ms, doubled_ms + spread_ms);
-    this.#enter(known, 'cold', now_ms);
+    const doubledMs = Math.min(LONGEST_REST_MS, this.#firstRestMs * 2 ** (known.failures - 1));
+    const spreadMs = Math.min(SPREAD_MS, doubledMs / 2) * (2 * fraction - 1);
+    known.restMs = nowMs + Math.max(leastMs, doubledMs + spreadMs);
+    this.#enter(known, 'cold', nowMs);
   }
 
   /** Returns the actions to take now, and records them as taken. @param random returns numbers in [0, 1) */
-  decide(now_ms: number, random: () => number): readonly Action[] {
+  decide(nowMs: number, random: () => number): readonly Action[] {
     const actions: Action[] = [];
     const act = (what: Action['do'], peers: readonly Known[], most: number): void => {
       for (const peer of peers.slice(0, Math.max(0, most))) {
         actions.push({ do: what, peer: peer.address });
-        if (what === 'leave') peer.rest_ms = now_ms + LONGEST_REST_ms;
-        this.#enter(peer, what === 'dial' ? 'dialling' : what === 'heat' ? 'hot' : 'cold', now_ms);
+        if (what === 'leave') peer.restMs = nowMs + LONGEST_REST_MS;
+        this.#enter(peer, what === 'dial' ? 'dialling' : what === 'heat' ? 'hot' : 'cold', nowMs);
       }
     };
     for (const group of this.#groups) {
       const members = group.peers.flatMap((peer) => this.#known.get(idOf(peer)) ?? []);
       // Longest wait first: otherwise a few dead addresses take turns and the rest of the group is never tried.
-      const due = rested(members, now_ms).sort((a, b) => a.rest_ms - b.rest_ms);
+      const due = rested(members, nowMs).sort((a, b) => a.restMs - b.restMs);
       act('dial', due, group.warm - members.filter(({ phase }) => phase !== 'cold').length);
       act('heat', inPhase(members, 'warm'), group.hot - inPhase(members, 'hot').length);
     }
     const others = shuffled([...this.#known.values()], random).filter((peer) => !this.#isLocal(peer));
     const inbound = others.filter((peer) => peer.isInbound);
     const outbound = others.filter((peer) => !peer.isInbound);
-    if (now_ms >= this.#churn_ms) {
-      this.#churn_ms = now_ms + CHURN_ms;
+    if (nowMs >= this.#churnMs) {
+      this.#churnMs = nowMs + CHURN_MS;
       const hot = inPhase(outbound, 'hot');
       const spare = outbound.length - hot.length;
       act('leave', hot, Math.min(spare, Math.ceil(hot.length / CHURNED_PART)));
     }
     const { established, active } = this.#targets;
     const up = this.list().filter(({ phase, isInbound }) => phase !== 'cold' && !isInbound).length;
-    act('dial', rested(outbound, now_ms), Math.min(established - up, DIALS_AT_ONCE - this.count('dialling')));
+    act('dial', rested(outbound, nowMs), Math.min(established - up, DIALS_AT_ONCE - this.count('dialling')));
     act('heat', inPhase(outbound, 'warm'), active - this.count('hot'));
     // Inbound peers never get more than half of the hot slots.
     act(
@@ -174,17 +174,17 @@ export class Governor {
     return [...this.#known.values()];
   }
 
-  #add(address: PeerAddress, advertise: boolean, now_ms: number, isLocal: boolean): void {
+  #add(address: PeerAddress, advertise: boolean, nowMs: number, isLocal: boolean): void {
     const known = this.#known.get(idOf(address));
     if (known && isLocal) known.advertise = advertise;
     if (known || (!isLocal && !this.needsMorePeers)) return;
-    const fresh = { isInbound: false, proven: false, failures: 0, rest_ms: now_ms };
-    this.#known.set(idOf(address), { ...fresh, address, advertise, phase: 'cold', since_ms: now_ms });
+    const fresh = { isInbound: false, proven: false, failures: 0, restMs: nowMs };
+    this.#known.set(idOf(address), { ...fresh, address, advertise, phase: 'cold', sinceMs: nowMs });
   }
 
-  #enter(known: Known, phase: PeerStatus, now_ms: number): void {
+  #enter(known: Known, phase: PeerStatus, nowMs: number): void {
     // Promotion from warm to hot does not reset the age of a connection.
-    if (phase === 'cold' || phase === 'dialling' || known.phase === 'dialling') known.since_ms = now_ms;
+    if (phase === 'cold' || phase === 'dialling' || known.phase === 'dialling') known.sinceMs = nowMs;
     known.phase = phase;
   }
 
@@ -199,8 +199,8 @@ function inPhase(peers: readonly Known[], phase: PeerStatus): Known[] {
 }
 
 /** Cold peers whose backoff has expired. */
-function rested(peers: readonly Known[], now_ms: number): Known[] {
-  return peers.filter(({ phase, rest_ms }) => phase === 'cold' && rest_ms <= now_ms);
+function rested(peers: readonly Known[], nowMs: number): Known[] {
+  return peers.filter(({ phase, restMs }) => phase === 'cold' && restMs <= nowMs);
 }
 
 function shuffled<T>(values: readonly T[], random: () => number): T[] {

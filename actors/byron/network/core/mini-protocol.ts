@@ -15,7 +15,7 @@ export interface State<M extends Message> {
   /** Size limit of a message in this state. */
   readonly maxBytes: number;
   /** How long the other side waits for the message. */
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
 }
 
 /** The definition of a mini-protocol: its state machine and its codec. */

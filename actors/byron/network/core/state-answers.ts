@@ -5,14 +5,14 @@ import { protocolViolation } from './fault.ts';
 import { encodePoint, isOrigin } from './protocols/point.ts';
 import { eraMismatch } from './protocols/transaction-form.ts';
 
-const DAY_ms = 86_400_000;
-const PICOSECONDS_PER_ms = 1_000_000_000n;
+const DAY_MS = 86_400_000;
+const PICOSECONDS_PER_MS = 1_000_000_000n;
 const NULL = Uint8Array.of(0xf6);
 
 /** The time parameters of the genesis file. */
 export interface SlotConfig {
-  readonly start_ms: number;
-  readonly slot_ms: number;
+  readonly startMs: number;
+  readonly slotMs: number;
   /** The security parameter. An epoch has 10k slots. */
   readonly k: number;
 }
@@ -42,17 +42,17 @@ function answerBlockQuery(reader: CborReader, calendar: SlotConfig): Uint8Array 
 }
 
 /** Year, day of the year, and time of the day. */
-function systemStart({ start_ms }: SlotConfig): Uint8Array {
-  const year = new Date(start_ms).getUTCFullYear();
-  const day = Math.floor((start_ms - Date.UTC(year, 0)) / DAY_ms) + 1;
-  return record(uint(year), uint(day), uint(BigInt(start_ms % DAY_ms) * PICOSECONDS_PER_ms));
+function systemStart({ startMs }: SlotConfig): Uint8Array {
+  const year = new Date(startMs).getUTCFullYear();
+  const day = Math.floor((startMs - Date.UTC(year, 0)) / DAY_MS) + 1;
+  return record(uint(year), uint(day), uint(BigInt(startMs % DAY_MS) * PICOSECONDS_PER_MS));
 }
 
 /** A single unbounded era: its start, epoch size, slot length and safe zone. */
-function eraHistory({ slot_ms, k }: SlotConfig): Uint8Array {
+function eraHistory({ slotMs, k }: SlotConfig): Uint8Array {
   const begin = record(uint(0), uint(0), uint(0));
   const certain = record(uint(0), uint(2 * k), record(uint(0)));
-  const parameters = record(uint(10 * k), uint(slot_ms), certain, uint(2 * k));
+  const parameters = record(uint(10 * k), uint(slotMs), certain, uint(2 * k));
   return list(record(begin, NULL, parameters));
 }
 

@@ -57,8 +57,8 @@ export class Network {
       random,
       metrics,
       calendar: {
-        start_ms: genesis.startTime_s * 1_000,
-        slot_ms: Number(genesis.parameters.slotDuration),
+        startMs: genesis.startTimeSeconds * 1_000,
+        slotMs: Number(genesis.parameters.slotDuration),
         k: genesis.k,
       },
       transactions: new KnownTransactions(),

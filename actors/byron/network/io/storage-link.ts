@@ -1,4 +1,4 @@
-import { backoff_ms } from '../../../../net/backoff.ts';
+import { backoffMs } from '../../../../net/backoff.ts';
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
@@ -9,7 +9,7 @@ import { ChangeNotifier } from '../core/changes.ts';
 import { sleep } from './wait.ts';
 
 /** Longer than a restart of storage. */
-const PATIENCE_ms = 30_000;
+const PATIENCE_MS = 30_000;
 const PASSING = ['ACTOR_RESTARTED', 'MAILBOX_FULL'];
 
 type Asks = StorageProtocol['ask'];
@@ -42,14 +42,14 @@ export class StorageClient {
   }
 
   async ask<K extends keyof Asks & string>(type: K, body: RequestOf<Asks[K]>): Promise<ReplyOf<Asks[K]>> {
-    const deadline_ms = this.#clock.monotonic_ms() + PATIENCE_ms;
+    const deadlineMs = this.#clock.monotonicMs() + PATIENCE_MS;
     for (let failures = 0; ; failures++) {
       try {
         return await this.#peer.ask(type, body);
       } catch (error) {
         const isPassing = PASSING.some((code) => hasCode(error, code));
-        if (!isPassing || this.#clock.monotonic_ms() > deadline_ms) throw error;
-        await sleep(this.#clock, backoff_ms(failures, this.#random.fraction(), 1_000));
+        if (!isPassing || this.#clock.monotonicMs() > deadlineMs) throw error;
+        await sleep(this.#clock, backoffMs(failures, this.#random.fraction(), 1_000));
       }
     }
   }

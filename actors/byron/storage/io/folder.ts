@@ -12,7 +12,7 @@ import { withDiskErrors } from './disk.ts';
 
 /** Lock attempts: a process that is exiting may still hold the lock. */
 const LOCK_LOOKS = 20;
-const LOOK_ms = 100;
+const LOOK_MS = 100;
 /** Ten times the size of a boundary block's header. */
 const FIRST_BYTES = 1_000;
 
@@ -66,7 +66,7 @@ async function lock(path: string): Promise<() => void> {
         `Process ${attempt.holder ?? 'unknown'} is using the database ${path}. Stop it, or use another directory.`,
         { path, pid: attempt.holder },
       );
-    await sleep(LOOK_ms);
+    await sleep(LOOK_MS);
   }
 }
 

@@ -6,15 +6,15 @@ const MAX_LIFE_MS = 30 * 24 * 3_600_000;
 const PEER_ID = /^[0-9A-Za-z]{1,128}$/;
 
 /** @throws CodedError CERTIFICATE_INVALID */
-export function checkCertificateRequest(peerId: string, expires_ms: number, now_ms: number): void {
+export function checkCertificateRequest(peerId: string, expiresMs: number, nowMs: number): void {
   if (typeof peerId !== 'string' || !PEER_ID.test(peerId)) {
     throw new CodedError('CERTIFICATE_INVALID', 'The peer id of the requested certificate is malformed.');
   }
-  if (!Number.isSafeInteger(expires_ms) || expires_ms <= now_ms || expires_ms > now_ms + MAX_LIFE_MS) {
+  if (!Number.isSafeInteger(expiresMs) || expiresMs <= nowMs || expiresMs > nowMs + MAX_LIFE_MS) {
     throw new CodedError(
       'CERTIFICATE_INVALID',
       `A certificate must expire between now and ${MAX_LIFE_MS / 86_400_000} days from now; check the clock of this machine.`,
-      { expires_ms, now_ms },
+      { expires_ms: expiresMs, now_ms: nowMs },
     );
   }
 }

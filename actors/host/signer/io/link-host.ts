@@ -6,7 +6,7 @@ import { createEncrypter } from '../../../../net/encrypter.ts';
 import { createMuxer } from '../../../../net/muxer.ts';
 
 /** For a dial, the Noise handshake, the negotiation of a stream: far above a slow round trip. */
-export const LINK_TIMEOUT_ms = 5_000;
+export const LINK_TIMEOUT_MS = 5_000;
 /** One node talks at a time; the rest is for those that come back and those that are refused. */
 const MAX_CONNECTIONS = 8;
 /** One stream carries all; a second one may come before the end of the first was noticed. */
@@ -36,10 +36,10 @@ export function createLinkHost({ key, listen, gate }: LinkHostOptions): Promise<
       maxConnections: MAX_CONNECTIONS,
       maxIncomingPendingConnections: MAX_CONNECTIONS,
       inboundConnectionThreshold: MAX_CONNECTIONS,
-      inboundUpgradeTimeout: LINK_TIMEOUT_ms,
-      dialTimeout: LINK_TIMEOUT_ms,
-      inboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_ms,
-      outboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_ms,
+      inboundUpgradeTimeout: LINK_TIMEOUT_MS,
+      dialTimeout: LINK_TIMEOUT_MS,
+      inboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_MS,
+      outboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_MS,
       // The client of this folder reconnects; two of them would fight.
       reconnectRetries: 0,
     },

@@ -9,7 +9,7 @@ import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 /** Frames that may wait for the line: an end that takes none of them is as good as gone. */
 const MAX_QUEUED = 64;
 /** For what was said last to leave. */
-const FAREWELL_ms = 1_000;
+const FAREWELL_MS = 1_000;
 
 export interface LinkStreamEvents {
   /** What it throws ends the stream. */
@@ -64,7 +64,7 @@ export class LinkStream {
     while (this.#framed.writable) {
       const next = this.#queue.shift();
       if (next === undefined) {
-        if (this.#finishing) this.#framed.finish(FAREWELL_ms);
+        if (this.#finishing) this.#framed.finish(FAREWELL_MS);
         return;
       }
       this.#framed.write(next);

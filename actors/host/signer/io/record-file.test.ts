@@ -232,13 +232,13 @@ test('the machine counts where both are known, the file always', () => {
 /** The bytes of a record as the version before wrote them: no place, no guard. */
 function unbound(path: string): Uint8Array {
   const bytes = new Uint8Array(readFileSync(path));
-  const tail_bytes = 50;
+  const tailBytes = 50;
   for (const start of [0, SLOT_BYTES]) {
     const slot = bytes.subarray(start, start + SLOT_BYTES);
     const view = new DataView(slot.buffer, slot.byteOffset);
     if (view.getUint16(8) === 0) continue;
     view.setUint16(8, 1);
-    view.setUint32(18, view.getUint32(18) - tail_bytes);
+    view.setUint32(18, view.getUint32(18) - tailBytes);
     const end = 22 + view.getUint32(18);
     slot.set(sha256(slot.subarray(0, end)), end);
     slot.fill(0, end + 32);

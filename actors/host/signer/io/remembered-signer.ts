@@ -46,11 +46,11 @@ export class SignerIdentityCache {
   }
 
   /** The certificate last given out, if it is for this peer id and not expired. */
-  certificate(peerId: string, now_ms: number): { certificate: Uint8Array; expires_ms: number } | undefined {
+  certificate(peerId: string, nowMs: number): { certificate: Uint8Array; expires_ms: number } | undefined {
     if (this.#certificate.length === 0) return undefined;
     const known = decodeCertificate(this.#certificate);
-    if (known.peerId !== peerId || known.expires_ms <= now_ms) return undefined;
-    return { certificate: this.#certificate, expires_ms: known.expires_ms };
+    if (known.peerId !== peerId || known.expiresMs <= nowMs) return undefined;
+    return { certificate: this.#certificate, expires_ms: known.expiresMs };
   }
 
   /** Keeps what the signer says it is; another key than before makes the certificate worthless. */

@@ -2,7 +2,7 @@ import '../../../../net/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoff_ms } from '../../../../net/backoff.ts';
+import { backoffMs } from '../../../../net/backoff.ts';
 import type { Frame } from '../../../../net/frame.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
@@ -21,16 +21,16 @@ import {
 } from '../core/remote-wire.ts';
 import { SIGNER_ERRORS } from '../errors.ts';
 import type { RemoteMetrics } from '../metrics.ts';
-import { createLinkHost, LINK_TIMEOUT_ms } from './link-host.ts';
+import { createLinkHost, LINK_TIMEOUT_MS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
 import type { SignerIdentityCache } from './remembered-signer.ts';
 
 /** Shorter than the 5 s timeout of consensus, so that it sees SIGNER_UNREACHABLE instead of its own deadline. */
-const ANSWER_TIMEOUT_ms = 4_000;
+const ANSWER_TIMEOUT_MS = 4_000;
 /** A validator cannot vote without its signer, so it reconnects more often than to a peer. */
-const LONGEST_WAIT_ms = 3_000;
+const LONGEST_WAIT_MS = 3_000;
 /** The delay after another node took over the signer. Without it, the two would displace each other constantly. */
-const REPLACED_WAIT_ms = 15_000;
+const REPLACED_WAIT_MS = 15_000;
 /** The code for every connection failure that has no signer error code of its own. */
 const UNREACHED = 'SIGNER_UNREACHABLE';
 /** The most pending requests. Signing, witnessing and certifying each send one at a time. */
@@ -118,9 +118,9 @@ export class RemoteClient {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
     const { clock, metrics } = this.#options;
-    const since_ns = clock.monotonic_ns();
+    const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
-    metrics.seconds.observe(Number(clock.monotonic_ns() - since_ns) / 1e9);
+    metrics.seconds.observe(Number(clock.monotonicNs() - sinceNs) / 1e9);
     return reply;
   }
 
@@ -145,9 +145,9 @@ export class RemoteClient {
     // An encoding error is the caller's fault and must not close the connection.
     const request = encodeRequest({ id, ask, body } as RemoteRequest);
     const answer = await new Promise<{ body: unknown } | { error: unknown }>((resolve) => {
-      const cancel = this.#options.clock.after(ANSWER_TIMEOUT_ms, () => {
+      const cancel = this.#options.clock.after(ANSWER_TIMEOUT_MS, () => {
         // The machine or the link may have failed silently. Only reconnecting can tell.
-        stream.close(`no answer within ${ANSWER_TIMEOUT_ms} ms`);
+        stream.close(`no answer within ${ANSWER_TIMEOUT_MS} ms`);
       });
       this.#open.set(id, {
         stream,
@@ -190,7 +190,7 @@ export class RemoteClient {
   }
 
   async #dial(): Promise<LinkStream> {
-    const signal = AbortSignal.timeout(LINK_TIMEOUT_ms);
+    const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
       const stream = await connection.newStream(REMOTE_PROTOCOL, { signal });
@@ -277,11 +277,11 @@ export class RemoteClient {
   #retry(): void {
     if (this.#stopped) return;
     const { clock, random } = this.#options;
-    const wait_ms = this.#replaced
-      ? REPLACED_WAIT_ms
-      : backoff_ms(Math.max(0, this.#failures - 1), random.fraction(), LONGEST_WAIT_ms);
+    const waitMs = this.#replaced
+      ? REPLACED_WAIT_MS
+      : backoffMs(Math.max(0, this.#failures - 1), random.fraction(), LONGEST_WAIT_MS);
     this.#failures++;
-    this.#cancelRetry = clock.after(wait_ms, () => void this.#connect());
+    this.#cancelRetry = clock.after(waitMs, () => void this.#connect());
   }
 
   #unreachable(reason: string): CodedError {

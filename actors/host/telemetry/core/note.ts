@@ -25,13 +25,13 @@ interface Fitted {
 /** Encodes as many leading rows of a checkpoint as fit within the limit. */
 export function encodeWithinLimit(
   note: TotalsCheckpoint,
-  limit_bytes: number,
+  limitBytes: number,
   encode: (note: TotalsCheckpoint) => Uint8Array,
 ): Fitted {
   for (let rows = note.rows; ; ) {
     const bytes = encode({ ...note, rows });
-    if (bytes.length <= limit_bytes || rows.length === 0) return { bytes, missing: note.rows.length - rows.length };
+    if (bytes.length <= limitBytes || rows.length === 0) return { bytes, missing: note.rows.length - rows.length };
     // Rows differ in length, so this retries with slightly fewer than the average size predicts.
-    rows = rows.slice(0, Math.floor((rows.length * limit_bytes * 0.95) / bytes.length));
+    rows = rows.slice(0, Math.floor((rows.length * limitBytes * 0.95) / bytes.length));
   }
 }

@@ -9,7 +9,7 @@ import { checkpointSchema, encodeWithinLimit } from './note.ts';
 import { Totals } from './totals.ts';
 
 const packr = new Packr({ useRecords: false });
-const LIMIT_bytes = 1 << 20;
+const LIMIT_BYTES = 1 << 20;
 
 /** One life of an actor. */
 class Life {
@@ -88,7 +88,7 @@ class Model {
       observations.push({ actor: name, incarnation: this.#incarnations.get(name)!, metrics });
     }
     const shown = samples(formatExposition(this.#totals.add(observations)).text);
-    this.#note = encodeWithinLimit(this.#totals.note(), LIMIT_bytes, (part) => packr.pack(part)).bytes;
+    this.#note = encodeWithinLimit(this.#totals.note(), LIMIT_BYTES, (part) => packr.pack(part)).bytes;
     for (const [series, before] of this.#exposed) {
       if (missing.some((name) => series.includes(`"${name}"`))) continue;
       assert.ok((shown.get(series) ?? -1) >= before, `${series}: ${before}, then ${shown.get(series)}`);

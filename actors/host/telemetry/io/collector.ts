@@ -30,7 +30,7 @@ export function createCollector(parts: CollectorParts): () => Promise<string> {
   processMetrics(own);
   const known = new Set(totals.actors);
   let kept: Promise<string> | null = null;
-  let until_ms = 0;
+  let untilMs = 0;
 
   const collect = async (): Promise<string> => {
     const done = metrics.duration.startTimer();
@@ -50,12 +50,12 @@ export function createCollector(parts: CollectorParts): () => Promise<string> {
 
   return () => {
     metrics.scrapes.inc();
-    if (kept !== null && clock.monotonic_ms() < until_ms) return kept;
+    if (kept !== null && clock.monotonicMs() < untilMs) return kept;
     const collecting = collect();
     kept = collecting;
-    until_ms = Number.POSITIVE_INFINITY;
+    untilMs = Number.POSITIVE_INFINITY;
     const settle = (keep: boolean) => () => {
-      until_ms = keep ? clock.monotonic_ms() + config.cache_ms : 0;
+      untilMs = keep ? clock.monotonicMs() + config.cache_ms : 0;
     };
     collecting.then(settle(true), settle(false));
     return collecting;
@@ -63,9 +63,9 @@ export function createCollector(parts: CollectorParts): () => Promise<string> {
 }
 
 /** Gives up at the timeout. A failed observation is treated as a missing one. */
-function withDeadline(clock: Clock, limit_ms: number, observations: Promise<Observation[]>): Promise<Observation[]> {
+function withDeadline(clock: Clock, limitMs: number, observations: Promise<Observation[]>): Promise<Observation[]> {
   return new Promise((resolve) => {
-    const cancel = clock.after(limit_ms, () => resolve([]));
+    const cancel = clock.after(limitMs, () => resolve([]));
     observations.then(resolve, () => resolve([])).finally(cancel);
   });
 }

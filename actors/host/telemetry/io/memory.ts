@@ -7,7 +7,7 @@ import { checkpointSchema, encodeWithinLimit } from '../core/note.ts';
 import { Totals } from '../core/totals.ts';
 
 /** The main thread is mostly idle. If it takes this long, the machine is overloaded. */
-const KEPT_TIMEOUT_ms = 5_000;
+const KEPT_TIMEOUT_MS = 5_000;
 
 const packr = new Packr({ useRecords: false });
 
@@ -26,7 +26,7 @@ export class CheckpointStore {
   /** Loads the saved totals. Returns empty totals if they are unavailable. */
   async load(): Promise<Totals> {
     try {
-      const { note } = await this.#main.ask('kept', {}, { timeout_ms: KEPT_TIMEOUT_ms });
+      const { note } = await this.#main.ask('kept', {}, { timeoutMs: KEPT_TIMEOUT_MS });
       return note === null ? new Totals() : new Totals(checkpointSchema.parse(packr.unpack(note)));
     } catch (error) {
       this.#log.warn(

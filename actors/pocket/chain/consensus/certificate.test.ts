@@ -7,11 +7,11 @@ import { certificateSignBytes, decodeCertificate, encodeCertificate, verifyCerti
 
 const [holder, ...others] = testValidators(4);
 const PEER = '12D3KooWHolder';
-const expires_ms = 1_800_000_000_000;
-const EXPECTED = { networkId: TEST_NETWORK, peerId: PEER, now_ms: expires_ms - 1 };
+const expiresMs = 1_800_000_000_000;
+const EXPECTED = { networkId: TEST_NETWORK, peerId: PEER, nowMs: expiresMs - 1 };
 
 function certificate(change: Partial<Parameters<typeof certificateSignBytes>[0]> = {}) {
-  const unsigned = { networkId: TEST_NETWORK, peerId: PEER, expires_ms, publicKey: holder!.publicKey, ...change };
+  const unsigned = { networkId: TEST_NETWORK, peerId: PEER, expiresMs, publicKey: holder!.publicKey, ...change };
   return { ...unsigned, signature: sign(holder!.seed, certificateSignBytes(unsigned)) };
 }
 
@@ -31,8 +31,8 @@ test('a certificate that proves something else is refused', () => {
   const cases: [string, Uint8Array, Partial<typeof EXPECTED>][] = [
     ['CERTIFICATE_WRONG_NETWORK', encodeCertificate(certificate()), { networkId: 'other' }],
     ['CERTIFICATE_WRONG_PEER', encodeCertificate(certificate()), { peerId: '12D3KooWOther' }],
-    ['CERTIFICATE_EXPIRED', encodeCertificate(certificate()), { now_ms: expires_ms }],
-    ['CERTIFICATE_SIGNATURE_INVALID', encodeCertificate({ ...certificate(), expires_ms: expires_ms + 1 }), {}],
+    ['CERTIFICATE_EXPIRED', encodeCertificate(certificate()), { nowMs: expiresMs }],
+    ['CERTIFICATE_SIGNATURE_INVALID', encodeCertificate({ ...certificate(), expiresMs: expiresMs + 1 }), {}],
     ['CERTIFICATE_SIGNATURE_INVALID', encodeCertificate(certificate({ publicKey: others[0]!.publicKey })), {}],
   ];
   for (const [code, bytes, change] of cases) {
@@ -45,7 +45,7 @@ test('a certificate of wrong form has no encoding', () => {
     { networkId: '' },
     { peerId: '' },
     { peerId: 'p'.repeat(129) },
-    { expires_ms: -1 },
+    { expiresMs: -1 },
     { expires_ms: 2 ** 53 },
     { expires_ms: 0.5 },
     { publicKey: new Uint8Array(31) },

@@ -20,7 +20,7 @@ export interface StreamCertificate {
   /** The text form of the libp2p peer id. */
   peerId: string;
   /** The expiry time, in milliseconds since 1970. */
-  expires_ms: number;
+  expiresMs: number;
   /** The validator's, 32 bytes. */
   publicKey: Uint8Array;
   /** 64 bytes, over certificateSignBytes. */
@@ -38,7 +38,7 @@ const CERTIFICATE: Format<typeof StreamCertificateSchema> = {
 export function encodeCertificate(certificate: StreamCertificate): Uint8Array {
   checkForm(certificate);
   const { networkId, peerId, publicKey, signature } = certificate;
-  const expiresMs = BigInt(certificate.expires_ms);
+  const expiresMs = BigInt(certificate.expiresMs);
   return encodeCanonical(StreamCertificateSchema, {
     version: CERTIFICATE_VERSION,
     networkId,
@@ -55,7 +55,7 @@ export function decodeCertificate(bytes: Uint8Array): StreamCertificate {
   check(version === CERTIFICATE_VERSION, 'CERTIFICATE_VERSION_UNSUPPORTED', 'this node knows version 1 only', {
     version,
   });
-  const certificate = { networkId, peerId, expires_ms: Number(expiresMs), publicKey, signature };
+  const certificate = { networkId, peerId, expiresMs: Number(expiresMs), publicKey, signature };
   checkForm(certificate);
   return certificate;
 }
@@ -63,7 +63,7 @@ export function decodeCertificate(bytes: Uint8Array): StreamCertificate {
 /** What the validator signs. */
 export function certificateSignBytes(certificate: Omit<StreamCertificate, 'signature'>): Uint8Array {
   const { networkId, peerId, publicKey } = certificate;
-  const expiresMs = BigInt(certificate.expires_ms);
+  const expiresMs = BigInt(certificate.expiresMs);
   return encodeCanonical(StreamCertificateSignBytesSchema, {
     domain: DOMAIN,
     version: CERTIFICATE_VERSION,
@@ -81,10 +81,10 @@ export function certificateSignBytes(certificate: Omit<StreamCertificate, 'signa
  */
 export function verifyCertificate(
   bytes: Uint8Array,
-  expected: { networkId: string; peerId: string; now_ms: number },
+  expected: { networkId: string; peerId: string; nowMs: number },
 ): Uint8Array {
   const certificate = decodeCertificate(bytes);
-  const { networkId, peerId, expires_ms, publicKey, signature } = certificate;
+  const { networkId, peerId, expiresMs, publicKey, signature } = certificate;
   check(networkId === expected.networkId, 'CERTIFICATE_WRONG_NETWORK', 'the peer is of another network', {
     theirs: networkId,
     ours: expected.networkId,
@@ -92,20 +92,20 @@ export function verifyCertificate(
   check(peerId === expected.peerId, 'CERTIFICATE_WRONG_PEER', 'the certificate is for another peer', {
     peer_id: peerId,
   });
-  const { now_ms } = expected;
-  check(expires_ms > now_ms, 'CERTIFICATE_EXPIRED', 'the certificate has expired; compare the clocks', {
-    expires_ms,
-    now_ms,
+  const { nowMs } = expected;
+  check(expiresMs > nowMs, 'CERTIFICATE_EXPIRED', 'the certificate has expired; compare the clocks', {
+    expires_ms: expiresMs,
+    now_ms: nowMs,
   });
   const signed = certificateSignBytes(certificate);
   check(verify(publicKey, signed, signature), 'CERTIFICATE_SIGNATURE_INVALID', 'the signature is wrong');
   return addressOf(publicKey);
 }
 
-function checkForm({ networkId, peerId, expires_ms, publicKey, signature }: StreamCertificate): void {
+function checkForm({ networkId, peerId, expiresMs, publicKey, signature }: StreamCertificate): void {
   ensure(NETWORK_ID.test(networkId), 'CERTIFICATE', 'network_id', 'must be 1 to 64 printable ASCII characters');
   ensure(PEER_ID.test(peerId), 'CERTIFICATE', 'peer_id', 'must be 1 to 128 printable ASCII characters');
-  const isTime = Number.isSafeInteger(expires_ms) && expires_ms >= 0;
+  const isTime = Number.isSafeInteger(expiresMs) && expiresMs >= 0;
   ensure(isTime, 'CERTIFICATE', 'expires_ms', 'must be whole milliseconds since 1970');
   ensure(publicKey.length === PUBLIC_KEY_BYTES, 'CERTIFICATE', 'public_key', 'must be 32 bytes');
   ensure(signature.length === SIGNATURE_BYTES, 'CERTIFICATE', 'signature', 'must be 64 bytes');

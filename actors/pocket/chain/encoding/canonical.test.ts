@@ -68,7 +68,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
     bytes: encodeCertificate({
       networkId: TEST_NETWORK,
       peerId: '12D3KooWA',
-      expires_ms: 1_800_000_000_000,
+      expiresMs: 1_800_000_000_000,
       publicKey: first!.publicKey,
       signature,
     }),

@@ -5,11 +5,11 @@ import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 /** Thrown and caught here only, so it needs no stack. */
 const GIVE_UP = Symbol('not read');
 
-const MAX_TEXT_bytes = 8_192;
+const MAX_TEXT_BYTES = 8_192;
 /**
  * A scratch buffer for strings. The annotation lets browser bundles, which have no Buffer, drop it if it is unused.
  */
-const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_bytes);
+const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_BYTES);
 
 /**
  * Reads canonical bytes in one pass, many times faster than decoding and re-encoding. It may give up but is never wrong:
@@ -111,7 +111,7 @@ class Reader {
 
   #text(field: WireField, start: number, end: number): string {
     const length = end - start;
-    if (length > MAX_TEXT_bytes) throw GIVE_UP;
+    if (length > MAX_TEXT_BYTES) throw GIVE_UP;
     let isSame = length === field.lastText.length;
     for (let i = 0; i < length; i++) {
       const code = this.#bytes[start + i]!;

@@ -6,8 +6,8 @@ import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 const GIVE_UP = Symbol('not written');
 
 /** Longer messages are blocks and snapshots: the general encoder writes them. */
-const ROOM_bytes = 65_536;
-const room = new Uint8Array(ROOM_bytes);
+const ROOM_BYTES = 65_536;
+const room = new Uint8Array(ROOM_BYTES);
 
 /** Up to here a number is exact. */
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
@@ -20,7 +20,7 @@ export function writeCanonical<D extends DescMessage>(schema: D, init: MessageIn
   const layout = wireLayout(schema);
   if (!layout) return null;
   try {
-    const start = writeMessage(layout, init as Readonly<Record<string, unknown>>, ROOM_bytes);
+    const start = writeMessage(layout, init as Readonly<Record<string, unknown>>, ROOM_BYTES);
     return copyFrom(start);
   } catch (error) {
     if (error === GIVE_UP) return null;
@@ -29,7 +29,7 @@ export function writeCanonical<D extends DescMessage>(schema: D, init: MessageIn
 }
 
 function copyFrom(start: number): Uint8Array {
-  const copy = sharedBytes(ROOM_bytes - start);
+  const copy = sharedBytes(ROOM_BYTES - start);
   copy.set(room.subarray(start));
   return copy;
 }
@@ -105,7 +105,7 @@ function writeText(text: string, end: number): number {
 
 /** Writes the length of the range from `start` to `end` in front of it. */
 function writeLength(start: number, end: number): number {
-  return writeNumber(end - start, ROOM_bytes, start);
+  return writeNumber(end - start, ROOM_BYTES, start);
 }
 
 /** Seven bits a byte, the lowest first. */

@@ -83,16 +83,16 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
 
 /**
  * The one transaction that carries this evidence.
- * @param maxAge_blocks `validator_max_evidence_age_in_blocks` of the network
+ * @param maxAgeBlocks `validator_max_evidence_age_in_blocks` of the network
  * @throws TX_EVIDENCE_INVALID
  */
-export function evidenceTransaction(evidence: Evidence, networkId: string, maxAge_blocks: bigint): Uint8Array {
+export function evidenceTransaction(evidence: Evidence, networkId: string, maxAgeBlocks: bigint): Uint8Array {
   const message: Message = { ...evidence, type: 'utility.MessageDoubleSign' };
   return encodeTransaction({
     message,
     nonce: evidenceNonce(message),
     networkId,
-    validUntilHeight: evidence.first.height + maxAge_blocks,
+    validUntilHeight: evidence.first.height + maxAgeBlocks,
     publicKey: new Uint8Array(),
     signature: new Uint8Array(),
   });
@@ -170,13 +170,15 @@ function checkBinding({ networkId, validUntilHeight }: UnsignedTransaction): voi
 
 function checkSignatureForm({ message, publicKey, signature }: Transaction): void {
   if (signerOf(message) === null) return;
-  const key_bytes = publicKey.length;
-  const signature_bytes = signature.length;
-  check(key_bytes > 0, 'TX_PUBLIC_KEY_EMPTY', 'the public key of the signer is missing');
-  check(key_bytes === PUBLIC_KEY_BYTES, 'TX_PUBLIC_KEY_LENGTH', 'an ed25519 public key is 32 bytes', { key_bytes });
-  check(signature_bytes > 0, 'TX_SIGNATURE_EMPTY', 'the transaction is not signed');
-  check(signature_bytes === SIGNATURE_BYTES, 'TX_SIGNATURE_LENGTH', 'an ed25519 signature is 64 bytes', {
-    signature_bytes,
+  const keyBytes = publicKey.length;
+  const signatureBytes = signature.length;
+  check(keyBytes > 0, 'TX_PUBLIC_KEY_EMPTY', 'the public key of the signer is missing');
+  check(keyBytes === PUBLIC_KEY_BYTES, 'TX_PUBLIC_KEY_LENGTH', 'an ed25519 public key is 32 bytes', {
+    key_bytes: keyBytes,
+  });
+  check(signatureBytes > 0, 'TX_SIGNATURE_EMPTY', 'the transaction is not signed');
+  check(signatureBytes === SIGNATURE_BYTES, 'TX_SIGNATURE_LENGTH', 'an ed25519 signature is 64 bytes', {
+    signature_bytes: signatureBytes,
   });
 }
 

@@ -9,9 +9,9 @@ import type { FetchedBlock } from './sync-state.ts';
 import { currentSetHash, discardPeerBlocks, markReliable, takeFromWindow } from './sync-window.ts';
 
 /** How long fetching pauses after a certified block contradicts the local chain. The peer may well be right. */
-const HOLD_ms = 10_000;
+const HOLD_MS = 10_000;
 /** How long to wait for another fetched block before rejoining the rounds. */
-const SETTLE_ms = 1_000;
+const SETTLE_MS = 1_000;
 
 /**
  * Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such a proof
@@ -45,7 +45,7 @@ export function startCatchup(s: State, target: bigint) {
 export function endCatchup(s: State) {
   if (!s.catchup || s.height <= s.catchup.target) return;
   // Unverified blocks are only claims. They can delay the rounds only as long as the height keeps advancing.
-  if (s.now_ms - s.sync.entered_ms < SETTLE_ms && isMoreExpected(s)) return;
+  if (s.nowMs - s.sync.enteredMs < SETTLE_MS && isMoreExpected(s)) return;
   s.catchup = null;
   report(s, { fact: 'caughtUp', height: s.tip.height });
   s.view.started = !s.manual;
@@ -79,7 +79,7 @@ function take(s: State, arrival: FetchedBlock): string | null {
   if (!equalBytes(header.parentHash, s.tip.blockHash)) {
     const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
     report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
-    s.sync.holdUntil_ms = s.now_ms + HOLD_ms;
+    s.sync.holdUntilMs = s.nowMs + HOLD_MS;
     return null;
   }
   decide(s, certified);

@@ -36,13 +36,13 @@ export type CoreRequest =
   /** A block of this height from another validator. */
   | { kind: 'fetchBlock'; from: Uint8Array; blockHash: Uint8Array }
   /** Committed blocks from a peer. */
-  | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeout_ms: number }
+  | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeoutMs: number }
   /** The blocks and snapshots that a peer can serve. */
-  | { kind: 'fetchMetadata'; from: Uint8Array; timeout_ms: number }
+  | { kind: 'fetchMetadata'; from: Uint8Array; timeoutMs: number }
   /** One header with its commit QC. */
-  | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; timeout_ms: number }
-  | { kind: 'fetchManifest'; from: Uint8Array; height: bigint; timeout_ms: number }
-  | { kind: 'fetchChunk'; from: Uint8Array; height: bigint; index: number; timeout_ms: number }
+  | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; timeoutMs: number }
+  | { kind: 'fetchManifest'; from: Uint8Array; height: bigint; timeoutMs: number }
+  | { kind: 'fetchChunk'; from: Uint8Array; height: bigint; index: number; timeoutMs: number }
   /** Restoring a snapshot in persistence: begin (returns the missing chunks), store each chunk, finish. */
   | { kind: 'restoreBegin'; manifest: Uint8Array }
   | { kind: 'restoreChunk'; index: number; chunk: Uint8Array }
@@ -100,7 +100,7 @@ export type Effect =
   /** A peer served provably false data, and p2p may ban it. */
   | { kind: 'accuse'; address: Uint8Array; reason: string }
   /** Replaces any timer with the same name. */
-  | { kind: 'setTimer'; timer: TimerName; token: number; delay_ms: number }
+  | { kind: 'setTimer'; timer: TimerName; token: number; delayMs: number }
   | { kind: 'cancelTimer'; timer: TimerName }
   /** A validator set change that was verified during snapshot sync. The signer cannot get it from the local chain. */
   | { kind: 'setChanged'; shown: ShownHeader }

@@ -23,7 +23,7 @@ import { ask, canRequest, drop, report, type State } from './state.ts';
  */
 
 /** How long a sortition leader waits for better candidates after a quorum has entered the view. */
-const CANDIDATES_WAIT_ms = 50;
+const CANDIDATES_WAIT_MS = 50;
 
 /** The leader of a view before any sortition candidate is known. */
 export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigint, round: number): Validator {
@@ -74,10 +74,10 @@ export function bindLeader(s: State) {
 }
 
 /** How many more milliseconds the leader waits for better candidates. */
-export function candidatesWait_ms(s: State): number {
-  const { view, settings, validators, now_ms } = s;
+export function candidatesWaitMs(s: State): number {
+  const { view, settings, validators, nowMs } = s;
   if (settings.election === 'round_robin' || view.newRounds.length >= validators.list.length) return 0;
-  return Math.max(0, (view.lead.quorum_ms ?? now_ms) + CANDIDATES_WAIT_ms - now_ms);
+  return Math.max(0, (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs);
 }
 
 function elect(s: State) {

@@ -13,8 +13,8 @@ import { buildFullCommitQc, isCommitVote } from './attendance.ts';
 import { addOwnBlock, getOrFetchBlock, preferSource } from './blocks.ts';
 import { buildCertificate, isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { decide } from './decide.ts';
-import { candidatesWait_ms } from './election.ts';
-import { proposalDue_ms } from './pacemaker.ts';
+import { candidatesWaitMs } from './election.ts';
+import { proposalDueMs } from './pacemaker.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import type { VerifiedQc } from './rules.ts';
 import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from './state.ts';
@@ -53,17 +53,17 @@ export function advanceLeader(s: State) {
   if (!s.view.leads || lead.block) return;
   lead.plan ??= plan(s);
   if (!lead.plan) return;
-  lead.quorum_ms ??= s.now_ms;
-  const wait_ms = candidatesWait_ms(s);
-  if (wait_ms > 0) waitUntil(s, s.now_ms + wait_ms);
+  lead.quorumMs ??= s.nowMs;
+  const waitMs = candidatesWaitMs(s);
+  if (waitMs > 0) waitUntil(s, s.nowMs + waitMs);
   else if (lead.plan.kind === 'again') lead.block = getOrFetchBlock(s, lead.plan.prepareQc.qc.blockHash);
   else proposeWhenDue(s);
 }
 
-function waitUntil(s: State, due_ms: number) {
+function waitUntil(s: State, dueMs: number) {
   const { lead } = s.view;
-  if (lead.due_ms !== due_ms) setTimer(s, 'propose', due_ms - s.now_ms);
-  lead.due_ms = due_ms;
+  if (lead.dueMs !== dueMs) setTimer(s, 'propose', dueMs - s.nowMs);
+  lead.dueMs = dueMs;
 }
 
 function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
@@ -81,15 +81,15 @@ function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
 function proposeWhenDue(s: State) {
   const { settings, tip } = s;
   if (!canRequest(s, 'propose')) return;
-  const due_ms = proposalDue_ms(s);
-  if (s.now_ms < due_ms) return waitUntil(s, due_ms);
-  const next_ms = tip.timestamp_ms + 1n;
-  const present_ms = BigInt(Math.floor(wallClockMs(s)));
+  const dueMs = proposalDueMs(s);
+  if (s.nowMs < dueMs) return waitUntil(s, dueMs);
+  const nextMs = tip.timestamp_ms + 1n;
+  const presentMs = BigInt(Math.floor(wallClockMs(s)));
   ask(s, {
     kind: 'propose',
     parent: tip.blockHash,
     height: s.height,
-    timestamp_ms: present_ms > next_ms ? present_ms : next_ms,
+    timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     quorumCertificate: buildFullCommitQc(s) ?? new Uint8Array(),
   });

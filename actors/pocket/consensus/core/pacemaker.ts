@@ -26,10 +26,10 @@ const MAX_EXPONENT = 40;
 
 /** Creates the initial state of a view. */
 export function newView(
-  place: Pick<State, 'settings' | 'validators' | 'selfHex' | 'height' | 'now_ms'>,
+  place: Pick<State, 'settings' | 'validators' | 'selfHex' | 'height' | 'nowMs'>,
   round: number,
 ): View {
-  const { settings, validators, selfHex, height, now_ms } = place;
+  const { settings, validators, selfHex, height, nowMs } = place;
   const leader = firstLeader(settings.election, validators, height, round);
   return {
     round,
@@ -38,7 +38,7 @@ export function newView(
     bound: false,
     proof: null,
     drawn: new Map(),
-    entered_ms: now_ms,
+    enteredMs: nowMs,
     started: false,
     timed: false,
     step: STEP_NEWROUND,
@@ -49,8 +49,8 @@ export function newView(
     place: 0,
     lead: {
       plan: null,
-      quorum_ms: null,
-      due_ms: null,
+      quorumMs: null,
+      dueMs: null,
       block: null,
       votes: new Map(),
       certificates: new Map(),
@@ -155,18 +155,18 @@ export function maybeStartViewTimer(s: State) {
   const quorum = s.rules.isQuorum(s.validators, here);
   if (!quorum && view.proposals.size === 0 && ![...view.said.values()].includes(null)) return;
   view.timed = true;
-  setTimer(s, 'view', viewTimeout_ms(s));
+  setTimer(s, 'view', viewTimeoutMs(s));
 }
 
 /** The remaining wait for the block interval, plus the duration of the round. */
-function viewTimeout_ms(s: State): number {
-  return Math.max(0, proposalTime_ms(s, s.settings.emptyBlockInterval_ms) - s.now_ms) + roundTime_ms(s);
+function viewTimeoutMs(s: State): number {
+  return Math.max(0, proposalTimeMs(s, s.settings.emptyBlockIntervalMs) - s.nowMs) + roundTimeMs(s);
 }
 
-function roundTime_ms(s: State): number {
-  const { timeout_ms, timeoutCap_ms } = s.settings;
-  const grown_ms = Math.max(timeout_ms, s.pace_ms) * TIMEOUT_GROWTH ** Math.min(s.view.round, MAX_EXPONENT);
-  return Math.round(Math.min(grown_ms, Math.max(timeoutCap_ms, timeout_ms)));
+function roundTimeMs(s: State): number {
+  const { timeoutMs, timeoutCapMs } = s.settings;
+  const grownMs = Math.max(timeoutMs, s.paceMs) * TIMEOUT_GROWTH ** Math.min(s.view.round, MAX_EXPONENT);
+  return Math.round(Math.min(grownMs, Math.max(timeoutCapMs, timeoutMs)));
 }
 
 /**
@@ -177,28 +177,28 @@ function roundTime_ms(s: State): number {
 export function adaptTimeout(s: State) {
   const timer = s.timers.get('view');
   if (!timer) return;
-  const took_ms = roundTime_ms(s) - (timer.set_ms + timer.delay_ms - s.now_ms);
-  s.pace_ms = PACE_ROOM * Math.min(took_ms, s.lastTook_ms);
-  s.lastTook_ms = took_ms;
+  const tookMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
+  s.paceMs = PACE_ROOM * Math.min(tookMs, s.lastTookMs);
+  s.lastTookMs = tookMs;
 }
 
 /**
  * When the leader proposes a new block: one interval after the parent. A parent timestamp in the future does not extend
  * the wait beyond the interval.
  */
-function proposalTime_ms(s: State, interval_ms: number): number {
-  return Math.min(Number(s.tip.timestamp_ms) + s.setBack_ms, s.view.entered_ms) + interval_ms;
+function proposalTimeMs(s: State, intervalMs: number): number {
+  return Math.min(Number(s.tip.timestamp_ms) + s.setBackMs, s.view.enteredMs) + intervalMs;
 }
 
 /** When the next block is due. The interval depends on whether the mempool is empty. */
-export function proposalDue_ms(s: State): number {
-  const { blockInterval_ms, emptyBlockInterval_ms } = s.settings;
-  return proposalTime_ms(s, s.mempool > 0 ? blockInterval_ms : emptyBlockInterval_ms);
+export function proposalDueMs(s: State): number {
+  const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
+  return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
 }
 
 export function onViewTimeout(s: State) {
   const { round } = s.view;
-  report(s, { fact: 'timeout', height: s.height, round, timeout_ms: viewTimeout_ms(s) });
+  report(s, { fact: 'timeout', height: s.height, round, timeout_ms: viewTimeoutMs(s) });
   enterView(s, round + 1, 'timeout');
 }
 

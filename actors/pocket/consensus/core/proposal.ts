@@ -56,6 +56,6 @@ function validateNewBlock(
   if (!equalBytes(header.quorumCertificate, justify?.bytes ?? NONE)) return 'parent_qc_differs';
   if (!equalBytes(header.proposerAddress, leader)) return 'wrong_proposer';
   if (header.timestamp_ms <= s.tip.timestamp_ms) return 'time_not_after_parent';
-  if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDrift_ms)) return 'time_ahead';
+  if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
   return null;
 }

@@ -35,7 +35,7 @@ export interface Checkpoint extends Omit<State, DerivedField | 'blocks' | 'view'
 
 /** A journaled input. */
 export interface JournaledInput {
-  readonly now_ms: number;
+  readonly nowMs: number;
   /** The state's `nextNumber` before the input. It reveals a replay that diverges. */
   readonly number: number;
   readonly input: Input;
@@ -79,7 +79,7 @@ export function takeCheckpoint(s: State): Checkpoint {
 export function recover(
   start: Start,
   past: JournalContents,
-  now_ms: number,
+  nowMs: number,
 ): StartResult | { unfit: RecoveryFailure; error?: unknown } {
   if (!isOf(start.tip, past.memory.height, past.memory.tipHash)) return { unfit: 'other_tip' };
   try {
@@ -89,7 +89,7 @@ export function recover(
     if (!isOf(start.tip, s.height, s.tip.blockHash)) return { unfit: 'other_tip' };
     const order = compare(s, start.record);
     if (order === 'ahead') return { unfit: 'record_ahead' };
-    const effects = step(s, { kind: 'recovered' }, now_ms);
+    const effects = step(s, { kind: 'recovered' }, nowMs);
     // The signer must learn that its record is stale before it is asked to sign again.
     return { state: s, effects: order === 'behind' ? [...recordBehind(s), ...effects] : effects };
   } catch (error) {
@@ -111,14 +111,14 @@ function restored(start: Start, memory: Checkpoint): State {
   const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));
   const led = memory.view.lead.block;
   const lead = { ...memory.view.lead, block: led && (blocks.get(toHex(led.hash)) ?? revived(led)) };
-  return { ...initialState(start, memory.now_ms), ...own, blocks, view: { ...memory.view, lead } };
+  return { ...initialState(start, memory.nowMs), ...own, blocks, view: { ...memory.view, lead } };
 }
 
 /** Returns false if the replay diverges from the recorded run or hits a fatal error. */
 function replay(s: State, inputs: readonly JournaledInput[]): boolean {
-  return inputs.every(({ now_ms, number, input }) => {
+  return inputs.every(({ nowMs, number, input }) => {
     if (s.nextNumber !== number && input.kind !== 'recovered') return false;
-    return step(s, input, now_ms).every(({ kind }) => kind !== 'fatal');
+    return step(s, input, nowMs).every(({ kind }) => kind !== 'fatal');
   });
 }
 

@@ -44,7 +44,7 @@ test('what a peer wants is passed on once, whoever brings it, and again when it 
   node.take(said);
   assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
   assert.ok(isRedundant(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
-  assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resend_ms), 'said again');
+  assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resendMs), 'said again');
 });
 
 test('who is a round ahead still passes on that another is in the round before, but not what that one has left behind', () => {
@@ -166,7 +166,7 @@ test('a life that replays a journal passes on what the one before it did, and so
   const record = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
   const { bytes, hash } = block({ proposerAddress: other! });
   const said = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
-  const inputs = [{ now_ms: NOW_MS, number, input: { kind: 'message', message: said } as const }];
+  const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: said } as const }];
   node.take(said);
   const start = { settings, rules, tip, record, manual: false, mempool: 0 };
   const begun = recover(start, { memory, inputs }, NOW_MS);

@@ -30,12 +30,12 @@ const MAX_FORWARDED = 64;
  * True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded message
  * from a directly connected author. A real resend arrives after `resend_ms`, and copies arrive sooner.
  */
-export function isRedundant(s: State, message: ReceivedMessage, now_ms: number): boolean {
+export function isRedundant(s: State, message: ReceivedMessage, nowMs: number): boolean {
   const { address, signature, via } = message;
   if (!isConcerned(s, message)) return false;
   if (via && s.sync.connected.some((one) => equalBytes(one, address))) return true;
-  const taken_ms = s.relay.taken.get(toHex(signature));
-  return taken_ms !== undefined && Math.abs(now_ms + s.setBack_ms - taken_ms) < s.settings.resend_ms / 2;
+  const takenMs = s.relay.taken.get(toHex(signature));
+  return takenMs !== undefined && Math.abs(nowMs + s.setBackMs - takenMs) < s.settings.resendMs / 2;
 }
 
 /** Forwards a message to the peers that want it. @returns false if it was altered in transit and must be dropped */
@@ -53,7 +53,7 @@ export function forwardMessage(s: State, message: ReceivedMessage): boolean {
   const { taken } = s.relay;
   const key = toHex(message.signature);
   taken.delete(key);
-  taken.set(key, s.now_ms);
+  taken.set(key, s.nowMs);
   if (taken.size > MAX_TAKEN) taken.delete(taken.keys().next().value!);
   if (verdict === 'whole') emitForward(s, message);
   return true;

@@ -11,7 +11,7 @@ import { isCommitVote, sendCommitVote } from './attendance.ts';
 import { otherValidators } from './blocks.ts';
 import { dispatchMessage } from './inbox.ts';
 import { nextProposal } from './leader.ts';
-import { proposalDue_ms } from './pacemaker.ts';
+import { proposalDueMs } from './pacemaker.ts';
 import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from './replica.ts';
 import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from './state.ts';
 
@@ -48,7 +48,7 @@ export function onSigned(s: State, signature: Uint8Array) {
   if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
   if (isCommitVote(message)) sendCommitVote(s, message);
   s.view.lead.silences = 0;
-  setTimer(s, 'tick', s.settings.resend_ms);
+  setTimer(s, 'tick', s.settings.resendMs);
 }
 
 /** The error of a signer that has stopped signing. It is retried at the next step, not at every tick. */
@@ -81,7 +81,7 @@ export function resendMessages(s: State) {
 /** No messages are expected between blocks, so nothing is resent until the next block is overdue. */
 function isQuietExpected(s: State): boolean {
   const { round, proposals } = s.view;
-  return round === 0 && proposals.size === 0 && s.now_ms < proposalDue_ms(s) + s.settings.resend_ms;
+  return round === 0 && proposals.size === 0 && s.nowMs < proposalDueMs(s) + s.settings.resendMs;
 }
 
 function repeatVote(s: State) {

@@ -19,16 +19,16 @@ export interface Settings {
   readonly networkId: string;
   /** This node's address, 20 bytes. If it is not in the validator set, the node follows the chain without signing. */
   readonly self: Uint8Array;
-  readonly blockInterval_ms: number;
-  readonly emptyBlockInterval_ms: number;
+  readonly blockIntervalMs: number;
+  readonly emptyBlockIntervalMs: number;
   readonly maxBlockBytes: number;
-  readonly timeout_ms: number;
-  readonly timeoutCap_ms: number;
-  readonly resend_ms: number;
-  readonly maxClockDrift_ms: number;
+  readonly timeoutMs: number;
+  readonly timeoutCapMs: number;
+  readonly resendMs: number;
+  readonly maxClockDriftMs: number;
   readonly election: LeaderElection;
   /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
-  readonly snapshotThreshold_blocks: number;
+  readonly snapshotThresholdBlocks: number;
 }
 
 /** What the core starts from: the chain tip, the signer's record and the settings. */
@@ -73,9 +73,9 @@ interface Lead {
   /** Whether to propose a new block or a prepared one. Chosen once a quorum has entered the view. */
   plan: { readonly kind: 'fresh' } | { readonly kind: 'again'; readonly prepareQc: VerifiedQc } | null;
   /** When a quorum had entered the view. */
-  quorum_ms: number | null;
+  quorumMs: number | null;
   /** When the propose timer fires, or null if it is not set. */
-  due_ms: number | null;
+  dueMs: number | null;
   /** The block to propose. */
   block: KnownBlock | null;
   /** Votes by step. */
@@ -97,7 +97,7 @@ export interface View {
   proof: Uint8Array | null;
   /** Sortition results by sender. Null means that the sender was not selected as a candidate. */
   readonly drawn: Map<string, Candidate | null>;
-  readonly entered_ms: number;
+  readonly enteredMs: number;
   /** False while syncing, and in manual mode before the trigger. Nothing is sent until the view starts. */
   started: boolean;
   timed: boolean;
@@ -125,8 +125,8 @@ interface Search {
 /** A running timer. Its start and duration let a restarted actor set it to the remaining time. */
 interface RunningTimer {
   readonly token: number;
-  readonly set_ms: number;
-  readonly delay_ms: number;
+  readonly setMs: number;
+  readonly delayMs: number;
 }
 
 /** Present while the node is behind: certificates prove that `target` is decided. */
@@ -144,12 +144,12 @@ export interface State {
   validators: ValidatorSet;
   isValidator: boolean;
   /** Monotonic time, for measuring durations. Use `wallClockMs` for the wall-clock time. */
-  now_ms: number;
+  nowMs: number;
   /** The total amount by which the wall clock has been set back. */
-  setBack_ms: number;
-  /** The minimum round duration, learned from recent deciding rounds. `lastTook_ms` is the duration of the last one. */
-  pace_ms: number;
-  lastTook_ms: number;
+  setBackMs: number;
+  /** The minimum round duration, learned from recent deciding rounds. `lastTookMs` is the duration of the last one. */
+  paceMs: number;
+  lastTookMs: number;
   out: Effect[];
   nextNumber: number;
   /** Pending requests by id. There is at most one of each kind, except for requests to peers and snapshot chunks. */
@@ -201,7 +201,7 @@ export interface State {
 
 /** The wall-clock time, for comparison with block timestamps. */
 export function wallClockMs(s: State): number {
-  return s.now_ms - s.setBack_ms;
+  return s.nowMs - s.setBackMs;
 }
 
 /** The position of a message within a view. Messages are signed in this order, which the signer also enforces. */
@@ -262,10 +262,10 @@ function outlivesHeight(s: State, question: CoreRequest): boolean {
   return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
 }
 
-export function setTimer(s: State, timer: TimerName, delay_ms: number) {
+export function setTimer(s: State, timer: TimerName, delayMs: number) {
   const token = s.nextNumber++;
-  s.timers.set(timer, { token, set_ms: s.now_ms, delay_ms });
-  emit(s, { kind: 'setTimer', timer, token, delay_ms });
+  s.timers.set(timer, { token, setMs: s.nowMs, delayMs });
+  emit(s, { kind: 'setTimer', timer, token, delayMs });
 }
 
 export function cancelTimer(s: State, timer: TimerName) {

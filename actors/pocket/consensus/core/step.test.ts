@@ -217,16 +217,16 @@ test('the leader waits for a quorum and the interval, counts each validator once
 
 test('a leader whose clock is put back waits no longer, and dates its block by the new time', () => {
   const node = new Harness(leader);
-  const { blockInterval_ms, emptyBlockInterval_ms } = node.state.settings;
+  const { blockIntervalMs, emptyBlockIntervalMs } = node.state.settings;
   node.state.tip = { ...node.state.tip, timestamp_ms: BigInt(NOW_MS) };
   const entered = (from: Uint8Array) => message({ from, step: STEP_NEWROUND });
-  const back_ms = NOW_MS - 500_000;
-  node.input({ kind: 'message', message: entered(replica!) }, back_ms);
-  node.input({ kind: 'message', message: entered(other!) }, back_ms);
-  const { delay_ms, token } = node.state.timers.get('propose')!;
-  assert.equal(delay_ms, emptyBlockInterval_ms);
-  assert.ok(blockInterval_ms <= delay_ms);
-  node.input({ kind: 'timer', timer: 'propose', token }, back_ms + delay_ms);
+  const backMs = NOW_MS - 500_000;
+  node.input({ kind: 'message', message: entered(replica!) }, backMs);
+  node.input({ kind: 'message', message: entered(other!) }, backMs);
+  const { delayMs, token } = node.state.timers.get('propose')!;
+  assert.equal(delayMs, emptyBlockIntervalMs);
+  assert.ok(blockIntervalMs <= delayMs);
+  node.input({ kind: 'timer', timer: 'propose', token }, backMs + delayMs);
   const asked = node.asks.find((one) => one.kind === 'propose');
   assert.equal(asked?.timestamp_ms, BigInt(NOW_MS + 1), 'after its parent, which is later than the clock');
 });
@@ -262,18 +262,18 @@ test('one validator ahead moves nobody, two do; a timeout needs a quorum in the 
 
 test('two heights that took long give the next one as much time, one alone does not', () => {
   const node = new Harness(replica!);
-  const decided_ms = NOW_MS + 5_000;
+  const decidedMs = NOW_MS + 5_000;
   const first = block();
   node.take(prepare(first));
-  node.input({ kind: 'message', message: certified(STEP_DECIDE, first.hash) }, decided_ms);
+  node.input({ kind: 'message', message: certified(STEP_DECIDE, first.hash) }, decidedMs);
   const justify = certificate(STEP_COMMIT, first.hash);
   for (const from of [next, other!]) node.take(message({ from, step: STEP_NEWROUND, height: 2n, justify }));
-  assert.ok(node.state.timers.get('view')!.delay_ms < 5_000);
+  assert.ok(node.state.timers.get('view')!.delayMs < 5_000);
   const second = block({ height: 2n, parentHash: first.hash, quorumCertificate: justify }).hash;
   const decide = { step: STEP_DECIDE, height: 2n, blockHash: second };
   const commitQc = certificate(STEP_COMMIT, second, 0, 3, 2n);
-  node.input({ kind: 'message', message: message({ ...decide, justify: commitQc }) }, decided_ms);
-  assert.ok(node.state.pace_ms > 5_000, `${node.state.pace_ms} ms`);
+  node.input({ kind: 'message', message: message({ ...decide, justify: commitQc }) }, decidedMs);
+  assert.ok(node.state.paceMs > 5_000, `${node.state.paceMs} ms`);
 });
 
 test('a later height without proof is not followed; with proof, blocks are fetched from its sender', () => {

@@ -39,8 +39,8 @@ export interface StartResult {
 }
 
 /** Creates the state at startup, or after a restart without a usable journal. */
-export function begin(start: Start, now_ms: number): StartResult {
-  const s = initialState(start, now_ms);
+export function begin(start: Start, nowMs: number): StartResult {
+  const s = initialState(start, nowMs);
   const { record } = start;
   let round = 0;
   if (record.height === s.height) {
@@ -51,15 +51,15 @@ export function begin(start: Start, now_ms: number): StartResult {
   }
   enterView(s, round, 'height');
   s.view.started = !s.manual;
-  setTimer(s, 'tick', s.settings.resend_ms);
+  setTimer(s, 'tick', s.settings.resendMs);
   return { state: s, effects: settle(s) };
 }
 
 /** Processes one input. Mutates `s` and returns the effects that the shell must perform. */
-export function step(s: State, input: Input, now_ms: number): Effect[] {
+export function step(s: State, input: Input, nowMs: number): Effect[] {
   // Setting the clock back must not extend any timeout, so the lost time is added to all later readings.
-  s.setBack_ms += Math.max(0, wallClockMs(s) - now_ms);
-  s.now_ms = now_ms + s.setBack_ms;
+  s.setBackMs += Math.max(0, wallClockMs(s) - nowMs);
+  s.nowMs = nowMs + s.setBackMs;
   s.out = [];
   handle(s, input);
   return settle(s);
@@ -71,7 +71,7 @@ export function isRequestPending(s: State, id: number): boolean {
 }
 
 /** The state before the first input. */
-export function initialState(start: Start, now_ms: number): State {
+export function initialState(start: Start, nowMs: number): State {
   const { settings, rules, tip, manual, mempool } = start;
   const height = tip.height + 1n;
   const selfHex = toHex(settings.self);
@@ -83,10 +83,10 @@ export function initialState(start: Start, now_ms: number): State {
     voters: validatorSet(tip.voters),
     validators,
     isValidator: validators.byAddress(selfHex) !== undefined,
-    now_ms,
-    setBack_ms: 0,
-    pace_ms: 0,
-    lastTook_ms: 0,
+    nowMs,
+    setBackMs: 0,
+    paceMs: 0,
+    lastTookMs: 0,
     out: [],
     nextNumber: 1,
     asks: new Map(),
@@ -95,14 +95,14 @@ export function initialState(start: Start, now_ms: number): State {
     timers: new Map(),
     tip,
     height,
-    view: newView({ settings, validators, selfHex, height, now_ms }, 0),
+    view: newView({ settings, validators, selfHex, height, nowMs }, 0),
     prepareQc: null,
     lockedQc: null,
     decided: null,
     blocks: new Map(),
     search: null,
     catchup: null,
-    sync: newSync(height, now_ms),
+    sync: newSync(height, nowMs),
     source: 0,
     rounds: new Map(),
     proofs: new Map(),
@@ -229,19 +229,19 @@ function onRequestFailed(s: State, question: CoreRequest, code: string, message:
 function onTimer(s: State, timer: TimerName, token: number) {
   if (s.timers.get(timer)?.token !== token) return;
   s.timers.delete(timer);
-  if (timer === 'propose') s.view.lead.due_ms = null;
+  if (timer === 'propose') s.view.lead.dueMs = null;
   if (timer === 'tick') tick(s);
   else if (timer === 'view' && isViewOpen(s)) onViewTimeout(s);
 }
 
 /** After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
 function onRecovered(s: State) {
-  const { view, height, now_ms } = s;
+  const { view, height, nowMs } = s;
   report(s, { fact: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
   report(s, { fact: 'step', step: view.step });
   for (const [id, question] of s.asks) emit(s, { kind: 'ask', id, ask: question });
-  for (const [timer, { set_ms, delay_ms }] of [...s.timers]) {
-    setTimer(s, timer, Math.max(0, set_ms + delay_ms - now_ms));
+  for (const [timer, { setMs, delayMs }] of [...s.timers]) {
+    setTimer(s, timer, Math.max(0, setMs + delayMs - nowMs));
   }
   s.paused.clear();
   s.view.lead.silences = 0;
@@ -258,7 +258,7 @@ function tick(s: State) {
   measureProgress(s);
   s.view.lead.silences++;
   resendMessages(s);
-  setTimer(s, 'tick', s.settings.resend_ms);
+  setTimer(s, 'tick', s.settings.resendMs);
 }
 
 /** Makes all the progress that the state allows. The loop ends because each pass consumes a buffered message. */

@@ -12,17 +12,17 @@ const MAX_REQUESTS = 6;
 /** Concurrent metadata requests. */
 const MAX_METADATA_REQUESTS = 4;
 /** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
-const POLL_ms = 1_000;
+const POLL_MS = 1_000;
 /** The poll interval of a voting validator, which learns of blocks through consensus. */
-const POLL_IN_ROUNDS_ms = 10_000;
+const POLL_IN_ROUNDS_MS = 10_000;
 /** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
-const POLL_PAUSE_ms = 100;
+const POLL_PAUSE_MS = 100;
 /** The timeout for a peer whose speed is unknown. */
-const FIRST_TIMEOUT_ms = 4_000;
+const FIRST_TIMEOUT_MS = 4_000;
 /** A request times out if the peer is this many times slower than its measured rate. */
 const TIMEOUT_FACTOR = 4;
-const MIN_TIMEOUT_ms = 1_000;
-const MAX_TIMEOUT_ms = 10_000;
+const MIN_TIMEOUT_MS = 1_000;
+const MAX_TIMEOUT_MS = 10_000;
 /** The backoff after a failure. It doubles with each consecutive failure. */
 const BACKOFF_MS: Record<Exclude<FetchOutcome, 'ok' | 'lie'>, { first: number; last: number }> = {
   unreachable: { first: 500, last: 4_000 },
@@ -57,13 +57,13 @@ function newPeer(address: Uint8Array, hex: string): SyncPeer {
     min: 0n,
     max: 0n,
     snapshots: [],
-    asked_ms: Number.NEGATIVE_INFINITY,
+    askedMs: Number.NEGATIVE_INFINITY,
     inFlight: 0,
     rate: null,
     failures: 0,
     lies: 0,
     letDowns: 0,
-    restUntil_ms: 0,
+    restUntilMs: 0,
     delivered: false,
   };
 }
@@ -78,22 +78,22 @@ export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   for (const address of addresses) {
     const peer = sync.peers.get(toHex(address));
     if (!peer || before.has(peer.hex) || peer.lies > 0) continue;
-    peer.restUntil_ms = 0;
+    peer.restUntilMs = 0;
     askSoon(s, peer);
   }
 }
 
 function askSoon(s: State, peer: SyncPeer) {
-  peer.asked_ms = Number.NEGATIVE_INFINITY;
-  s.sync.pollAt_ms = 0;
+  peer.askedMs = Number.NEGATIVE_INFINITY;
+  s.sync.pollAtMs = 0;
 }
 
 /** Requests metadata from peers, starting with those polled least recently. */
 export function pollPeers(s: State) {
   const { peers, flights } = s.sync;
-  if (s.now_ms < s.sync.pollAt_ms) return;
-  s.sync.pollAt_ms = s.now_ms + POLL_PAUSE_ms;
-  const interval_ms = s.isValidator && !s.catchup && s.sync.heard && !isSilent(s) ? POLL_IN_ROUNDS_ms : POLL_ms;
+  if (s.nowMs < s.sync.pollAtMs) return;
+  s.sync.pollAtMs = s.nowMs + POLL_PAUSE_MS;
+  const intervalMs = s.isValidator && !s.catchup && s.sync.heard && !isSilent(s) ? POLL_IN_ROUNDS_MS : POLL_MS;
   let free = MAX_METADATA_REQUESTS;
   const waiting = new Set<SyncPeer>();
   for (const { peer, ask } of flights.values()) {
@@ -103,25 +103,25 @@ export function pollPeers(s: State) {
   }
   if (free <= 0) return;
   const due = [...peers.values()].filter(
-    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.now_ms - peer.asked_ms >= interval_ms,
+    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= intervalMs,
   );
-  due.sort((a, b) => a.asked_ms - b.asked_ms || (a.hex < b.hex ? -1 : 1));
+  due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
   for (const peer of due.slice(0, free)) {
-    peer.asked_ms = s.now_ms;
-    send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeout_ms: FIRST_TIMEOUT_ms });
+    peer.askedMs = s.nowMs;
+    send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: FIRST_TIMEOUT_MS });
   }
 }
 
 /** True if no height was decided for longer than a round should take. */
 export function isSilent(s: State): boolean {
-  const { timeout_ms, emptyBlockInterval_ms } = s.settings;
-  return s.now_ms - s.sync.entered_ms > 2 * timeout_ms + emptyBlockInterval_ms;
+  const { timeoutMs, emptyBlockIntervalMs } = s.settings;
+  return s.nowMs - s.sync.enteredMs > 2 * timeoutMs + emptyBlockIntervalMs;
 }
 
 /** Polls this peer soon, because it referred to a height that cannot be verified yet. */
 export function suspectAhead(s: State, address: Uint8Array) {
   const peer = s.sync.peers.get(toHex(address));
-  if (peer && s.now_ms - peer.asked_ms >= POLL_ms) askSoon(s, peer);
+  if (peer && s.nowMs - peer.askedMs >= POLL_MS) askSoon(s, peer);
 }
 
 export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
@@ -153,7 +153,7 @@ export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncP
 }
 
 export function isAvailable(s: State, peer: SyncPeer): boolean {
-  return peer.restUntil_ms <= s.now_ms;
+  return peer.restUntilMs <= s.nowMs;
 }
 
 /** The number of pending requests for blocks, headers, manifests and chunks. */
@@ -165,15 +165,15 @@ function inFlight(s: State): number {
 
 export function send(s: State, peer: SyncPeer, question: SyncPeerRequest) {
   const id = ask(s, question);
-  s.sync.flights.set(id, { peer, ask: question, sent_ms: s.now_ms });
+  s.sync.flights.set(id, { peer, ask: question, sentMs: s.nowMs });
   if (question.kind !== 'fetchMetadata') peer.inFlight++;
 }
 
 /** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
 export function timeoutFor(peer: SyncPeer, bytes: number): number {
-  if (peer.rate === null) return FIRST_TIMEOUT_ms;
-  const expected_ms = MIN_TIMEOUT_ms + (TIMEOUT_FACTOR * bytes) / peer.rate;
-  return Math.round(Math.min(MAX_TIMEOUT_ms, expected_ms));
+  if (peer.rate === null) return FIRST_TIMEOUT_MS;
+  const expectedMs = MIN_TIMEOUT_MS + (TIMEOUT_FACTOR * bytes) / peer.rate;
+  return Math.round(Math.min(MAX_TIMEOUT_MS, expectedMs));
 }
 
 /** Removes and returns a pending request, or undefined if it is no longer tracked. */
@@ -186,29 +186,29 @@ export function completeRequest(s: State, id: number): PendingRequest | undefine
 }
 
 /** Updates the peer's rate from a response. */
-export function measureRate(s: State, { peer, sent_ms }: PendingRequest, bytes: number) {
-  const rate = bytes / Math.max(1, s.now_ms - sent_ms);
+export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: number) {
+  const rate = bytes / Math.max(1, s.nowMs - sentMs);
   peer.rate = smoothed(peer.rate, rate);
 }
 
 /** Backs off from a peer that sent no response or a useless one. */
 export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
   const { first, last } = BACKOFF_MS[outcome];
-  const rest_ms = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
+  const restMs = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
   peer.failures++;
-  peer.restUntil_ms = Math.max(peer.restUntil_ms, s.now_ms + rest_ms);
-  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms });
+  peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + restMs);
+  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: restMs });
 }
 
 /** Penalizes a peer that served provably false data, and discards its claims. */
 export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
-  const rest_ms = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
+  const restMs = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
   peer.lies++;
   peer.known = false;
   peer.max = 0n;
   peer.snapshots = [];
-  peer.restUntil_ms = s.now_ms + rest_ms;
+  peer.restUntilMs = s.nowMs + restMs;
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
-  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms });
+  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: restMs });
   emit(s, { kind: 'accuse', address: peer.address, reason });
 }

@@ -18,7 +18,7 @@ const STORING = 4;
 /** A peer is given up after this many consecutive failures, which take one or two minutes. */
 const GIVE_UP_FAILURES = 6;
 /** The delay after an abandoned snapshot. It doubles each time that all peers offering one have failed. */
-const RETRY_ms = 5_000;
+const RETRY_MS = 5_000;
 const MAX_RETRY_EXPONENT = 5;
 /** After this time, blocks are fetched in parallel, because a malicious peer may be trickling the snapshot. */
 const EXCLUSIVE_MS = 60_000;
@@ -58,7 +58,7 @@ export function syncSnapshot(s: State) {
 export function isSnapshotExclusive(s: State): boolean {
   const { snapshot } = s.sync;
   if (!snapshot) return false;
-  return s.now_ms - snapshot.begun_ms < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
+  return s.nowMs - snapshot.begunMs < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
 }
 
 /** A snapshot is not needed for the block after the tip, which is fetched as a block. */
@@ -71,7 +71,7 @@ function begin(s: State): SnapshotSync | null {
   if (height === null) return null;
   const snapshot: SnapshotSync = {
     height,
-    begun_ms: s.now_ms,
+    begunMs: s.nowMs,
     stage: 'headers',
     anchor: anchorAtTip(s),
     asked: new Set(),
@@ -86,13 +86,13 @@ function begin(s: State): SnapshotSync | null {
 
 /** The height of the snapshot to fetch, or null if none is worthwhile. */
 function worthwhile(s: State): bigint | null {
-  const { snapshotThreshold_blocks } = s.settings;
+  const { snapshotThresholdBlocks } = s.settings;
   const { height: tip } = s.tip;
-  if (s.decided || s.now_ms < s.sync.noSnapshotUntil_ms) return null;
+  if (s.decided || s.nowMs < s.sync.noSnapshotUntilMs) return null;
   const best = bestOffer(s);
   if (!best) return null;
   const { height } = best;
-  const threshold = BigInt(snapshotThreshold_blocks);
+  const threshold = BigInt(snapshotThresholdBlocks);
   const isFar = threshold > 0n && highestOffer(s) - tip > threshold && 2n * (height - tip) > threshold;
   return isFar || !isServed(s, s.height) ? height : null;
 }
@@ -127,7 +127,7 @@ function askHeader(s: State, snapshot: SnapshotSync) {
   const peer = choosePeer(s, has);
   if (!peer && ![...s.sync.peers.values()].some((one) => isAvailable(s, one) && has(one))) return abandon(s, snapshot);
   if (!peer) return;
-  send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeout_ms: timeoutFor(peer, HEADER_BYTES) });
+  send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeoutMs: timeoutFor(peer, HEADER_BYTES) });
 }
 
 /** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
@@ -148,8 +148,8 @@ function askManifests(s: State, snapshot: SnapshotSync) {
   for (let peer = choosePeer(s, isDue); peer; peer = choosePeer(s, isDue)) {
     snapshot.asked.add(peer);
     const { height } = snapshot;
-    const timeout_ms = timeoutFor(peer, CHUNK_BYTES);
-    send(s, peer, { kind: 'fetchManifest', from: peer.address, height, timeout_ms });
+    const timeoutMs = timeoutFor(peer, CHUNK_BYTES);
+    send(s, peer, { kind: 'fetchManifest', from: peer.address, height, timeoutMs });
   }
   const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
   if (isLeft || isPending(s, 'fetchManifest')) return;
@@ -203,8 +203,8 @@ function askChunks(s: State, snapshot: SnapshotSync) {
     const index = missing.shift()!;
     const { height } = snapshot;
     const bytes = chosen?.manifest.chunks[index]?.bytes ?? CHUNK_BYTES;
-    const timeout_ms = timeoutFor(peer, bytes);
-    send(s, peer, { kind: 'fetchChunk', from: peer.address, height, index, timeout_ms });
+    const timeoutMs = timeoutFor(peer, bytes);
+    send(s, peer, { kind: 'fetchChunk', from: peer.address, height, index, timeoutMs });
   }
   if (isPending(s, 'fetchChunk') || snapshot.storing > 0) return;
   if (missing.length === 0) enter(s, snapshot, 'closing');
@@ -301,7 +301,7 @@ function abandon(s: State, snapshot: SnapshotSync) {
   s.sync.snapshot = null;
   for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
   const exponent = Math.min(bestOffer(s)?.letDowns ?? 0, MAX_RETRY_EXPONENT);
-  s.sync.noSnapshotUntil_ms = s.now_ms + RETRY_ms * 2 ** exponent;
+  s.sync.noSnapshotUntilMs = s.nowMs + RETRY_MS * 2 ** exponent;
 }
 
 function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {

@@ -17,7 +17,7 @@ export interface SyncPeer {
   /** The heights of the snapshots that it claims to have. */
   snapshots: readonly bigint[];
   /** When its metadata was last requested. */
-  asked_ms: number;
+  askedMs: number;
   /** Pending requests, excluding those for metadata. */
   inFlight: number;
   /** Smoothed throughput in bytes per millisecond, or null before the first measurement. */
@@ -28,7 +28,7 @@ export interface SyncPeer {
   /** The number of snapshots that it offered and that were abandoned. */
   letDowns: number;
   /** The end of its backoff. It gets no requests before then. */
-  restUntil_ms: number;
+  restUntilMs: number;
   /** True once it has served a block with a valid certificate. */
   delivered: boolean;
 }
@@ -37,7 +37,7 @@ export interface SyncPeer {
 export interface PendingRequest {
   readonly peer: SyncPeer;
   readonly ask: SyncPeerRequest;
-  readonly sent_ms: number;
+  readonly sentMs: number;
 }
 
 /** A fetched block that is waiting for its height to be reached. */
@@ -71,7 +71,7 @@ export interface Offer {
 
 export interface SnapshotSync {
   readonly height: bigint;
-  readonly begun_ms: number;
+  readonly begunMs: number;
   stage: SnapshotStage;
   readonly anchor: Anchor;
   /** The peers that were asked for their manifest. */
@@ -87,11 +87,11 @@ export interface SnapshotSync {
 
 /** The rate at which blocks are committed while catching up. */
 interface Progress {
-  since_ms: number;
+  sinceMs: number;
   blocks: number;
   /** Blocks per second, smoothed. */
   rate: number;
-  reported_ms: number;
+  reportedMs: number;
 }
 
 export interface Sync {
@@ -109,21 +109,21 @@ export interface Sync {
   /** The smoothed block size, or null before the first block. */
   blockBytes: number | null;
   /** The earliest time of the next metadata poll. */
-  pollAt_ms: number;
+  pollAtMs: number;
   /** True once any peer has reported its height. */
   heard: boolean;
-  /** The height that was entered last. `entered_ms` is when. */
+  /** The height that was entered last. `enteredMs` is when. */
   height: bigint;
-  entered_ms: number;
+  enteredMs: number;
   /** The hash of the current validator set, computed on first use. */
   setHash: { readonly set: ValidatorSet; readonly hash: Uint8Array } | null;
   /** No blocks are fetched before this time, because the last one contradicted the local chain. */
-  holdUntil_ms: number;
+  holdUntilMs: number;
   /** When the last block arrived. */
-  arrived_ms: number;
+  arrivedMs: number;
   snapshot: SnapshotSync | null;
   /** After an abandoned snapshot, no new one is started before this time. */
-  noSnapshotUntil_ms: number;
+  noSnapshotUntilMs: number;
   readonly progress: Progress;
 }
 
@@ -135,7 +135,7 @@ export function smoothed(before: number | null, sample: number): number {
   return before === null ? sample : before + SMOOTHING * (sample - before);
 }
 
-export function newSync(height: bigint, now_ms: number): Sync {
+export function newSync(height: bigint, nowMs: number): Sync {
   return {
     phase: 'unsynced',
     peers: new Map(),
@@ -145,15 +145,15 @@ export function newSync(height: bigint, now_ms: number): Sync {
     window: new Map(),
     windowBytes: 0,
     blockBytes: null,
-    pollAt_ms: 0,
+    pollAtMs: 0,
     heard: false,
     height,
-    entered_ms: now_ms,
+    enteredMs: nowMs,
     setHash: null,
-    holdUntil_ms: 0,
-    arrived_ms: 0,
+    holdUntilMs: 0,
+    arrivedMs: 0,
     snapshot: null,
-    noSnapshotUntil_ms: 0,
-    progress: { since_ms: now_ms, blocks: 0, rate: 0, reported_ms: now_ms },
+    noSnapshotUntilMs: 0,
+    progress: { sinceMs: nowMs, blocks: 0, rate: 0, reportedMs: nowMs },
   };
 }

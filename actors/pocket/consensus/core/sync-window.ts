@@ -30,7 +30,7 @@ const ANSWER_BYTES = 1_000_000;
 
 /** Requests the blocks that are missing from the window, as separate ranges from different peers. */
 export function fetchBlocks(s: State) {
-  if (s.sync.holdUntil_ms > s.now_ms) return;
+  if (s.sync.holdUntilMs > s.nowMs) return;
   for (;;) {
     const top = highestOffer(s);
     if (top < s.height || !mayFetch(s, top)) return;
@@ -40,8 +40,8 @@ export function fetchBlocks(s: State) {
     if (!peer) return;
     const count = rangeLength(s, from, peer.known ? peer.max : top);
     if (count === 0) return;
-    const timeout_ms = timeoutFor(peer, count * (s.sync.blockBytes ?? 0));
-    send(s, peer, { kind: 'fetchBlocks', from: peer.address, height: from, count, timeout_ms });
+    const timeoutMs = timeoutFor(peer, count * (s.sync.blockBytes ?? 0));
+    send(s, peer, { kind: 'fetchBlocks', from: peer.address, height: from, count, timeoutMs });
   }
 }
 
@@ -114,7 +114,7 @@ export function onBlocks(s: State, flight: PendingRequest, blocks: readonly Sync
   if (blocks.length === 0) return served(s, peer, ask.height);
   const bytes = blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, 0);
   measureRate(s, flight, bytes);
-  s.sync.arrived_ms = s.now_ms;
+  s.sync.arrivedMs = s.nowMs;
   const each = bytes / blocks.length;
   s.sync.blockBytes = smoothed(s.sync.blockBytes, each);
   for (const [index, one] of blocks.slice(0, ask.count).entries()) {

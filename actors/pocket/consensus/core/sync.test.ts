@@ -8,7 +8,7 @@ import { getSyncStatus } from './sync.ts';
 
 /** A key that is no validator's. */
 const FOLLOWER = member(99).address;
-const TEN_MINUTES_ms = 600_000;
+const TEN_MINUTES_MS = 600_000;
 /** Bounds that core/sync-window.ts and core/sync-peers.ts promise. */
 const WINDOW_BLOCKS = 128;
 const FLIGHTS_PER_PEER = 2;
@@ -25,8 +25,8 @@ function world(options: Partial<WorldOptions> & { chain: Chain }): SyncWorld {
   return new SyncWorld({ peers: peersOf('honest', 'honest', 'honest', 'honest'), self: FOLLOWER, ...options });
 }
 
-function catchesUp(one: SyncWorld, chain: Chain, within_ms = TEN_MINUTES_ms) {
-  const done = one.run(within_ms, () => one.height === chain.height);
+function catchesUp(one: SyncWorld, chain: Chain, withinMs = TEN_MINUTES_MS) {
+  const done = one.run(withinMs, () => one.height === chain.height);
   assert.deepEqual(one.wrong, []);
   assert.ok(done, `at ${one.height} of ${chain.height}`);
 }
@@ -65,12 +65,12 @@ describe('catching up with blocks', () => {
     const one = world({ chain, peers });
     catchesUp(one, chain);
     const questions = () => peers.map(({ address }) => one.requests.get(toHex(address)) ?? 0);
-    for (const ahead_ms of [-3_600_000, 3_600_000, 0]) {
-      one.ahead_ms = ahead_ms;
+    for (const aheadMs of [-3_600_000, 3_600_000, 0]) {
+      one.aheadMs = aheadMs;
       const before = questions();
       one.run(70_000);
       const asked = questions().map((count, index) => count - before[index]!);
-      assert.ok(Math.min(...asked) > 5, `${asked} questions after ${ahead_ms} ms`);
+      assert.ok(Math.min(...asked) > 5, `${asked} questions after ${aheadMs} ms`);
     }
   });
 
@@ -78,10 +78,10 @@ describe('catching up with blocks', () => {
     const chain = new Chain(200);
     const one = world({ chain });
     assert.ok(one.run(60_000, () => one.height > 0n));
-    const began_ms = one.now_ms;
+    const beganMs = one.nowMs;
     catchesUp(one, chain);
     // One after the other they would take 10 ms each, 6 ms where only the commits stood in line.
-    assert.ok(one.now_ms - began_ms < 200 * 5, `${one.now_ms - began_ms} ms`);
+    assert.ok(one.nowMs - beganMs < 200 * 5, `${one.nowMs - beganMs} ms`);
     assert.ok(one.commits < 25, `${one.commits} commits`);
   });
 
@@ -181,7 +181,7 @@ describe('claims', () => {
     const honest = chain.genesisSet.list
       .slice(1)
       .map(({ address }): ScriptedPeer => ({ address, behaviour: 'honest' }));
-    const one = world({ chain, peers: honest, self, from: 20n, snapshotThreshold_blocks: 100 });
+    const one = world({ chain, peers: honest, self, from: 20n, snapshotThresholdBlocks: 100 });
     one.run(5_000);
     one.join(peersOf('plants'));
     one.run(60_000);
@@ -243,7 +243,7 @@ describe('a node that is no validator', () => {
 });
 
 describe('catching up with a snapshot', () => {
-  const options = { snapshotThreshold_blocks: 100, snapshotAt: 300n };
+  const options = { snapshotThresholdBlocks: 100, snapshotAt: 300n };
 
   it('is for who is far behind; the blocks after it are fetched', () => {
     const chain = new Chain(320);
@@ -255,7 +255,7 @@ describe('catching up with a snapshot', () => {
     const near = world({ chain, ...options, from: 250n });
     catchesUp(near, chain);
     assert.equal(near.restores, 0);
-    const never = world({ chain, ...options, snapshotThreshold_blocks: 0 });
+    const never = world({ chain, ...options, snapshotThresholdBlocks: 0 });
     catchesUp(never, chain);
     assert.equal(never.restores, 0);
   });
@@ -351,7 +351,7 @@ describe('catching up with a snapshot', () => {
       from: 250n,
       snapshotAt: 300n,
       snapshotChunks: 60,
-      snapshotThreshold_blocks: 20,
+      snapshotThresholdBlocks: 20,
     });
     catchesUp(one, chain, 90_000);
     one.run(5_000);
@@ -383,7 +383,7 @@ describe('catching up with a snapshot', () => {
 
   it('that is only claimed keeps nobody from the tip', () => {
     const chain = new Chain(20);
-    const one = world({ chain, peers: peersOf('plain', 'plain', 'plain'), snapshotThreshold_blocks: 1_000 });
+    const one = world({ chain, peers: peersOf('plain', 'plain', 'plain'), snapshotThresholdBlocks: 1_000 });
     catchesUp(one, chain, 20_000);
     one.join([{ address: member(60).address, behaviour: 'drips headers' }]);
     for (let second = 0; second < 1_800; second++) {

@@ -20,13 +20,13 @@ import { type PendingRequest, type SnapshotSync, smoothed } from './sync-state.t
 import { fetchBlocks, onBlocks } from './sync-window.ts';
 
 /** How often progress is logged. */
-const REPORT_ms = 10_000;
+const REPORT_MS = 10_000;
 /** The minimum period over which the sync rate is measured. */
-const SAMPLE_ms = 1_000;
+const SAMPLE_MS = 1_000;
 /** A full node may trail by this many blocks and still count as synced. */
 const FOLLOWER_LAG = 3n;
 /** Sync counts as progressing if a block arrived within this time. */
-const MOVING_ms = 5_000;
+const MOVING_MS = 5_000;
 /** The outcome of a failed request, by error code. Any other code counts as `stalled`. */
 const OUTCOMES: Readonly<Record<string, Exclude<FetchOutcome, 'ok' | 'lie'>>> = {
   PEER_UNREACHABLE: 'unreachable',
@@ -53,7 +53,7 @@ function heightEntered(s: State) {
   const { sync } = s;
   if (s.height > sync.height) sync.progress.blocks += Number(s.height - sync.height);
   sync.height = s.height;
-  sync.entered_ms = s.now_ms;
+  sync.enteredMs = s.nowMs;
 }
 
 /** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */
@@ -108,14 +108,14 @@ export function isSyncRequest(question: { kind: string }): question is SyncPeerR
 /** Runs at every tick: updates the sync rate and periodically reports progress. */
 export function measureProgress(s: State) {
   const { progress } = s.sync;
-  const passed_ms = s.now_ms - progress.since_ms;
-  if (passed_ms < SAMPLE_ms) return;
-  const rate = (1_000 * progress.blocks) / passed_ms;
+  const passedMs = s.nowMs - progress.sinceMs;
+  if (passedMs < SAMPLE_MS) return;
+  const rate = (1_000 * progress.blocks) / passedMs;
   progress.rate = smoothed(progress.rate || null, rate);
-  progress.since_ms = s.now_ms;
+  progress.sinceMs = s.nowMs;
   progress.blocks = 0;
-  if (s.sync.phase !== 'sync_mode' || s.now_ms - progress.reported_ms < REPORT_ms) return;
-  progress.reported_ms = s.now_ms;
+  if (s.sync.phase !== 'sync_mode' || s.nowMs - progress.reportedMs < REPORT_MS) return;
+  progress.reportedMs = s.nowMs;
   const { target, rate_blocks_per_s, eta_s } = getSyncStatus(s);
   report(s, { fact: 'progress', height: s.tip.height, target, rate_blocks_per_s, eta_s });
 }
@@ -131,15 +131,15 @@ export function getSyncStatus(s: State): SyncStatus {
     target,
     rate_blocks_per_s: rate,
     eta_s: phase === 'unsynced' ? null : etaOf(missing, rate),
-    peers: [...peers.values()].filter(({ known, restUntil_ms }) => known && restUntil_ms <= s.now_ms).length,
+    peers: [...peers.values()].filter(({ known, restUntilMs }) => known && restUntilMs <= s.nowMs).length,
     snapshot: snapshot?.height ?? null,
   };
 }
 
 /** Seconds until the target is reached, or null if there is no progress. */
-function etaOf(missing: number, rate_blocks_per_s: number): number | null {
+function etaOf(missing: number, rateBlocksPerSecond: number): number | null {
   if (missing === 0) return 0;
-  return rate_blocks_per_s > 0 ? Math.ceil(missing / rate_blocks_per_s) : null;
+  return rateBlocksPerSecond > 0 ? Math.ceil(missing / rateBlocksPerSecond) : null;
 }
 
 /** The highest height that is proven to be decided, or is claimed by a peer that has served valid blocks. */
@@ -180,9 +180,9 @@ function isFarBehind(s: State, target: bigint): boolean {
 }
 
 function isMoving(s: State): boolean {
-  const { window, flights, arrived_ms } = s.sync;
+  const { window, flights, arrivedMs } = s.sync;
   if (window.size > 0 || findPendingRequest(s, 'execute') || findPendingRequest(s, 'commit')) return true;
-  if (s.now_ms - arrived_ms < MOVING_ms) return true;
+  if (s.nowMs - arrivedMs < MOVING_MS) return true;
   return [...flights.values()].some(({ ask }) => ask.kind === 'fetchBlocks');
 }
 
@@ -191,8 +191,8 @@ function enterPhase(s: State, to: SyncPhase) {
   report(s, { fact: 'phase', from: sync.phase, to, height: s.tip.height, target: targetOf(s) });
   sync.phase = to;
   if (to !== 'sync_mode') return;
-  sync.progress.since_ms = s.now_ms;
-  sync.progress.reported_ms = s.now_ms;
+  sync.progress.sinceMs = s.nowMs;
+  sync.progress.reportedMs = s.nowMs;
   sync.progress.blocks = 0;
   sync.progress.rate = 0;
 }

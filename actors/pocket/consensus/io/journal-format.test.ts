@@ -58,7 +58,7 @@ const input: fc.Arbitrary<Input> = fc.oneof(
   record({ kind: fc.constant('failed' as const), id, code: fc.string(), message: fc.string() }),
 );
 const taken: fc.Arbitrary<JournaledInput> = record({
-  now_ms: fc.double({ min: 0, max: 1e14, noNaN: true }).map((ms) => ms + 0),
+  nowMs: fc.double({ min: 0, max: 1e14, noNaN: true }).map((ms) => ms + 0),
   number: fc.nat(),
   input,
 });
@@ -132,7 +132,7 @@ test('a bit that flips anywhere ends the journal before its record', () => {
 
 test('records of another place do not count: a repeated, a missing or an exchanged one ends the journal', () => {
   const inputs = [1, 2, 3].map(
-    (number): JournaledInput => ({ now_ms: 5, number, input: { kind: 'executed', id: number } }),
+    (number): JournaledInput => ({ nowMs: 5, number, input: { kind: 'executed', id: number } }),
   );
   const start = encodeHead({ circumstances: '', memory: {} as Head['memory'] });
   const [one, two, three] = inputs.map((each, index) => encodeInput(index + 1, each));

@@ -117,14 +117,14 @@ function toSettings({ genesis, consensus }: ConsensusStart, self: Uint8Array): S
   return {
     networkId,
     self,
-    blockInterval_ms,
-    emptyBlockInterval_ms,
+    blockIntervalMs: blockInterval_ms,
+    emptyBlockIntervalMs: emptyBlockInterval_ms,
     maxBlockBytes,
-    timeout_ms,
-    timeoutCap_ms: timeout_cap_ms,
-    resend_ms,
-    maxClockDrift_ms: max_clock_drift_ms,
+    timeoutMs: timeout_ms,
+    timeoutCapMs: timeout_cap_ms,
+    resendMs: resend_ms,
+    maxClockDriftMs: max_clock_drift_ms,
     election: leaderElection,
-    snapshotThreshold_blocks: snapshot_threshold_blocks,
+    snapshotThresholdBlocks: snapshot_threshold_blocks,
   };
 }

@@ -76,7 +76,7 @@ export class EffectRunner {
         p2p.tell('accuse', { address: effect.address, reason: effect.reason });
         return;
       case 'setTimer':
-        return this.#setTimer(effect.timer, effect.token, effect.delay_ms);
+        return this.#setTimer(effect.timer, effect.token, effect.delayMs);
       case 'cancelTimer':
         this.#timers.get(effect.timer)?.();
         return;
@@ -107,7 +107,7 @@ export class EffectRunner {
   async #request(id: number, ask: CoreRequest): Promise<void> {
     const { context, peers, driver, reporter, signerUpdates } = this.#deps;
     const state = driver.requireState();
-    const startNs = context.clock.monotonic_ns();
+    const startNs = context.clock.monotonicNs();
     const isPending = () => driver.state === state && isRequestPending(state, id);
     const trace = heightTraceId(state.settings.networkId, state.height);
     const send = () => reporter.watchSigner(sendRequest(peers, id, ask, trace));

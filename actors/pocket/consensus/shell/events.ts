@@ -21,7 +21,7 @@ export class EventPublisher {
 
   /** Starts or renews the subscription to `step` events. */
   subscribeToSteps(): void {
-    this.#subscribedUntilMs = this.#context.clock.monotonic_ms() + STEP_SUBSCRIPTION_MS;
+    this.#subscribedUntilMs = this.#context.clock.monotonicMs() + STEP_SUBSCRIPTION_MS;
   }
 
   publish(fact: CoreEvent): void {
@@ -35,7 +35,7 @@ export class EventPublisher {
 
   #publishStep(step: number): void {
     const { state } = this.#driver;
-    if (!state || this.#context.clock.monotonic_ms() > this.#subscribedUntilMs) return;
+    if (!state || this.#context.clock.monotonicMs() > this.#subscribedUntilMs) return;
     const { height, view } = state;
     this.#context.emit('step', { height, round: view.round, step, leader: toHex(view.leader.address) });
   }

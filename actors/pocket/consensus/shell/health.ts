@@ -59,8 +59,8 @@ export class HealthMonitor {
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: isValidator ? this.#reporter.refusal : '',
       // In manual mode, blocks are produced on demand.
-      stalled_s: manual ? 0 : this.#reporter.stalled_s(settings.emptyBlockInterval_ms),
-      alone_s: isOnlyValidator ? 0 : this.#reporter.alone_s,
+      stalledSeconds: manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs),
+      aloneSeconds: isOnlyValidator ? 0 : this.#reporter.aloneSeconds,
     };
   }
 }

@@ -158,8 +158,8 @@ export class Harness {
     for (const one of messages) this.input({ kind: 'message', message: one });
   }
 
-  input(input: Input, now_ms = NOW_MS) {
-    this.#perform(step(this.state, input, now_ms));
+  input(input: Input, nowMs = NOW_MS) {
+    this.#perform(step(this.state, input, nowMs));
   }
 
   tick() {

@@ -64,7 +64,7 @@ export interface WorldOptions {
   readonly self: Uint8Array;
   /** Height that the node has already. */
   readonly from?: bigint;
-  readonly snapshotThreshold_blocks?: number;
+  readonly snapshotThresholdBlocks?: number;
   /** Height of the snapshot that peers have; 0: none. */
   readonly snapshotAt?: bigint;
   /** How many chunks a false one has. */
@@ -78,16 +78,16 @@ interface Incoming {
 }
 
 interface Task {
-  at_ms: number;
+  atMs: number;
   order: number;
   run(): void;
 }
 
-const LATENCY_ms = 5;
+const LATENCY_MS = 5;
 /** Bytes per ms of a peer. */
 const SPEED = 1_000;
-const EXECUTION_ms = 4;
-const COMMIT_ms = 6;
+const EXECUTION_MS = 4;
+const COMMIT_MS = 6;
 const CLAIMED = 1_000_000n;
 /** To halve the way there takes sixty questions. */
 const ENDLESS = 2n ** 62n;
@@ -96,9 +96,9 @@ const EMPTY_HANDED: readonly Behaviour[] = ['boasts', 'empty', 'claims a summit'
 
 /** One core that catches up, peers that follow a script, and virtual time. What it commits is compared with the chain. */
 export class SyncWorld {
-  now_ms = 1_000_000;
+  nowMs = 1_000_000;
   /** How far the core's clock was put forward. */
-  ahead_ms = 0;
+  aheadMs = 0;
   readonly state: State;
   readonly facts: CoreEvent[] = [];
   readonly accused = new Set<string>();
@@ -137,18 +137,18 @@ export class SyncWorld {
       networkId: NETWORK,
       self,
       ...TEST_SETTINGS,
-      snapshotThreshold_blocks: options.snapshotThreshold_blocks ?? 0,
+      snapshotThresholdBlocks: options.snapshotThresholdBlocks ?? 0,
     };
     const rules = { ...hotpokt, verifyQc: verifyModelQc };
     const tip = chain.tip(this.height);
-    const begun = begin({ settings, rules, tip, record: UNSIGNED, manual: false, mempool: 0 }, this.now_ms);
+    const begun = begin({ settings, rules, tip, record: UNSIGNED, manual: false, mempool: 0 }, this.nowMs);
     this.state = begun.state;
     this.#perform(begun.effects);
     this.join(options.peers);
   }
 
   input(input: Input) {
-    this.#perform(step(this.state, input, this.now_ms + this.ahead_ms));
+    this.#perform(step(this.state, input, this.nowMs + this.aheadMs));
     const { window, peers } = this.state.sync;
     this.peakWindow = Math.max(this.peakWindow, window.size);
     this.peakOfPeer = Math.max(this.peakOfPeer, ...[...peers.values()].map((peer) => peer.inFlight));
@@ -160,22 +160,22 @@ export class SyncWorld {
     this.input({ kind: 'peers', addresses: this.#peers.map(({ address }) => address) });
   }
 
-  after(delay_ms: number, run: () => void) {
-    this.#tasks.push({ at_ms: this.now_ms + delay_ms, order: this.#order++, run });
+  after(delayMs: number, run: () => void) {
+    this.#tasks.push({ atMs: this.nowMs + delayMs, order: this.#order++, run });
   }
 
   /** Runs until it is done or the time is over; false in the latter case. */
-  run(duration_ms: number, done: () => boolean = () => false): boolean {
-    const end_ms = this.now_ms + duration_ms;
+  run(durationMs: number, done: () => boolean = () => false): boolean {
+    const endMs = this.nowMs + durationMs;
     while (!done()) {
       const at = this.#next();
       const next = this.#tasks[at];
-      if (!next || next.at_ms > end_ms) {
-        this.now_ms = end_ms;
+      if (!next || next.atMs > endMs) {
+        this.nowMs = endMs;
         return false;
       }
       this.#tasks.splice(at, 1);
-      this.now_ms = next.at_ms;
+      this.nowMs = next.atMs;
       next.run();
     }
     return true;
@@ -201,7 +201,7 @@ export class SyncWorld {
     let at = 0;
     for (let i = 1; i < this.#tasks.length; i++) {
       const [a, b] = [this.#tasks[i]!, this.#tasks[at]!];
-      if (a.at_ms < b.at_ms || (a.at_ms === b.at_ms && a.order < b.order)) at = i;
+      if (a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order)) at = i;
     }
     return at;
   }
@@ -217,21 +217,21 @@ export class SyncWorld {
     else if (effect.kind === 'ask') this.#ask(effect.id, effect.ask);
     else if (effect.kind === 'setTimer') {
       const { timer, token } = effect;
-      this.after(effect.delay_ms, () => this.input({ kind: 'timer', timer, token }));
+      this.after(effect.delayMs, () => this.input({ kind: 'timer', timer, token }));
     }
   }
 
   #ask(id: number, ask: CoreRequest) {
-    const answer = (delay_ms: number, input: () => Input) =>
-      this.after(delay_ms, () => {
+    const answer = (delayMs: number, input: () => Input) =>
+      this.after(delayMs, () => {
         if (isRequestPending(this.state, id)) this.input(input());
         else input();
       });
     switch (ask.kind) {
       case 'execute':
-        return answer(EXECUTION_ms, () => this.#execute(id, ask.block));
+        return answer(EXECUTION_MS, () => this.#execute(id, ask.block));
       case 'commit':
-        return answer(COMMIT_ms, () => this.#commit(id, ask.blockHash));
+        return answer(COMMIT_MS, () => this.#commit(id, ask.blockHash));
       case 'load':
         return answer(1, () => ({ kind: 'block', id, block: null }));
       case 'tip':
@@ -307,22 +307,22 @@ export class SyncWorld {
 
   #fetch(id: number, ask: PeerRequest) {
     const peer = this.#peers.find(({ address }) => equalBytes(address, ask.from));
-    const timeout_ms = 'timeout_ms' in ask ? ask.timeout_ms : 5_000;
-    const fail = (delay_ms: number, code: string) =>
-      this.after(delay_ms, () => this.input({ kind: 'failed', id, code, message: '' }));
+    const timeoutMs = 'timeoutMs' in ask ? ask.timeoutMs : 5_000;
+    const fail = (delayMs: number, code: string) =>
+      this.after(delayMs, () => this.input({ kind: 'failed', id, code, message: '' }));
     if (!peer || peer.behaviour === 'away') return fail(1, 'PEER_UNREACHABLE');
     const asked = (this.requests.get(toHex(ask.from)) ?? 0) + 1;
     this.requests.set(toHex(ask.from), asked);
     const isMute = peer.behaviour === 'stalls' && ask.kind !== 'fetchMetadata';
-    if (isMute || (peer.behaviour === 'moody' && asked % 2 === 0)) return fail(timeout_ms, 'DEADLINE_EXCEEDED');
+    if (isMute || (peer.behaviour === 'moody' && asked % 2 === 0)) return fail(timeoutMs, 'DEADLINE_EXCEEDED');
     const answer = this.#answer(id, ask, peer.behaviour);
-    if (!answer) return fail(LATENCY_ms, 'PEER_UNREACHABLE');
+    if (!answer) return fail(LATENCY_MS, 'PEER_UNREACHABLE');
     const speed = peer.behaviour === 'slow' ? SPEED / 100 : SPEED;
     const dripping = { drips: 'fetchChunk', 'drips headers': 'fetchHeader' } as Partial<Record<Behaviour, string>>;
     const drips = dripping[peer.behaviour] === ask.kind;
-    const delay_ms = drips ? timeout_ms - 1 : LATENCY_ms + sizeOf(answer) / speed;
-    if (delay_ms > timeout_ms) fail(timeout_ms, 'DEADLINE_EXCEEDED');
-    else this.after(delay_ms, () => this.input(answer));
+    const delayMs = drips ? timeoutMs - 1 : LATENCY_MS + sizeOf(answer) / speed;
+    if (delayMs > timeoutMs) fail(timeoutMs, 'DEADLINE_EXCEEDED');
+    else this.after(delayMs, () => this.input(answer));
   }
 
   #answer(id: number, ask: PeerRequest, behaviour: Behaviour): Input | null {

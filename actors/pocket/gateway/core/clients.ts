@@ -27,10 +27,10 @@ export class Clients {
    * @param key undefined if the request has none
    * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_RATE_EXCEEDED
    */
-  admit(key: string | undefined, now_ms: number): string {
+  admit(key: string | undefined, nowMs: number): string {
     const client = key === undefined ? this.#keyless : this.#byKey.get(key);
     if (client === undefined) throw new CodedError('GATEWAY_KEY_UNKNOWN', GATEWAY_ERRORS.GATEWAY_KEY_UNKNOWN);
-    if (!client.rate.take(now_ms)) throw new CodedError('GATEWAY_RATE_EXCEEDED', GATEWAY_ERRORS.GATEWAY_RATE_EXCEEDED);
+    if (!client.rate.take(nowMs)) throw new CodedError('GATEWAY_RATE_EXCEEDED', GATEWAY_ERRORS.GATEWAY_RATE_EXCEEDED);
     return client.application;
   }
 }

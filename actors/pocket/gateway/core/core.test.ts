@@ -71,7 +71,7 @@ test('no JSON from a client or a servicer makes the validation throw', () => {
 
 test('who fails rests, longer each time, and is asked when nobody else is left', () => {
   const standing = new ServicerBackoff();
-  const choose = (now_ms: number, chance = 0) => standing.choose(['a', 'b'], (one) => one, now_ms, chance);
+  const choose = (nowMs: number, chance = 0) => standing.choose(['a', 'b'], (one) => one, nowMs, chance);
   assert.deepEqual([choose(0), choose(0, 0.9)], ['a', 'b']);
   standing.recordFailure('a', 0);
   assert.deepEqual([choose(999), choose(1_000)], ['b', 'a']);
@@ -91,7 +91,7 @@ test('a key pays from its own application, within its rate', () => {
     { address: bob, api_keys: ['key-of-bob-customer'], requests_per_s: 2 },
   ]);
   assert.equal(clients.admit(undefined, 0), alice);
-  const take = (now_ms: number) => clients.admit('key-of-bob-customer', now_ms);
+  const take = (nowMs: number) => clients.admit('key-of-bob-customer', nowMs);
   assert.deepEqual([take(0), take(0)], [bob, bob]);
   assert.throws(() => take(100), { code: 'GATEWAY_RATE_EXCEEDED' });
   assert.equal(take(600), bob);

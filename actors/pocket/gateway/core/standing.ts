@@ -6,20 +6,20 @@ const MAX_KNOWN = 10_000;
 
 interface Failures {
   readonly count: number;
-  readonly until_ms: number;
+  readonly untilMs: number;
 }
 
 /** Tracks recent failures for each servicer and service. */
 export class ServicerBackoff {
   readonly #failures = new Map<string, Failures>();
 
-  recordFailure(name: string, now_ms: number): void {
+  recordFailure(name: string, nowMs: number): void {
     const count = (this.#failures.get(name)?.count ?? 0) + 1;
     this.#failures.delete(name);
     const [oldest] = this.#failures.keys();
     if (this.#failures.size >= MAX_KNOWN && oldest !== undefined) this.#failures.delete(oldest);
     const backoffMs = Math.min(BACKOFF_MS * 2 ** (count - 1), MAX_BACKOFF_MS);
-    this.#failures.set(name, { count, until_ms: now_ms + backoffMs });
+    this.#failures.set(name, { count, untilMs: nowMs + backoffMs });
   }
 
   recordSuccess(name: string): void {
@@ -30,9 +30,9 @@ export class ServicerBackoff {
    * Picks a random candidate that is not in backoff. If all are, picks the one whose backoff ends first.
    * @param chance a random number in [0, 1)
    */
-  choose<T>(candidates: readonly T[], nameOf: (one: T) => string, now_ms: number, chance: number): T | undefined {
-    const until = (one: T): number => this.#failures.get(nameOf(one))?.until_ms ?? 0;
-    const healthy = candidates.filter((one) => until(one) <= now_ms);
+  choose<T>(candidates: readonly T[], nameOf: (one: T) => string, nowMs: number, chance: number): T | undefined {
+    const until = (one: T): number => this.#failures.get(nameOf(one))?.untilMs ?? 0;
+    const healthy = candidates.filter((one) => until(one) <= nowMs);
     if (healthy.length > 0) return healthy[Math.floor(chance * healthy.length)];
     return [...candidates].sort((a, b) => until(a) - until(b))[0];
   }

@@ -143,7 +143,7 @@ export class BatchSender {
     });
     const answer = await this.#origin(servicer.service_url).call({
       ...{ method: 'POST', path: '/v1/relays', headers: ['content-type', 'application/x-protobuf'], body },
-      timeout_ms: this.#config.try_timeout_ms,
+      timeoutMs: this.#config.try_timeout_ms,
     });
     return outcomesOf(answer.body, { id, metas, servicer });
   }

@@ -58,7 +58,7 @@ export class SessionCache {
   }
 
   async #fetch(key: string, application: string, service: string): Promise<Session> {
-    const nowMs = this.#clock.monotonic_ms();
+    const nowMs = this.#clock.monotonicMs();
     this.#failures.throwIfFailed(key, nowMs);
     const isStaked = this.#stakedServices.get(application)?.includes(service) ?? false;
     if (!isStaked && !this.#unknownServices.take(application, 1, nowMs)) {

@@ -11,9 +11,12 @@ function policyOf(validatorUrls: string[] | null, allowList: string[] = []) {
   const ask = async <T>(_path: string, _body: unknown, shape: z.ZodType<T>): Promise<T> => {
     node.queries++;
     if (node.validatorUrls === null) throw new Error('the node is down');
-    return shape.parse({ validators: node.validatorUrls.map((service_url) => ({ service_url })), total_pages: 1 });
+    return shape.parse({
+      validators: node.validatorUrls.map((serviceUrl) => ({ service_url: serviceUrl })),
+      total_pages: 1,
+    });
   };
-  const clock = { ...systemClock, monotonic_ms: () => node.nowMs };
+  const clock = { ...systemClock, monotonicMs: () => node.nowMs };
   return { node, policy: new TargetPolicy({ api: { ask }, clock, allowList }) };
 }
 

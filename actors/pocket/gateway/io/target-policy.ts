@@ -45,13 +45,13 @@ export class TargetPolicy {
   /** @param address a resolved IP address */
   async isAllowed(address: string, port: number): Promise<boolean> {
     if (isPublicAddress(address) || this.#rules.some((rule) => isCoveredByRule(address, port, rule))) return true;
-    if (this.#clock.monotonic_ms() >= this.#refreshAtMs) this.#isPrivateNetwork = this.#refresh(this.#isPrivateNetwork);
+    if (this.#clock.monotonicMs() >= this.#refreshAtMs) this.#isPrivateNetwork = this.#refresh(this.#isPrivateNetwork);
     return this.#isPrivateNetwork;
   }
 
   /** While the node is unavailable the previous result stands. Before the first result the network counts as public. */
   async #refresh(previous: Promise<boolean>): Promise<boolean> {
-    this.#refreshAtMs = this.#clock.monotonic_ms() + REFRESH_MS;
+    this.#refreshAtMs = this.#clock.monotonicMs() + REFRESH_MS;
     try {
       const page = await this.#api.ask('/v1/query/validators', { per_page: MAX_VALIDATORS }, validatorsSchema);
       if (page.validators.length === 0 || page.total_pages > 1) return false;

@@ -3,7 +3,7 @@ import { encodeList, LENGTH_BYTES, type ListLimits } from './list.ts';
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
 /** Maximum time a transaction waits for its batch to fill: a fifth of the usual block interval. */
-export const BATCH_DELAY_ms = 100;
+export const BATCH_DELAY_MS = 100;
 
 export interface Batch {
   readonly bytes: Uint8Array;
@@ -20,21 +20,21 @@ export function batchLimits(maxTransactionBytes: number): ListLimits & { readonl
 export class Batcher {
   #waiting: Uint8Array[] = [];
   #bytes = 0;
-  #since_ms = 0;
+  #sinceMs = 0;
 
   /** Adds a transaction. Returns the previous batch if the transaction did not fit in it. */
-  add(transaction: Uint8Array, now_ms: number): Batch | undefined {
+  add(transaction: Uint8Array, nowMs: number): Batch | undefined {
     const bytes = LENGTH_BYTES + transaction.length;
     const full = this.#bytes + bytes > BATCH_BYTES ? this.take() : undefined;
-    if (this.#waiting.length === 0) this.#since_ms = now_ms;
+    if (this.#waiting.length === 0) this.#sinceMs = nowMs;
     this.#waiting.push(transaction);
     this.#bytes += bytes;
     return full;
   }
 
   /** When the current batch is due, or undefined if it is empty. */
-  get due_ms(): number | undefined {
-    return this.#waiting.length === 0 ? undefined : this.#since_ms + BATCH_DELAY_ms;
+  get dueMs(): number | undefined {
+    return this.#waiting.length === 0 ? undefined : this.#sinceMs + BATCH_DELAY_MS;
   }
 
   take(): Batch | undefined {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { FRAME_HEADER_BYTES, FrameReader } from '../../../../net/frame.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { findAddressProblem } from './address.ts';
-import { BATCH_BYTES, BATCH_DELAY_ms, Batcher, batchLimits } from './batcher.ts';
+import { BATCH_BYTES, BATCH_DELAY_MS, Batcher, batchLimits } from './batcher.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { FRAME_MESSAGES, FRAME_PART } from './frame-kinds.ts';
 import { decodeHello, decodeVerdict, encodeHello, encodeVerdict, P2P_VERSION } from './handshake.ts';
@@ -175,10 +175,10 @@ describe('the batcher', () => {
 
   it('lets the first one wait no longer than its delay', () => {
     const batcher = new Batcher();
-    assert.equal(batcher.due_ms, undefined);
+    assert.equal(batcher.dueMs, undefined);
     batcher.add(Uint8Array.of(1), 100);
     batcher.add(Uint8Array.of(2), 110);
-    assert.equal(batcher.due_ms, 100 + BATCH_DELAY_ms);
+    assert.equal(batcher.dueMs, 100 + BATCH_DELAY_MS);
     assert.equal(batcher.take()?.transactions, 2);
     assert.equal(batcher.add(new Uint8Array(BATCH_BYTES), 200), undefined);
     assert.equal(batcher.add(Uint8Array.of(1), 201)?.transactions, 1);
@@ -194,7 +194,7 @@ describe('duplicate connections', () => {
         let now = 0;
         const times = dials.map(({ gap_ms }) => (now += gap_ms));
         const view = (outbound: (byA: boolean) => boolean): KnownConnection[] =>
-          dials.map(({ byA }, n) => ({ id: `c${n}`, outbound: outbound(byA), opened_ms: times[n]! }));
+          dials.map(({ byA }, n) => ({ id: `c${n}`, outbound: outbound(byA), openedMs: times[n]! }));
         const ofA = chooseConnection(
           a!,
           b!,
@@ -207,11 +207,11 @@ describe('duplicate connections', () => {
   });
 
   it('keep the dial of the smaller id when both dialled at once, else the newer', () => {
-    const out = { id: 'out', outbound: true, opened_ms: 0 };
-    const soon = { id: 'in', outbound: false, opened_ms: 500 };
+    const out = { id: 'out', outbound: true, openedMs: 0 };
+    const soon = { id: 'in', outbound: false, openedMs: 500 };
     assert.equal(chooseConnection('a', 'b', [out, soon]), 'out');
     assert.equal(chooseConnection('b', 'a', [out, soon]), 'in');
-    assert.equal(chooseConnection('a', 'b', [out, { ...soon, opened_ms: 60_000 }]), 'in');
+    assert.equal(chooseConnection('a', 'b', [out, { ...soon, openedMs: 60_000 }]), 'in');
   });
 });
 
@@ -226,10 +226,10 @@ describe('scores', () => {
   });
 
   it('ban for a lie that is repeated within a minute, and forgive one now and then', () => {
-    for (const between_ms of [0, 1, 30_000, 60_000]) {
+    for (const betweenMs of [0, 1, 30_000, 60_000]) {
       const scores = new PeerScores(10);
       assert.ok(!scores.penalize('liar', 'sync_lie', 1_000));
-      assert.ok(scores.penalize('liar', 'sync_lie', 1_000 + between_ms), `${between_ms} ms later`);
+      assert.ok(scores.penalize('liar', 'sync_lie', 1_000 + betweenMs), `${betweenMs} ms later`);
     }
     const scores = new PeerScores(10);
     for (let minute = 0; minute < 100; minute += 2) assert.ok(!scores.penalize('other', 'sync_lie', minute * 60_000));

@@ -2,26 +2,26 @@ export interface KnownConnection {
   readonly id: string;
   /** True if this node dialled it. */
   readonly outbound: boolean;
-  readonly opened_ms: number;
+  readonly openedMs: number;
 }
 
 /**
  * Connections opened within this time of each other are a simultaneous dial, and both ends see both. A later dial means that
  * the dialler has lost the old connection.
  */
-const SIMULTANEOUS_ms = 10_000;
+const SIMULTANEOUS_MS = 10_000;
 
 /**
  * Chooses which connection to a peer to keep, so that both ends agree: after a simultaneous dial, the one dialled by the
  * smaller peer id; otherwise the newer one.
  */
 export function chooseConnection(self: string, peer: string, connections: readonly KnownConnection[]): string {
-  const byAge = [...connections].sort((a, b) => a.opened_ms - b.opened_ms);
+  const byAge = [...connections].sort((a, b) => a.openedMs - b.openedMs);
   return byAge.reduce((kept, next) => (prefers(self < peer, kept, next) ? kept : next)).id;
 }
 
 function prefers(selfIsSmaller: boolean, older: KnownConnection, newer: KnownConnection): boolean {
   if (older.outbound === newer.outbound) return false;
-  if (newer.opened_ms - older.opened_ms > SIMULTANEOUS_ms) return false;
+  if (newer.openedMs - older.openedMs > SIMULTANEOUS_MS) return false;
   return older.outbound === selfIsSmaller;
 }

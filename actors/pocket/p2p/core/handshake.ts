@@ -83,7 +83,7 @@ export interface HelloContext {
   readonly networkId: string;
   /** The peer id that libp2p authenticated, as text. */
   readonly peerId: string;
-  readonly now_ms: number;
+  readonly nowMs: number;
   /** True for the hex address of a validator. */
   isValidator(address: string): boolean;
   /** Whether there is room for another peer with this hex address. */
@@ -98,7 +98,7 @@ export type HelloResult =
       /** Address of the certificate's key, hex. Empty without a certificate. */
       readonly address: string;
       readonly certificate: Uint8Array;
-      readonly expires_ms: number;
+      readonly expiresMs: number;
     }
   | { readonly accepted: false; readonly offence: Violation; readonly code: string; readonly reason: string };
 
@@ -122,14 +122,14 @@ function judgeDecoded({ networkId, certificate }: Hello, judge: HelloContext): H
   const isShown = certificate.length > 0;
   // A non-validator's address is kept too, so it need not reconnect when it becomes a validator.
   const address = isShown ? toHex(verifyCertificate(certificate, judge)) : '';
-  const expires_ms = isShown ? decodeCertificate(certificate).expires_ms : Number.POSITIVE_INFINITY;
+  const expiresMs = isShown ? decodeCertificate(certificate).expiresMs : Number.POSITIVE_INFINITY;
   if (!judge.isValidator(address) && !judge.roomForObserver) {
     throw new CodedError('HELLO_OBSERVERS_FULL', 'this node has reached its limit of non-validator peers');
   }
   if (isShown && !judge.roomFor(address)) {
     throw new CodedError('HELLO_ADDRESS_FULL', 'this node has reached its limit of peers with the same validator key');
   }
-  return { accepted: true, address, certificate, expires_ms };
+  return { accepted: true, address, certificate, expiresMs };
 }
 
 function offenceOf(error: unknown): Violation {

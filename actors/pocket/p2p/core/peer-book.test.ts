@@ -7,10 +7,10 @@ import { dialableFrom } from './reach.ts';
 const HOME = multiaddr('/ip4/203.0.113.7/tcp/42069');
 const entry = (peerId: string, change: Partial<PeerEntry> = {}): PeerEntry => {
   const bytes = new Uint8Array(1);
-  const signed = { record: bytes, seq: 1n, certificate: bytes, expires_ms: 1 };
+  const signed = { record: bytes, seq: 1n, certificate: bytes, expiresMs: 1 };
   return { peerId, ...signed, address: `of ${peerId}`, multiaddrs: [HOME], ...change };
 };
-const heard = (peer: PeerEntry, source: string, met_ms = 0) => ({ entry: peer, dialable: [HOME], source, met_ms });
+const heard = (peer: PeerEntry, source: string, metMs = 0) => ({ entry: peer, dialable: [HOME], source, metMs });
 
 describe('the book of peers', () => {
   const book = (): PeerBook => new PeerBook((address) => address.startsWith('validator'));
@@ -21,7 +21,7 @@ describe('the book of peers', () => {
     for (let liar = 0; liar < 20; liar++) {
       for (let n = 0; n < 100; n++) peers.learn(heard(entry(`lie ${liar} ${n}`), `liar ${liar}`), 0);
     }
-    assert.equal(peers.all.filter(({ met_ms }) => met_ms > 0).length, 100);
+    assert.equal(peers.all.filter(({ metMs }) => metMs > 0).length, 100);
     assert.equal(peers.all.length, 256);
     assert.ok(peers.all.filter(({ source }) => source === 'liar 19').length <= 32);
     peers.learn(heard(entry('a validator', { address: 'validator 1' }), 'liar 1'), 0);
@@ -30,8 +30,8 @@ describe('the book of peers', () => {
 
   it('keeps two peers of one key, those whose certificates are the latest', () => {
     const peers = book();
-    for (const expires_ms of [3, 1, 2, 4]) {
-      peers.learn(heard(entry(`node ${expires_ms}`, { address: 'validator 1', expires_ms }), 'x'), 0);
+    for (const expiresMs of [3, 1, 2, 4]) {
+      peers.learn(heard(entry(`node ${expiresMs}`, { address: 'validator 1', expiresMs }), 'x'), 0);
     }
     assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
   });
@@ -53,7 +53,7 @@ describe('the book of peers', () => {
 
   it("keeps competing validators' claims until the node confirms one", () => {
     const peers = book();
-    peers.learn(heard(claim('validator 2', { seq: 9n, expires_ms: 99 }), 'liar'), 0);
+    peers.learn(heard(claim('validator 2', { seq: 9n, expiresMs: 99 }), 'liar'), 0);
     peers.learn(heard(claim('validator 1'), 'honest'), 0);
     assert.deepEqual(addresses(peers), ['validator 1', 'validator 2']);
     assert.ok(peers.learn(heard(claim('validator 1'), 'node', 5), 0));
@@ -64,9 +64,9 @@ describe('the book of peers', () => {
     const peers = book();
     peers.learn(heard(claim('validator 1'), 'node', 5), 0);
     for (const address of ['unknown', 'validator 2']) peers.learn(heard(claim(address, { seq: 9n }), 'liar'), 0);
-    for (const expires_ms of [7, 8, 9]) {
-      peers.learn(heard(entry(`other ${expires_ms}`, { address: 'validator 1', expires_ms }), 'liar'), 0);
-      peers.learn(heard(entry(`decoy ${expires_ms}`, { address: 'validator 2', expires_ms }), 'liar'), 0);
+    for (const expiresMs of [7, 8, 9]) {
+      peers.learn(heard(entry(`other ${expiresMs}`, { address: 'validator 1', expiresMs }), 'liar'), 0);
+      peers.learn(heard(entry(`decoy ${expiresMs}`, { address: 'validator 2', expiresMs }), 'liar'), 0);
     }
     assert.deepEqual(
       peers.listShareable(6).map(({ entry }) => [entry.peerId, entry.address]),

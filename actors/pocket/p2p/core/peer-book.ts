@@ -11,7 +11,7 @@ const MAX_FAILURES = 32;
 /** An entry is shared with other peers for this long after its peer was last connected. */
 const SHARE_MS = 24 * 3_600_000;
 
-/** `met_ms` of an entry from the peer file: long ago, so it is not shared until its peer confirms it again. */
+/** `metMs` of an entry from the peer file: long ago, so it is not shared until its peer confirms it again. */
 export const MET_BEFORE_START_MS = 1;
 
 /**
@@ -26,7 +26,7 @@ export interface PeerEntry {
   readonly seq: bigint;
   /** Signed with a validator key. */
   readonly certificate: Uint8Array;
-  readonly expires_ms: number;
+  readonly expiresMs: number;
   /** Address of that key, hex. */
   readonly address: string;
   readonly multiaddrs: readonly Multiaddr[];
@@ -39,14 +39,14 @@ export interface KnownPeer {
   /** Peer id of the peer that supplied the entry. */
   readonly source: string;
   /** Wall-clock time at which the peer was last connected with this certificate. 0: unconfirmed. */
-  met_ms: number;
+  metMs: number;
   /** Dials since the peer last accepted this node. */
   failures: number;
   /** Earliest next dial, on the monotonic clock. */
-  next_ms: number;
+  nextMs: number;
 }
 
-type Report = Omit<KnownPeer, 'failures' | 'next_ms'>;
+type Report = Omit<KnownPeer, 'failures' | 'nextMs'>;
 
 /**
  * The bounded address book. It has one entry per pair of peer id and validator address, so a false certificate for a node
@@ -73,7 +73,7 @@ export class PeerBook {
   /** The most credible entry of a peer: confirmed before unconfirmed, then the latest. */
   get(peerId: string): KnownPeer | undefined {
     const entries = this.entriesOf(peerId);
-    return entries.find(({ met_ms }) => met_ms > 0) ?? entries.at(-1);
+    return entries.find(({ metMs }) => metMs > 0) ?? entries.at(-1);
   }
 
   /** True if a current validator has certified the peer. */
@@ -83,26 +83,26 @@ export class PeerBook {
 
   /**
    * Adds or updates an entry. Returns true if the peer file would change in more than a renewed signature.
-   * @param report `met_ms` is 0 unless the peer itself presented the certificate in a handshake
-   * @param next_ms earliest dial of addresses that are new
+   * @param report `metMs` is 0 unless the peer itself presented the certificate in a handshake
+   * @param nextMs earliest dial of addresses that are new
    */
-  learn(report: Report, next_ms: number): boolean {
-    const { entry, met_ms } = report;
+  learn(report: Report, nextMs: number): boolean {
+    const { entry, metMs } = report;
     const entries = this.entriesOf(entry.peerId);
     const known = entries.find((peer) => peer.entry.address === entry.address);
     const rivals = entries.filter((peer) => peer !== known);
-    const isNewer = met_ms > 0 || entries.every((peer) => entry.seq > peer.entry.seq);
+    const isNewer = metMs > 0 || entries.every((peer) => entry.seq > peer.entry.seq);
     // The record is signed by the peer, so it holds for all its entries, whichever certificate came with it.
     const latest = isNewer && report.dialable.length > 0 ? report : (entries[0] ?? report);
-    const hasMoved = entries.map((peer) => updateRecord(peer, latest, next_ms)).includes(true);
-    if (met_ms > 0) for (const rival of rivals) this.#entries.delete(rival);
-    if (known !== undefined) return this.#refresh(known, report) || hasMoved || (met_ms > 0 && rivals.length > 0);
+    const hasMoved = entries.map((peer) => updateRecord(peer, latest, nextMs)).includes(true);
+    if (metMs > 0) for (const rival of rivals) this.#entries.delete(rival);
+    if (known !== undefined) return this.#refresh(known, report) || hasMoved || (metMs > 0 && rivals.length > 0);
     // A second unconfirmed claim is worth keeping only if it gives a validator to dial.
-    if (met_ms === 0 && rivals.length > 0 && !this.#isValidator(entry.address)) return hasMoved;
+    if (metMs === 0 && rivals.length > 0 && !this.#isValidator(entry.address)) return hasMoved;
     if (latest.dialable.length === 0 || !this.#makeRoom(report)) return hasMoved;
     for (const rival of rivals) if (this.#isHearsay(rival)) this.#entries.delete(rival);
-    const added = { ...report, failures: 0, next_ms };
-    updateRecord(added, latest, next_ms);
+    const added = { ...report, failures: 0, nextMs };
+    updateRecord(added, latest, nextMs);
     this.#entries.add(added);
     return true;
   }
@@ -115,53 +115,53 @@ export class PeerBook {
     if (isAlone) return;
     for (const peer of this.entriesOf(peerId)) {
       // A confirmed validator is kept for as long as it is a validator.
-      const isKept = peer.met_ms > 0 && this.#isValidator(peer.entry.address);
+      const isKept = peer.metMs > 0 && this.#isValidator(peer.entry.address);
       if (peer.failures >= MAX_FAILURES && !isKept) this.#entries.delete(peer);
     }
   }
 
   /** Entries that may be shared: recently confirmed ones only, so a false entry never travels more than one hop. */
-  listShareable(now_ms: number): KnownPeer[] {
-    return this.all.filter(({ met_ms }) => met_ms > 0 && now_ms - met_ms < SHARE_MS);
+  listShareable(nowMs: number): KnownPeer[] {
+    return this.all.filter(({ metMs }) => metMs > 0 && nowMs - metMs < SHARE_MS);
   }
 
   /** Takes over the certificate if it is confirmed or lasts longer. Returns true if this is the entry's first confirmation. */
-  #refresh(known: KnownPeer, { entry: { certificate, expires_ms }, met_ms }: Report): boolean {
-    if (met_ms > 0 || expires_ms > known.entry.expires_ms) known.entry = { ...known.entry, certificate, expires_ms };
-    const isFirst = known.met_ms === 0 && met_ms > 0;
-    known.met_ms = Math.max(known.met_ms, met_ms);
+  #refresh(known: KnownPeer, { entry: { certificate, expiresMs }, metMs }: Report): boolean {
+    if (metMs > 0 || expiresMs > known.entry.expiresMs) known.entry = { ...known.entry, certificate, expiresMs };
+    const isFirst = known.metMs === 0 && metMs > 0;
+    known.metMs = Math.max(known.metMs, metMs);
     if (isFirst) this.#trimConfirmed(known.entry.address, MAX_PER_ADDRESS);
     return isFirst;
   }
 
   /** True for an entry that neither its peer nor a validator vouches for. */
-  #isHearsay({ entry, met_ms }: KnownPeer): boolean {
-    return met_ms === 0 && !this.#isValidator(entry.address);
+  #isHearsay({ entry, metMs }: KnownPeer): boolean {
+    return metMs === 0 && !this.#isValidator(entry.address);
   }
 
   /** Returns false, and evicts nothing, if the entry cannot be added. An unconfirmed entry never evicts a confirmed one. */
-  #makeRoom({ entry, source, met_ms }: Report): boolean {
+  #makeRoom({ entry, source, metMs }: Report): boolean {
     const isValidator = this.#isValidator(entry.address);
-    if (met_ms > 0) this.#trimConfirmed(entry.address, MAX_PER_ADDRESS - 1);
+    if (metMs > 0) this.#trimConfirmed(entry.address, MAX_PER_ADDRESS - 1);
     else {
       const fromSource = this.all.filter((peer) => peer.source === source && this.#isHearsay(peer));
       if (!isValidator && fromSource.length >= MAX_PER_SOURCE) return false;
-      const sameKey = this.all.filter((peer) => peer.entry.address === entry.address && peer.met_ms === 0);
+      const sameKey = this.all.filter((peer) => peer.entry.address === entry.address && peer.metMs === 0);
       if (sameKey.length >= MAX_PER_ADDRESS) {
-        const oldest = sameKey.reduce((a, b) => (a.entry.expires_ms <= b.entry.expires_ms ? a : b));
-        return oldest.entry.expires_ms < entry.expires_ms && this.#entries.delete(oldest);
+        const oldest = sameKey.reduce((a, b) => (a.entry.expiresMs <= b.entry.expiresMs ? a : b));
+        return oldest.entry.expiresMs < entry.expiresMs && this.#entries.delete(oldest);
       }
     }
     const others = this.all.filter((peer) => !this.#isValidator(peer.entry.address));
     if (isValidator || others.length < MAX_OTHERS) return true;
-    const evicted = others.find((peer) => peer.met_ms === 0) ?? (met_ms > 0 ? others[0] : undefined);
+    const evicted = others.find((peer) => peer.metMs === 0) ?? (metMs > 0 ? others[0] : undefined);
     return evicted !== undefined && this.#entries.delete(evicted);
   }
 
   /** Keeps the `count` most recently connected nodes of a validator key. */
   #trimConfirmed(address: string, count: number): void {
-    const confirmed = this.all.filter((peer) => peer.entry.address === address && peer.met_ms > 0);
-    for (const peer of confirmed.sort((a, b) => b.met_ms - a.met_ms).slice(count)) this.#entries.delete(peer);
+    const confirmed = this.all.filter((peer) => peer.entry.address === address && peer.metMs > 0);
+    for (const peer of confirmed.sort((a, b) => b.metMs - a.metMs).slice(count)) this.#entries.delete(peer);
   }
 }
 
@@ -171,6 +171,6 @@ function updateRecord(peer: KnownPeer, from: Report, nextDialMs: number): boolea
   const hasMoved = from.dialable.join() !== peer.dialable.join();
   peer.entry = { ...peer.entry, record, seq, multiaddrs };
   peer.dialable = from.dialable;
-  if (hasMoved) Object.assign(peer, { failures: 0, next_ms: nextDialMs });
+  if (hasMoved) Object.assign(peer, { failures: 0, nextMs: nextDialMs });
   return hasMoved;
 }

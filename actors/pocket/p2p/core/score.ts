@@ -2,7 +2,7 @@
 const TWICE = 67;
 
 /**
- * Protocol violations and their weights. A peer is banned temporarily at BAN_SCORE. Scores halve every HALF_LIFE_ms, so an
+ * Protocol violations and their weights. A peer is banned temporarily at BAN_SCORE. Scores halve every HALF_LIFE_MS, so an
  * honest peer soon recovers. Weight 0 means counted, but no evidence of malice.
  */
 const OFFENCES = {
@@ -53,13 +53,13 @@ const OFFENCES = {
 export type Violation = keyof typeof OFFENCES;
 
 const BAN_SCORE = 100;
-const BAN_ms = 60_000;
-const HALF_LIFE_ms = 60_000;
+const BAN_MS = 60_000;
+const HALF_LIFE_MS = 60_000;
 
 interface Entry {
   score: number;
-  at_ms: number;
-  bannedUntil_ms: number;
+  atMs: number;
+  bannedUntilMs: number;
 }
 
 /** Scores of at most `maxPeers` peers. The peer with the oldest last violation is evicted first. */
@@ -72,29 +72,29 @@ export class PeerScores {
   }
 
   /** Records a violation. Returns true if it caused a ban. */
-  penalize(peer: string, offence: Violation, now_ms: number): boolean {
+  penalize(peer: string, offence: Violation, nowMs: number): boolean {
     const weight = OFFENCES[offence];
     if (weight === 0) return false;
-    const entry = this.#decayed(peer, now_ms);
+    const entry = this.#decayed(peer, nowMs);
     entry.score += weight;
     this.#entries.delete(peer);
     this.#entries.set(peer, entry);
     if (this.#entries.size > this.#maxPeers) this.#entries.delete(this.#entries.keys().next().value!);
     if (entry.score < BAN_SCORE) return false;
     entry.score = 0;
-    entry.bannedUntil_ms = now_ms + BAN_ms;
+    entry.bannedUntilMs = nowMs + BAN_MS;
     return true;
   }
 
-  isBanned(peer: string, now_ms: number): boolean {
+  isBanned(peer: string, nowMs: number): boolean {
     const entry = this.#entries.get(peer);
-    return entry !== undefined && entry.bannedUntil_ms > now_ms;
+    return entry !== undefined && entry.bannedUntilMs > nowMs;
   }
 
-  #decayed(peer: string, now_ms: number): Entry {
-    const entry = this.#entries.get(peer) ?? { score: 0, at_ms: now_ms, bannedUntil_ms: 0 };
-    entry.score *= 0.5 ** (Math.max(0, now_ms - entry.at_ms) / HALF_LIFE_ms);
-    entry.at_ms = now_ms;
+  #decayed(peer: string, nowMs: number): Entry {
+    const entry = this.#entries.get(peer) ?? { score: 0, atMs: nowMs, bannedUntilMs: 0 };
+    entry.score *= 0.5 ** (Math.max(0, nowMs - entry.atMs) / HALF_LIFE_MS);
+    entry.atMs = nowMs;
     return entry;
   }
 }

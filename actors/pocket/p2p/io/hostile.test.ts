@@ -74,8 +74,8 @@ function verdictOn(stream: Stream): Promise<Verdict> {
   });
 }
 
-async function certificateOf(index: number, peerId: string, lifetime_ms = 60_000): Promise<Uint8Array> {
-  const signer = testSigner(seedOf(index), 'test', { lifetime_ms });
+async function certificateOf(index: number, peerId: string, lifetimeMs = 60_000): Promise<Uint8Array> {
+  const signer = testSigner(seedOf(index), 'test', { lifetimeMs });
   return (await signer.ask('certify', { peerId, expires_ms: 0 })).certificate;
 }
 
@@ -118,7 +118,7 @@ describe('peers that cannot be of this network', () => {
     ],
     [
       'an expired certificate',
-      { signer: testSigner(seedOf(1), 'test', { lifetime_ms: -1 }) },
+      { signer: testSigner(seedOf(1), 'test', { lifetimeMs: -1 }) },
       'CERTIFICATE_EXPIRED',
       'certificate_expired',
     ],
@@ -317,8 +317,8 @@ describe('gossip', () => {
 
   it('that one peer brings too fast is heard from another', async () => {
     // Time stands still, so that what was used up stays so.
-    const now_ms = Date.now();
-    const victim = await node({ index: 0, clock: { ...systemClock, now: () => now_ms } });
+    const nowMs = Date.now();
+    const victim = await node({ index: 0, clock: { ...systemClock, now: () => nowMs } });
     const honest = await node({ index: 1, peers: [victim.address] });
     await until(() => honest.network.gossipPeers === 1, 'gossip');
     const peer = await gossiper(victim);
@@ -386,7 +386,7 @@ describe('limits', () => {
   it('keep places of the sync server for validators, and shut out who holds some and asks nothing', async () => {
     const clock = {
       ...systemClock,
-      after: (delay_ms: number, run: () => void) => systemClock.after(delay_ms / 5, run),
+      after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 5, run),
     };
     const victim = await node({ index: 0, clock });
     const validator = await node({ index: 1, peers: [victim.address] });
@@ -443,7 +443,7 @@ describe('limits', () => {
   it('part with a validator that takes no gossip, so that both start anew', async () => {
     const clock = {
       ...systemClock,
-      after: (delay_ms: number, run: () => void) => systemClock.after(delay_ms / 20, run),
+      after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 20, run),
     };
     const victim = await node({ index: 0, clock });
     const peer = await attacker();

@@ -15,14 +15,14 @@ import { MAX_PENDING } from './connections/gate.ts';
 export type Host = Libp2p<{ identify: Identify; pubsub: GossipSub }>;
 
 /** Time for an inbound connection to complete the libp2p handshake: far above a slow round trip. */
-const NEGOTIATION_TIMEOUT_ms = 10_000;
+const NEGOTIATION_TIMEOUT_MS = 10_000;
 /** Time to connect to one address and complete the libp2p handshake. */
 const ADDRESS_TIMEOUT_MS = 6_000;
 /** Addresses tried in one dial. A /dnsaddr name resolves to several, and libp2p tries them in turn. */
 const MAX_ADDRESSES_PER_DIAL = 25;
 /** Ping interval, and the time a peer has to respond. */
-const PING_ms = 10_000;
-export const PATIENCE_ms = 20_000;
+const PING_MS = 10_000;
+export const PATIENCE_MS = 20_000;
 /** All validators of a localnet dial from one address within one second, and again after a restart. */
 const DIALS_PER_HOST_AND_SECOND = 256;
 /** Headroom above the limits that the gater and the connection manager enforce by eviction. This is the hard limit. */
@@ -34,7 +34,7 @@ export const GOSSIP_BUFFER_BYTES = 4 * 1024 * 1024;
 /** Largest gossipsub message. Some nodes answer a request for several batches with a single message. */
 const MAX_GOSSIP_BYTES = 4 * 1024 * 1024;
 /** Deduplication window: longer than any path through the network. */
-const GOSSIP_SEEN_ms = 60_000;
+const GOSSIP_SEEN_MS = 60_000;
 
 export interface HostOptions {
   readonly config: P2pConfig;
@@ -72,24 +72,24 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
     streamMuxers: [createMuxer(MAX_STREAMS)],
     connectionGater: gate,
     // A ping queues behind data already in flight, such as blocks that a peer is fetching.
-    connectionMonitor: { pingInterval: PING_ms, pingTimeout: { minTimeout: PATIENCE_ms, maxTimeout: PATIENCE_ms } },
+    connectionMonitor: { pingInterval: PING_MS, pingTimeout: { minTimeout: PATIENCE_MS, maxTimeout: PATIENCE_MS } },
     connectionManager: {
       maxConnections: config.max_connections + SPARE_CONNECTIONS,
       inboundConnectionThreshold: DIALS_PER_HOST_AND_SECOND,
       maxIncomingPendingConnections: SPARE_CONNECTIONS,
-      inboundUpgradeTimeout: NEGOTIATION_TIMEOUT_ms,
+      inboundUpgradeTimeout: NEGOTIATION_TIMEOUT_MS,
       addressDialTimeout: ADDRESS_TIMEOUT_MS,
       maxPeerAddrsToDial: MAX_ADDRESSES_PER_DIAL,
       // Every address gets its full timeout, and so does the DNS lookup.
       dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * ADDRESS_TIMEOUT_MS,
-      inboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
-      outboundStreamProtocolNegotiationTimeout: PATIENCE_ms,
+      inboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
+      outboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
       // Reconnecting is the dialer's job. A second mechanism would compete with it.
       reconnectRetries: 0,
     },
     services: {
       // Identify runs only after a peer is admitted, because it starts gossip.
-      identify: identify({ runOnConnectionOpen: false, timeout: PATIENCE_ms }),
+      identify: identify({ runOnConnectionOpen: false, timeout: PATIENCE_MS }),
       pubsub: gossipsub({
         globalSignaturePolicy: StrictNoSign,
         msgIdFn: ({ data }) => createHash('sha256').update(data).digest(),
@@ -99,7 +99,7 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
         batchPublish: true,
         doPX: false,
         allowedTopics: [topic],
-        seenTTL: GOSSIP_SEEN_ms,
+        seenTTL: GOSSIP_SEEN_MS,
         // IDONTWANT messages for every batch would cost more than the duplicates they prevent.
         idontwantMinDataSize: Number.POSITIVE_INFINITY,
         maxInboundDataLength: MAX_GOSSIP_BYTES,

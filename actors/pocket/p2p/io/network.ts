@@ -35,7 +35,7 @@ import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
 import { SyncServer } from './sync/server.ts';
 
 /** Time that a refused connection stays open, so that the reason reaches the peer. */
-const REFUSAL_LINGER_ms = 500;
+const REFUSAL_LINGER_MS = 500;
 /** Maximum number of peers with rate limiter state. */
 const MAX_REMEMBERED = 1_024;
 const MAX_CONSENSUS_STREAMS = 4;
@@ -198,13 +198,13 @@ export class Network {
   }
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
-  async request(to: Uint8Array, request: Uint8Array, patience_ms: number): Promise<Uint8Array> {
+  async request(to: Uint8Array, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
     const connection = this.#sessions.ofAddress(to).find(({ current }) => current !== undefined)?.current;
     if (connection === undefined) {
       const address = toHex(to);
       throw new CodedError('PEER_UNREACHABLE', `peer ${address} is not connected; try another peer`, { address });
     }
-    return this.#syncClient.request(connection, request, patience_ms);
+    return this.#syncClient.request(connection, request, patienceMs);
   }
 
   peers(): { self: PeerInfo; peers: PeerInfo[] } {
@@ -253,7 +253,7 @@ export class Network {
       ...parts,
       signer,
       peerId: this.peerId,
-      ttl_ms: config.certificate_ttl_ms,
+      ttlMs: config.certificate_ttl_ms,
       renewed: () => this.#consensus.presentCertificate(),
     });
     this.#dialer = new Dialer(this.#host, config.peers, parts, {
@@ -282,7 +282,7 @@ export class Network {
         refused: ({ peerId }, connection, reason) => {
           this.#dialer.onRefused(peerId);
           this.#discovery.onRefused(peerId);
-          clock.after(REFUSAL_LINGER_ms, () => connection.abort(new Error(reason)));
+          clock.after(REFUSAL_LINGER_MS, () => connection.abort(new Error(reason)));
         },
       },
     );

@@ -28,14 +28,14 @@ export class ViolationTracker {
   count(peer: string, offence: Violation, error?: unknown): void {
     this.#metrics.violations.inc({ reason: offence });
     this.#log.debug({ peer, offence, reason: (error as Error | undefined)?.message }, 'protocol violation');
-    if (!this.#scores.penalize(peer, offence, this.#clock.monotonic_ms())) return;
+    if (!this.#scores.penalize(peer, offence, this.#clock.monotonicMs())) return;
     this.#metrics.bans.inc();
     this.#log.warn({ peer, offence }, 'banned peer for one minute after repeated protocol violations');
     this.#banned(peer);
   }
 
   isBanned(peer: string): boolean {
-    return this.#scores.isBanned(peer, this.#clock.monotonic_ms());
+    return this.#scores.isBanned(peer, this.#clock.monotonicMs());
   }
 
   /** Logs a refusal only once, because a refused peer keeps reconnecting. */

@@ -44,19 +44,19 @@ export function testGenesis(validators: number, networkId = 'test'): string {
 export interface Forgery {
   networkId?: string;
   peerId?: string;
-  lifetime_ms?: number;
+  lifetimeMs?: number;
 }
 
 /** A signer of the seed; `down` makes that many asks fail first. */
 export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery = {}, down = 0): Peer<SignerProtocol> {
   const publicKey = publicKeyOf(seed);
   let failures = down;
-  const certify = ({ peerId, expires_ms }: { peerId: string; expires_ms: number }): Uint8Array => {
-    const { lifetime_ms } = forgery;
+  const certify = ({ peerId, expiresMs }: { peerId: string; expiresMs: number }): Uint8Array => {
+    const { lifetimeMs } = forgery;
     const unsigned = {
       networkId: forgery.networkId ?? networkId,
       peerId: forgery.peerId ?? peerId,
-      expires_ms: lifetime_ms === undefined ? expires_ms : Date.now() + lifetime_ms,
+      expiresMs: lifetimeMs === undefined ? expiresMs : Date.now() + lifetimeMs,
       publicKey,
     };
     return encodeCertificate({ ...unsigned, signature: sign(seed, certificateSignBytes(unsigned)) });
@@ -67,8 +67,8 @@ export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery
     ask: async (type: string, body: object) => {
       if (failures-- > 0) throw new CodedError('ACTOR_RESTARTED', 'the signer is down');
       if (type === 'identity') return { publicKey, address: addressOf(publicKey) };
-      const wanted = body as { peerId: string; expires_ms: number };
-      return { certificate: certify(wanted), expires_ms: wanted.expires_ms };
+      const wanted = body as { peerId: string; expiresMs: number };
+      return { certificate: certify(wanted), expires_ms: wanted.expiresMs };
     },
   } as Peer<SignerProtocol>;
 }
@@ -219,12 +219,12 @@ export function freePort(): Promise<number> {
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Far longer than any timeout of the node: what it gives up after ten seconds comes after them, and later on a busy machine. */
-const PATIENCE_ms = 60_000;
+const PATIENCE_MS = 60_000;
 
 export async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const end = Date.now() + PATIENCE_ms;
+  const end = Date.now() + PATIENCE_MS;
   while (!(await holds())) {
-    if (Date.now() > end) throw new Error(`${what} did not come within ${PATIENCE_ms} ms`);
+    if (Date.now() > end) throw new Error(`${what} did not come within ${PATIENCE_MS} ms`);
     await pause(10);
   }
 }

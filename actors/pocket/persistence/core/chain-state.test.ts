@@ -31,11 +31,11 @@ function headerOn(parent: Header | null, tries?: StateTries): Header {
   };
 }
 
-function chainIn(memory: TrieKernel | undefined, heights: number, memory_bytes = 2 ** 30): ChainState {
+function chainIn(memory: TrieKernel | undefined, heights: number, memoryBytes = 2 ** 30): ChainState {
   const tries = StateTries.empty(memory);
   const header = headerOn(null, tries);
   const tip = { header, hash: blockHash(header), commitQc: null, tries, validators, voters: validators.active };
-  return new ChainState(tip, new ReplayWindow(), { heights, memory_bytes });
+  return new ChainState(tip, new ReplayWindow(), { heights, memoryBytes });
 }
 
 /** Every block sets all accounts: none of its nodes is shared with the state before. */
@@ -97,7 +97,7 @@ it('keeps fewer heights where their states would take more memory than they may'
   for (let height = 1; height <= 60; height++) {
     advance(chain);
     const { tries } = chain.tip;
-    assert.ok(tries.others_bytes <= 500_000, `${tries.others_bytes} bytes`);
+    assert.ok(tries.othersBytes <= 500_000, `${tries.othersBytes} bytes`);
   }
   // All leaves and branches of 400 accounts, for each height.
   const each = ACCOUNTS * (104 + 64);

@@ -18,7 +18,7 @@ export interface ProofLimits {
   /** That of the tip among them; 0: none. */
   readonly heights: number;
   /** What the nodes of other states than the tip may take: the oldest give way. */
-  readonly memory_bytes: number;
+  readonly memoryBytes: number;
 }
 
 /**
@@ -46,9 +46,9 @@ export class RecentStates {
   }
 
   #isOver(tip: StateTries): boolean {
-    const { heights, memory_bytes } = this.#limits;
+    const { heights, memoryBytes } = this.#limits;
     if (this.#states.length === 0) return false;
-    return this.#states.length + 1 > heights || tip.others_bytes > memory_bytes;
+    return this.#states.length + 1 > heights || tip.othersBytes > memoryBytes;
   }
 
   /**

@@ -99,7 +99,7 @@ export class StateTries {
   }
 
   /** Bytes of nodes that this state does not use: those of the states before and beside it in the same memory. */
-  get others_bytes(): number {
+  get othersBytes(): number {
     const { leaves, branches } = this.#root.usage;
     let own = this.#root.size;
     for (const trie of this.#tries.values()) own += trie.size;

@@ -46,13 +46,13 @@ async function commitBranch(
   return { height: header.height, validators: [...validators.active.list] };
 }
 
-async function write(store: Store, decided: readonly DecidedBlock[], { deadline_ms, trace }: Envelope): Promise<void> {
+async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {
   const { chain, context, database, journal, metrics, monitor } = store;
   chain.requireNotRestoring();
-  const sinceNs = context.clock.monotonic_ns();
+  const sinceNs = context.clock.monotonicNs();
   const done = metrics.commitSeconds.startTimer();
   const written = await database
-    .transaction(deadline_ms, (tx) => writeBlocks(tx, decided))
+    .transaction(deadlineMs, (tx) => writeBlocks(tx, decided))
     .catch((error: unknown) => {
       monitor.onError(error, chain.state);
       throw error;
@@ -61,7 +61,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadline_
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   metrics.rows.inc(written.rows);
   if (written.isNew) journal.left(written.unjournaled);
-  else await journal.count(deadline_ms);
+  else await journal.count(deadlineMs);
   updateGauges(store);
 }
 
@@ -90,7 +90,7 @@ function applyCommitted(
   context.log.info(facts, 'block committed');
   const about = { height: Number(header.height), in: trace };
   for (const receipt of receipts) {
-    context.tracer?.note({ trace: transactionTrace(toHex(receipt.hash)), name: 'committed', since_ns: sinceNs, about });
+    context.tracer?.note({ trace: transactionTrace(toHex(receipt.hash)), name: 'committed', sinceNs: sinceNs, about });
   }
   const event = {
     height: header.height,

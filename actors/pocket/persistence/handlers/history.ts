@@ -6,33 +6,33 @@ import type { Reply, Request, Store } from '../store.ts';
 export async function getBlock(
   { chain, database }: Store,
   { blockHash }: Request<'block'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'block'>> {
   const staged = chain.state.staged(blockHash);
-  if (staged === undefined) return { block: await database.run(deadline_ms, (sql) => readBlock(sql, blockHash)) };
+  if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash)) };
   return { block: encodeBlock({ header: staged.header, transactions: [...staged.transactions] }) };
 }
 
 export async function getBlocks(
   { database }: Store,
   range: Request<'blocks'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'blocks'>> {
-  return { blocks: await database.run(deadline_ms, (sql) => readBlocks(sql, range)) };
+  return { blocks: await database.run(deadlineMs, (sql) => readBlocks(sql, range)) };
 }
 
 export async function getHeaders(
   { database, rules }: Store,
   range: Request<'headers'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'headers'>> {
-  return { headers: await database.run(deadline_ms, (sql) => readHeaders(sql, range, rules)) };
+  return { headers: await database.run(deadlineMs, (sql) => readHeaders(sql, range, rules)) };
 }
 
 export function getValidatorSetChanges(
   { database, rules }: Store,
   { from }: Request<'changes'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'changes'>> {
-  return database.run(deadline_ms, (sql) => readValidatorSetChanges(sql, from, rules));
+  return database.run(deadlineMs, (sql) => readValidatorSetChanges(sql, from, rules));
 }

@@ -4,10 +4,10 @@ import type { Request, Store } from '../store.ts';
 export async function addToJournal(
   { journal, metrics }: Store,
   { transactions }: Request<'journal'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<object> {
   const done = metrics.journalSeconds.startTimer();
-  if (transactions.length > 0) await journal.add(transactions, deadline_ms);
+  if (transactions.length > 0) await journal.add(transactions, deadlineMs);
   metrics.journal.set(journal.size);
   done();
   return {};
@@ -16,9 +16,9 @@ export async function addToJournal(
 export async function removeFromJournal(
   { journal, metrics }: Store,
   { hashes }: Request<'forget'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<object> {
-  if (hashes.length > 0) await journal.forget(hashes, deadline_ms);
+  if (hashes.length > 0) await journal.forget(hashes, deadlineMs);
   metrics.journal.set(journal.size);
   return {};
 }

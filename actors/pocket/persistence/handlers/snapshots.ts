@@ -6,20 +6,20 @@ import { type Reply, type Store, updateGauges } from '../store.ts';
 
 export async function listSnapshots(
   { database, snapshots }: Store,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'snapshots'>> {
-  const { blocksFrom } = await database.run(deadline_ms, readExtent);
+  const { blocksFrom } = await database.run(deadlineMs, readExtent);
   // Genesis is not served as a block.
   return { heights: snapshots.heights, earliest: blocksFrom > 1n ? blocksFrom : 1n };
 }
 
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
-export async function finishRestore(store: Store, { deadline_ms, trace }: Envelope): Promise<Tip> {
+export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, journal, snapshots } = store;
-  await chain.replace(async () => buildChainState(await snapshots.restore(deadline_ms), store));
+  await chain.replace(async () => buildChainState(await snapshots.restore(deadlineMs), store));
   const { voters, commitQc, ...block } = chain.tip;
   context.emit('committed', { ...block, hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] }, trace);
-  await journal.count(deadline_ms);
+  await journal.count(deadlineMs);
   updateGauges(store);
   return { ...block, voters, commitQc };
 }

@@ -10,13 +10,13 @@ import type { Reply, Request, Store } from '../store.ts';
 export async function stageBlock(
   store: Store,
   request: Request<'stage'>,
-  { deadline_ms }: Envelope,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'stage'>> {
   const { chain, metrics } = store;
   const done = metrics.stageSeconds.startTimer();
   const header = decodeHeader(request.header);
   const isComplete = header.stateHash.length > 0;
-  if (isComplete && (await isKnown(store, blockHash(header), header.height, deadline_ms))) {
+  if (isComplete && (await isKnown(store, blockHash(header), header.height, deadlineMs))) {
     return { header: request.header, blockHash: blockHash(header) };
   }
   chain.requireNotRestoring();
@@ -27,9 +27,9 @@ export async function stageBlock(
   hashed();
   const isStaged = (): boolean => state.staged(block.hash) !== undefined;
   // Only a vote needs the block on disk. A decided block can be fetched again.
-  if (!request.isDecided && !isStaged()) await saveProposal(store, block, deadline_ms);
+  if (!request.isDecided && !isStaged()) await saveProposal(store, block, deadlineMs);
   if (isStaged()) block.tries.release();
-  else await deleteEvicted(store, state.stage(block), deadline_ms);
+  else await deleteEvicted(store, state.stage(block), deadlineMs);
   metrics.staged.set(chain.state.stagedBlocks);
   done();
   return { header: encodeHeader(block.header), blockHash: block.hash };

@@ -45,7 +45,7 @@ export async function readState(store: Store, request: Request<'read'>, envelope
     const keys = { accounts: accounts.missing, pools: pools.missing };
     const tip = getTipId(state);
     const result = await database
-      .run(envelope.deadline_ms, (sql) =>
+      .run(envelope.deadlineMs, (sql) =>
         Promise.all([readBalances(sql, tip.height, keys), monitor.verify(sql, state, tip)]),
       )
       .catch((error: unknown) => {

@@ -84,15 +84,15 @@ export class DatabaseMonitor {
     if (chain === null) return;
     try {
       // A single attempt: the next check is the retry.
-      const serverStart = await database.run(clock.monotonic_ms(), async (sql) => {
+      const serverStart = await database.run(clock.monotonicMs(), async (sql) => {
         const [start] = await Promise.all([readServerStart(sql), this.verify(sql, chain), requireServerSettings(sql)]);
         return start;
       });
       if (this.#serverStart !== null && serverStart !== this.#serverStart) {
         // A standby may have all blocks and still lack the latest proposals and journal rows.
         for (const block of chain.stagedList)
-          await database.run(clock.monotonic_ms(), (sql) => insertProposal(sql, block));
-        await journal.count(clock.monotonic_ms());
+          await database.run(clock.monotonicMs(), (sql) => insertProposal(sql, block));
+        await journal.count(clock.monotonicMs());
       }
       this.#serverStart = serverStart;
       this.#fault = '';

@@ -14,7 +14,7 @@ describe('database', () => {
   let server: TestServer;
   const open = (url: string, schema = 'potoroo', log = silent) =>
     new Database({ url, schema, poolSize: 2, clock: systemClock, log, onRetry: () => undefined });
-  const soon = () => systemClock.monotonic_ms() + 300;
+  const soon = () => systemClock.monotonicMs() + 300;
 
   before(async () => {
     server = await testServer();
@@ -76,7 +76,7 @@ describe('database', () => {
 
   it('migrates once, and two nodes at a time do not disturb each other', async () => {
     const databases = [open(server.url, 'twice'), open(server.url, 'twice')];
-    const options = { schema: 'twice', deadline_ms: systemClock.monotonic_ms() + 5_000, log: silent };
+    const options = { schema: 'twice', deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
     await Promise.all(databases.map((database) => migrate(database, options)));
     const sql = connect(server.url, 'twice');
     assert.equal((await sql`select * from migration`).length, MIGRATIONS.length);
@@ -103,8 +103,8 @@ describe('database', () => {
 
   it('lets nobody wait for a change of another schema', async () => {
     const [one, other] = [open(server.url, 'one'), open(server.url, 'other')];
-    const options = { deadline_ms: systemClock.monotonic_ms() + 5_000, log: silent };
-    await one.transaction(systemClock.monotonic_ms() + 5_000, async (tx) => {
+    const options = { deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
+    await one.transaction(systemClock.monotonicMs() + 5_000, async (tx) => {
       await lockSchema(tx);
       await migrate(other, { ...options, schema: 'other' });
     });
@@ -116,7 +116,7 @@ describe('database', () => {
     const log = pino({}, { write: (line) => lines.push((JSON.parse(line) as { msg: string }).msg) });
     const database = open(server.url, 'public', log);
     await database.run(soon(), (sql) => sql`select 1`);
-    await database.run(systemClock.monotonic_ms() + 10_000, (sql) => sql`select pg_sleep(3.3)`);
+    await database.run(systemClock.monotonicMs() + 10_000, (sql) => sql`select pg_sleep(3.3)`);
     assert.deepEqual(lines, ['the database does not answer: waiting for it', 'the database answers again']);
     await database.close();
   });

@@ -48,9 +48,9 @@ export class Database {
    */
   readonly #writer: ChainPool;
   #writing: Promise<unknown> = Promise.resolve();
-  #downSince_ms: number | null = null;
+  #downSinceMs: number | null = null;
   /** When the server last answered. */
-  #heard_ms = Number.NEGATIVE_INFINITY;
+  #heardMs = Number.NEGATIVE_INFINITY;
   #closed = false;
   #fault = '';
 
@@ -64,30 +64,30 @@ export class Database {
 
   /**
    * Runs statements that each stand alone.
-   * @param deadline_ms when the asker gives up, on the clock
+   * @param deadlineMs when the asker gives up, on the clock
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
-  run<T>(deadline_ms: number, work: (sql: Sql) => Promise<T>): Promise<T> {
+  run<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
     const attempt = () => this.#noticing(() => this.#readers.use(ATTEMPT_TIMEOUT_MS, work));
-    return this.#repeat(deadline_ms, attempt);
+    return this.#repeat(deadlineMs, attempt);
   }
 
   /**
    * Runs statements in one transaction; transactions take turns.
-   * @param attempt_ms what it may take on a server that lives
+   * @param attemptMs what it may take on a server that lives
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   transaction<T>(
-    deadline_ms: number,
+    deadlineMs: number,
     work: (tx: Transaction) => Promise<T>,
-    attempt_ms = ATTEMPT_TIMEOUT_MS,
+    attemptMs = ATTEMPT_TIMEOUT_MS,
   ): Promise<T> {
     const { schema } = this.#options;
-    const once = () => this.#writer.use(attempt_ms, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
+    const once = () => this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
     // What may take long is silent for long.
-    const attempt = attempt_ms > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once);
+    const attempt = attemptMs > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once);
     const turn = this.#writing.then(async () => {
-      const result = await this.#repeat(deadline_ms, attempt);
+      const result = await this.#repeat(deadlineMs, attempt);
       this.#fault = '';
       return result;
     });
@@ -105,10 +105,10 @@ export class Database {
     await Promise.all([this.#readers.close(CLOSE_TIMEOUT_S), this.#writer.close(CLOSE_TIMEOUT_S)]);
   }
 
-  async #repeat<T>(deadline_ms: number, attempt: () => Promise<T>): Promise<T> {
+  async #repeat<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
     const { clock } = this.#options;
-    const until_ms = Math.min(deadline_ms, clock.monotonic_ms() + MAX_WAIT_MS);
-    for (let delay_ms = FIRST_DELAY_MS; ; delay_ms = Math.min(delay_ms * 2, MAX_DELAY_MS)) {
+    const untilMs = Math.min(deadlineMs, clock.monotonicMs() + MAX_WAIT_MS);
+    for (let delayMs = FIRST_DELAY_MS; ; delayMs = Math.min(delayMs * 2, MAX_DELAY_MS)) {
       try {
         const result = await attempt();
         this.#up();
@@ -116,10 +116,10 @@ export class Database {
       } catch (error) {
         if (this.#closed || !isConnectionError(error)) throw this.#failed(error);
         if (error instanceof SessionChanged) for (const pool of [this.#readers, this.#writer]) pool.reset();
-        this.#down(error as Error, clock.monotonic_ms());
-        if (clock.monotonic_ms() + delay_ms > until_ms) throw this.#failed(error);
+        this.#down(error as Error, clock.monotonicMs());
+        if (clock.monotonicMs() + delayMs > untilMs) throw this.#failed(error);
         this.#options.onRetry();
-        await new Promise<void>((resolve) => clock.after(delay_ms, resolve));
+        await new Promise<void>((resolve) => clock.after(delayMs, resolve));
       }
     }
   }
@@ -136,9 +136,9 @@ export class Database {
   /** Does a piece of work; if the server is silent meanwhile, the log says so. */
   async #noticing<T>(work: () => Promise<T>): Promise<T> {
     const { clock } = this.#options;
-    const began_ms = clock.monotonic_ms();
+    const beganMs = clock.monotonicMs();
     const cancel = afterAwake(clock, SILENCE_MS, () => {
-      if (this.#heard_ms <= began_ms) this.#down({ code: 'NO_ANSWER' }, began_ms);
+      if (this.#heardMs <= beganMs) this.#down({ code: 'NO_ANSWER' }, beganMs);
     });
     try {
       return await work();
@@ -147,18 +147,18 @@ export class Database {
     }
   }
 
-  #down({ code, message: reason }: { code?: string; message?: string }, since_ms: number): void {
-    if (this.#downSince_ms !== null) return;
-    this.#downSince_ms = since_ms;
+  #down({ code, message: reason }: { code?: string; message?: string }, sinceMs: number): void {
+    if (this.#downSinceMs !== null) return;
+    this.#downSinceMs = sinceMs;
     this.#options.log.warn({ database: this.address, code, reason }, 'the database does not answer: waiting for it');
   }
 
   #up(): void {
-    this.#heard_ms = this.#options.clock.monotonic_ms();
-    if (this.#downSince_ms === null) return;
-    const waited_ms = this.#options.clock.monotonic_ms() - this.#downSince_ms;
-    this.#downSince_ms = null;
-    this.#options.log.info({ database: this.address, waited_ms }, 'the database answers again');
+    this.#heardMs = this.#options.clock.monotonicMs();
+    if (this.#downSinceMs === null) return;
+    const waitedMs = this.#options.clock.monotonicMs() - this.#downSinceMs;
+    this.#downSinceMs = null;
+    this.#options.log.info({ database: this.address, waited_ms: waitedMs }, 'the database answers again');
   }
 }
 

@@ -11,7 +11,7 @@ const MAX_PAGE = 5_000;
 
 interface Waiting {
   readonly transactions: readonly Uint8Array[];
-  readonly deadline_ms: number;
+  readonly deadlineMs: number;
   resolve(): void;
   reject(error: unknown): void;
 }
@@ -36,9 +36,9 @@ export class Journal {
   }
 
   /** Counts them anew: at start, and when the answer of a commit was lost. */
-  async count(deadline_ms: number): Promise<void> {
+  async count(deadlineMs: number): Promise<void> {
     const [row] = await this.#database.run(
-      deadline_ms,
+      deadlineMs,
       (sql) => sql<{ count: number }[]>`
       select count(*)::integer as count from journal`,
     );
@@ -46,7 +46,7 @@ export class Journal {
   }
 
   /** Resolves when they are on disk. @throws JOURNAL_FULL */
-  add(transactions: readonly Uint8Array[], deadline_ms: number): Promise<void> {
+  add(transactions: readonly Uint8Array[], deadlineMs: number): Promise<void> {
     if (this.#size + transactions.length > MAX_JOURNAL) {
       throw new CodedError(
         'JOURNAL_FULL',
@@ -58,14 +58,14 @@ export class Journal {
       );
     }
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ transactions, deadline_ms, resolve, reject });
+      this.#waiting.push({ transactions, deadlineMs, resolve, reject });
       if (!this.#writing) void this.#writeAll();
     });
   }
 
-  async forget(hashes: readonly Uint8Array[], deadline_ms: number): Promise<void> {
+  async forget(hashes: readonly Uint8Array[], deadlineMs: number): Promise<void> {
     const { count } = await this.#database.run(
-      deadline_ms,
+      deadlineMs,
       (sql) => sql`delete from journal where hash = any(${byteaArray(hashes)}::text::bytea[])`,
     );
     this.left(count);
@@ -76,9 +76,9 @@ export class Journal {
     this.#size = Math.max(0, this.#size - count);
   }
 
-  async page(after: bigint, limit: number, deadline_ms: number): Promise<{ transactions: Uint8Array[]; last: bigint }> {
+  async page(after: bigint, limit: number, deadlineMs: number): Promise<{ transactions: Uint8Array[]; last: bigint }> {
     const rows = await this.#database.run(
-      deadline_ms,
+      deadlineMs,
       (sql) => sql<{ id: bigint; bytes: Uint8Array }[]>`
       select id, bytes from journal where id > ${after} order by id limit ${Math.min(limit, MAX_PAGE)}`,
     );
@@ -102,7 +102,7 @@ export class Journal {
 
   async #write(group: readonly Waiting[]): Promise<void> {
     const transactions = group.flatMap((waiting) => waiting.transactions);
-    const deadline_ms = Math.max(...group.map((waiting) => waiting.deadline_ms));
+    const deadlineMs = Math.max(...group.map((waiting) => waiting.deadlineMs));
     const hashes = byteaArray(transactions.map(transactionHash));
     const bytes = byteaArray(transactions);
     // A transaction may be committed between its admission and this write: nothing would take it out again. No
@@ -114,7 +114,7 @@ export class Journal {
       where (select true from tx where substr(tx.hash, 1, 7) = substr(t.hash, 1, 7) and tx.hash = t.hash limit 1) is null
         and (select true from remembered r where r.hash = t.hash limit 1) is null order by place
       on conflict (hash) do nothing`;
-    const { count } = await this.#database.run(deadline_ms, insert);
+    const { count } = await this.#database.run(deadlineMs, insert);
     this.#size += count;
   }
 }

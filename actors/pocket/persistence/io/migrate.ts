@@ -41,11 +41,11 @@ export async function lockSchema(tx: Transaction): Promise<void> {
  */
 export async function migrate(
   database: Database,
-  options: { schema: string; deadline_ms: number; log: Logger; migrations?: readonly Migration[] },
+  options: { schema: string; deadlineMs: number; log: Logger; migrations?: readonly Migration[] },
 ): Promise<void> {
   const { schema, log, migrations = MIGRATIONS } = options;
   await database.transaction(
-    options.deadline_ms,
+    options.deadlineMs,
     async (tx) => {
       await requireServerSettings(tx());
       await tx()`set local statement_timeout = 0`;

@@ -21,11 +21,11 @@ import { writeGenesis } from './write-block.ts';
  */
 export async function openChain(
   database: Database,
-  options: { genesis: Genesis; relays: RelayRules | null; proofs: ProofLimits; deadline_ms: number; log: Logger },
+  options: { genesis: Genesis; relays: RelayRules | null; proofs: ProofLimits; deadlineMs: number; log: Logger },
 ): Promise<ChainState> {
-  const { genesis, deadline_ms, log } = options;
+  const { genesis, deadlineMs, log } = options;
   const loaded = await database.transaction(
-    deadline_ms,
+    deadlineMs,
     async (tx) => {
       // One moment of the database for all reads: a commit of our former life may still be on its way.
       await tx()`set transaction isolation level repeatable read`;
@@ -36,9 +36,9 @@ export async function openChain(
     LONG_ATTEMPT_MS,
   );
   const chain = buildChainState(loaded, options);
-  const proposals = await database.run(deadline_ms, readProposals);
+  const proposals = await database.run(deadlineMs, readProposals);
   const lost = proposals.filter((row) => !takeUp(chain, row, log));
-  await database.run(deadline_ms, (sql) =>
+  await database.run(deadlineMs, (sql) =>
     deleteProposals(
       sql,
       lost.map(({ hash }) => hash),

@@ -45,7 +45,7 @@ describe('a server with settings of its own', () => {
       onRetry: () => assert.fail('the connection was lost'),
     });
     const names = Object.keys({ ...HOSTILE_SETTINGS, ...DEFAULTS_OF_ROLE });
-    const settings = await database.transaction(systemClock.monotonic_ms() + 5_000, async (tx) => {
+    const settings = await database.transaction(systemClock.monotonicMs() + 5_000, async (tx) => {
       // Longer than what the server allows.
       await tx()`select pg_sleep(0.2)`;
       return tx()<{ name: string; setting: string }[]>`
@@ -153,7 +153,7 @@ describe('a server over TCP that does not sync', () => {
     });
     const query = (sql: Sql) => sql<{ ssl: boolean; name: string }[]>`
       select ssl, current_database() as name from pg_stat_ssl where pid = pg_backend_pid()`;
-    const [row] = await database.run(systemClock.monotonic_ms() + 2_000, query).finally(() => database.close());
+    const [row] = await database.run(systemClock.monotonicMs() + 2_000, query).finally(() => database.close());
     assert.equal(row?.name, 'potoroo', url);
     return row.ssl;
   };

@@ -126,7 +126,7 @@ export async function startActor(
   options: {
     schema?: string;
     genesis?: string;
-    timeout_ms?: number;
+    timeoutMs?: number;
     proofHeights?: number;
     snapshots?: string;
     interval?: number;
@@ -175,7 +175,7 @@ export async function startActor(
   const envelope = (): Envelope => ({
     from: 'test',
     trace: '',
-    deadline_ms: systemClock.monotonic_ms() + (options.timeout_ms ?? 10_000),
+    deadlineMs: systemClock.monotonicMs() + (options.timeoutMs ?? 10_000),
   });
   const ask = Object.fromEntries(
     Object.entries(behaviour.ask).map(([name, handler]) => [

@@ -16,7 +16,7 @@ const actor = await startActor(url, {
   ...(schema === undefined ? {} : { schema }),
   ...(snapshots === undefined ? {} : { snapshots }),
   genesis: readFileSync(genesisFile, 'utf8'),
-  timeout_ms: 60_000,
+  timeoutMs: 60_000,
 });
 const manifest = await store.manifest(BigInt(height));
 if (manifest === null) throw new Error(`no snapshot of height ${height}`);

@@ -2,19 +2,19 @@ import type { Clock } from '../../../../runtime/clock.ts';
 
 /**
  * Caches a value briefly. Concurrent callers share one fetch, so clients cannot make another actor work more than
- * once per `keep_ms`.
+ * once per `keepMs`.
  */
-export function cached<T>(clock: Clock, keep_ms: number, fetch: () => Promise<T>): () => Promise<T> {
+export function cached<T>(clock: Clock, keepMs: number, fetch: () => Promise<T>): () => Promise<T> {
   let value: Promise<T> | null = null;
   let until = 0;
   return () => {
-    if (value !== null && clock.monotonic_ms() < until) return value;
+    if (value !== null && clock.monotonicMs() < until) return value;
     const fetched = fetch();
     value = fetched;
     until = Number.POSITIVE_INFINITY;
     const settled = (kept: boolean) => () => {
       if (value !== fetched) return;
-      until = clock.monotonic_ms() + keep_ms;
+      until = clock.monotonicMs() + keepMs;
       if (!kept) value = null;
     };
     fetched.then(settled(true), settled(false));

@@ -14,7 +14,9 @@ function actors(...changed: ActorHealth[]): ProbeResults['supervisor'] {
 const PACEMAKER = { state: 'pacemaker' } as const;
 const WELL: ProbeResults = {
   database: { answer: { height: 7n, timestamp_ms: 1_700_000_000_123n } },
-  consensus: { answer: { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalled_s: 0, alone_s: 0 } },
+  consensus: {
+    answer: { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalledSeconds: 0, aloneSeconds: 0 },
+  },
   p2p: { answer: { peers: [{ connected: true }, { connected: false }] } },
   persistence: { fault: '' },
   supervisor: actors(),
@@ -28,8 +30,8 @@ function verdict(change: Partial<ProbeResults>) {
 
 test('a well node is ready and not degraded', () => {
   const health = { live: true, ready: true, degraded: false, reasons: [], height: 7n, peers: 1, syncing: false };
-  const block_time = '2023-11-14T22:13:20.123Z';
-  assert.deepEqual(computeHealth(WELL), { ...health, block_time, sync_state: 'pacemaker' });
+  const blockTime = '2023-11-14T22:13:20.123Z';
+  assert.deepEqual(computeHealth(WELL), { ...health, block_time: blockTime, sync_state: 'pacemaker' });
 });
 
 test('a node that catches up is not ready, but nothing of it is broken', () => {
@@ -37,7 +39,14 @@ test('a node that catches up is not ready, but nothing of it is broken', () => {
   assert.deepEqual(
     verdict({
       consensus: {
-        answer: { syncing: true, quorum: true, sync: { state: 'sync_mode' }, signer: '', stalled_s: 0, alone_s: 0 },
+        answer: {
+          syncing: true,
+          quorum: true,
+          sync: { state: 'sync_mode' },
+          signer: '',
+          stalledSeconds: 0,
+          aloneSeconds: 0,
+        },
       },
     }),
     expected,
@@ -47,7 +56,9 @@ test('a node that catches up is not ready, but nothing of it is broken', () => {
 test('without enough validators nothing is decided, though the node serves', () => {
   assert.deepEqual(
     verdict({
-      consensus: { answer: { syncing: false, quorum: false, sync: PACEMAKER, signer: '', stalled_s: 0, alone_s: 0 } },
+      consensus: {
+        answer: { syncing: false, quorum: false, sync: PACEMAKER, signer: '', stalledSeconds: 0, aloneSeconds: 0 },
+      },
     }),
     {
       ready: true,
@@ -59,14 +70,16 @@ test('without enough validators nothing is decided, though the node serves', () 
 
 test('a validator whose signer signs nothing is degraded, though it follows the chain', () => {
   const signer = 'SIGNER_RECORD_STALE: import the newer record';
-  const consensus = { answer: { syncing: false, quorum: true, sync: PACEMAKER, signer, stalled_s: 0, alone_s: 0 } };
+  const consensus = {
+    answer: { syncing: false, quorum: true, sync: PACEMAKER, signer, stalledSeconds: 0, aloneSeconds: 0 },
+  };
   assert.deepEqual(verdict({ consensus }), { ready: true, degraded: true, reasons: [`signer: ${signer}`] });
   const dead: ActorHealth = { name: 'signer', phase: 'waiting', reason: 'ACTOR_STALLED', restarts: 2 };
   assert.deepEqual(verdict({ consensus, supervisor: actors(dead) }).reasons, ['signer: RESTARTING ACTOR_STALLED']);
 });
 
 test('a node without a new block for long is not ready, whatever it thinks of itself; one that fetches blocks is not degraded', () => {
-  const stalled = { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalled_s: 75, alone_s: 0 };
+  const stalled = { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalledSeconds: 75, aloneSeconds: 0 };
   const reasons = ['consensus: NO_BLOCK_FOR 75 s'];
   assert.deepEqual(verdict({ consensus: { answer: stalled } }), { ready: false, degraded: true, reasons });
   const fetching = { ...stalled, syncing: true, sync: { state: 'sync_mode' } as const };
@@ -81,7 +94,7 @@ test('a node without a new block for long is not ready, whatever it thinks of it
 });
 
 test('a node that is cut off is not ready, though blocks may be rare', () => {
-  const alone = { syncing: false, quorum: false, sync: PACEMAKER, signer: '', stalled_s: 0, alone_s: 61 };
+  const alone = { syncing: false, quorum: false, sync: PACEMAKER, signer: '', stalledSeconds: 0, aloneSeconds: 61 };
   const reasons = ['p2p: NO_PEERS_FOR 61 s', 'validators: NO_QUORUM'];
   assert.deepEqual(verdict({ consensus: { answer: alone } }), { ready: false, degraded: true, reasons });
 });

@@ -24,8 +24,8 @@ export interface ProbeResults {
     readonly quorum: boolean;
     readonly sync: Pick<SyncStatus, 'state'>;
     readonly signer: string;
-    readonly stalled_s: number;
-    readonly alone_s: number;
+    readonly stalledSeconds: number;
+    readonly aloneSeconds: number;
   }>;
   readonly p2p: ProbeResult<{ readonly peers: readonly { readonly connected: boolean }[] }>;
   readonly persistence: { readonly fault: string };
@@ -40,8 +40,8 @@ const SILENT = {
   quorum: true,
   sync: { state: 'unknown' },
   signer: '',
-  stalled_s: 0,
-  alone_s: 0,
+  stalledSeconds: 0,
+  aloneSeconds: 0,
 } as const;
 
 /** Computes node health from the probes and the supervisor's status. */
@@ -58,10 +58,11 @@ export function computeHealth({ validator, ...findings }: ProbeResults): HealthR
     if ('code' in finding) add(part, finding.code);
   }
   if (findings.persistence.fault !== '') add('persistence', findings.persistence.fault);
-  const { syncing, sync, stalled_s, alone_s } = consensus;
-  if (alone_s > 0) add('p2p', `NO_PEERS_FOR ${alone_s} s`);
+  const { syncing, sync, stalledSeconds, aloneSeconds } = consensus;
+  if (aloneSeconds > 0) add('p2p', `NO_PEERS_FOR ${aloneSeconds} s`);
   // Syncing is already reported as its own reason.
-  if (stalled_s > 0 && !(syncing && sync.state === 'sync_mode')) add('consensus', `NO_BLOCK_FOR ${stalled_s} s`);
+  if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
+    add('consensus', `NO_BLOCK_FOR ${stalledSeconds} s`);
   const works = ![...causes.keys()].some((part) => NEEDED.has(part));
   // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
   if (!consensus.quorum) add('validators', 'NO_QUORUM');

@@ -7,9 +7,11 @@ export interface Page {
 
 /** The offset of a page. An empty list has one empty page. @throws PAGE_NOT_FOUND */
 export function paginate(page: number, perPage: number, total: number): Page {
-  const total_pages = Math.max(1, Math.ceil(total / perPage));
-  if (page > total_pages) {
-    throw new CodedError('PAGE_NOT_FOUND', `page ${page} is past the last page (${total_pages})`, { total_pages });
+  const totalPages = Math.max(1, Math.ceil(total / perPage));
+  if (page > totalPages) {
+    throw new CodedError('PAGE_NOT_FOUND', `page ${page} is past the last page (${totalPages})`, {
+      total_pages: totalPages,
+    });
   }
-  return { offset: (page - 1) * perPage, total_pages };
+  return { offset: (page - 1) * perPage, total_pages: totalPages };
 }

@@ -48,8 +48,8 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   const read = createQueries(parts.database);
   const state = createNodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
   const figures = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
-  const { max_subscriber_bytes: maxWaiting_bytes, drain_timeout_ms: drain_ms } = config;
-  const hub = new Hub({ clock, log, metrics, queries: read, state, figures, consensus, maxWaiting_bytes, drain_ms });
+  const { max_subscriber_bytes: maxWaitingBytes, drain_timeout_ms: drainMs } = config;
+  const hub = new Hub({ clock, log, metrics, queries: read, state, figures, consensus, maxWaitingBytes, drainMs });
   registerNodeRoutes(app, { clock, version, genesis, p2p, state });
   registerSubscribeRoute(app, config, hub, read);
   if (config.page) {

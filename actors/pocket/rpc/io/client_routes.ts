@@ -32,11 +32,11 @@ export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): 
     gate.run(async () => {
       // A restarting actor is also not ready. The client handles both the same way.
       if (!parts.utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
-      const since_ns = parts.clock.monotonic_ns();
+      const sinceNs = parts.clock.monotonicNs();
       const { results } = await parts.utility.ask('submit', { transactions });
       for (const { hash, code } of results) {
         parts.metrics.submitted.inc({ code: String(code) });
-        const work = { name: 'submitted', since_ns, isRoot: true, about: { code } };
+        const work = { name: 'submitted', sinceNs, isRoot: true, about: { code } };
         parts.tracer?.note({ trace: transactionTrace(hash), ...work });
       }
       return results;

@@ -12,7 +12,7 @@ interface DatabaseOptions {
   readonly url: string;
   readonly schema: string;
   readonly connections: number;
-  readonly statementTimeout_ms: number;
+  readonly statementTimeoutMs: number;
   readonly maxQueries: number;
   readonly clock: Clock;
   readonly metrics: RpcMetrics;
@@ -37,22 +37,22 @@ export class Database {
   constructor(options: DatabaseOptions) {
     this.#options = options;
     this.#gate = new Limiter(options.maxQueries, 'rpc.max_concurrent_queries');
-    const { url, schema, connections: size, statementTimeout_ms: statementTimeoutMs, clock } = options;
+    const { url, schema, connections: size, statementTimeoutMs: statementTimeoutMs, clock } = options;
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
     this.#pool = new Pool({ url, session, size, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock });
   }
 
   /**
    * Runs one query.
-   * @param patience_ms after this time the caller gets DATABASE_UNAVAILABLE, even if the query is still running
+   * @param patienceMs after this time the caller gets DATABASE_UNAVAILABLE, even if the query is still running
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
-  async query<T>(name: string, run: (sql: Sql) => Promise<T>, patience_ms?: number): Promise<T> {
-    const { metrics, statementTimeout_ms } = this.#options;
+  async query<T>(name: string, run: (sql: Sql) => Promise<T>, patienceMs?: number): Promise<T> {
+    const { metrics, statementTimeoutMs } = this.#options;
     const done = metrics.query.startTimer({ query: name });
     try {
-      const answer = this.#gate.run(() => this.#pool.use(statementTimeout_ms + GRACE_MS, run));
-      return await (patience_ms === undefined ? answer : this.#atMost(patience_ms, answer));
+      const answer = this.#gate.run(() => this.#pool.use(statementTimeoutMs + GRACE_MS, run));
+      return await (patienceMs === undefined ? answer : this.#atMost(patienceMs, answer));
     } catch (error) {
       const coded = databaseError(error);
       metrics.queryErrors.inc({ code: toErrorRecord(coded).code });
@@ -67,16 +67,16 @@ export class Database {
     await this.#pool.close(CLOSE_TIMEOUT_S);
   }
 
-  #atMost<T>(limit_ms: number, answer: Promise<T>): Promise<T> {
+  #atMost<T>(limitMs: number, answer: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      const cancel = this.#options.clock.after(limit_ms, () => reject(silent(limit_ms)));
+      const cancel = this.#options.clock.after(limitMs, () => reject(silent(limitMs)));
       answer.then(resolve, reject).finally(cancel);
     });
   }
 }
 
-function silent(limit_ms: number): CodedError {
-  return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limit_ms} ms: retry later`);
+function silent(limitMs: number): CodedError {
+  return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limitMs} ms: retry later`);
 }
 
 /** SQLSTATE of the statement timeout, and of a transaction timeout that the server has besides. */

@@ -24,11 +24,16 @@ export function registerHistoryRoutes(
   const history = createHistoryQueries(database, validatorLimit);
 
   const transactions = async (address: string | null, { page, per_page }: z.infer<typeof latestRequest>) => {
-    const total_txs = await history.transactionCount(address);
-    const { offset, total_pages } = paginate(page, per_page, total_txs);
+    const totalTxs = await history.transactionCount(address);
+    const { offset, total_pages } = paginate(page, per_page, totalTxs);
     const rows = await history.transactions(address, { offset, limit: per_page });
     const fees = await history.fees(rows.map(({ height }) => height));
-    return { txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)), total_txs, page, total_pages };
+    return {
+      txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)),
+      total_txs: totalTxs,
+      page,
+      total_pages,
+    };
   };
 
   app.post<{ Body: z.infer<typeof blocksRequest> }>(
@@ -36,15 +41,15 @@ export function registerHistoryRoutes(
     about('List block summaries with their signers. Extension of V1.', blocksRequest, blocksResponse),
     async ({ body: { page, per_page, sort } }) => {
       const { blocks_from, latest } = await queries.extent();
-      const total_blocks = Number(latest - blocks_from) + 1;
-      const { offset, total_pages } = paginate(page, per_page, total_blocks);
+      const totalBlocks = Number(latest - blocks_from) + 1;
+      const { offset, total_pages } = paginate(page, per_page, totalBlocks);
       const [first, others] = [BigInt(offset), BigInt(per_page - 1)];
       const [from, to] =
         sort === 'asc'
           ? [blocks_from + first, blocks_from + first + others]
           : [latest - first - others, latest - first];
       const blocks = await history.blocks(from < blocks_from ? blocks_from : from, to, sort);
-      return { blocks, total_blocks, page, total_pages };
+      return { blocks, total_blocks: totalBlocks, page, total_pages };
     },
   );
   app.post<{ Body: z.infer<typeof latestRequest> }>(
@@ -65,10 +70,10 @@ export function registerHistoryRoutes(
       balancesResponse,
     ),
     async ({ body: { address, page, per_page } }) => {
-      const total_balances = await history.balanceCount(address);
-      const { offset, total_pages } = paginate(page, per_page, total_balances);
+      const totalBalances = await history.balanceCount(address);
+      const { offset, total_pages } = paginate(page, per_page, totalBalances);
       const balances = await history.balances(address, { offset, limit: per_page });
-      return { balances, total_balances, page, total_pages };
+      return { balances, total_balances: totalBalances, page, total_pages };
     },
   );
 }

@@ -63,7 +63,7 @@ function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
 /** Queries every component and the supervisor. */
 async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise<HealthResponse> {
   const { queries, consensus, p2p, persistence, supervisor } = parts;
-  const options = { timeout_ms: HEALTH_TIMEOUT_MS };
+  const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const asked = {
     database: finding(queries.latest()),
     consensus: finding(consensus.ask('state', {}, options)),

@@ -69,11 +69,16 @@ function chainRoutes(app: FastifyInstance, queries: Queries): void {
     about('List the transactions of a block.', blockTxsResponse, { body: heightPageRequest }),
     async ({ body }) => {
       const height = await queries.resolveBlock(body.height);
-      const total_txs = await queries.transactionCount(height);
-      const { offset, total_pages } = paginate(body.page, body.per_page, total_txs);
+      const totalTxs = await queries.transactionCount(height);
+      const { offset, total_pages } = paginate(body.page, body.per_page, totalTxs);
       const fees = await queries.fees(height);
       const rows = await queries.blockTransactions(height, { offset, limit: body.per_page, sort: body.sort });
-      return { transactions: rows.map((row) => renderIndexed(row, fees)), total_txs, page: body.page, total_pages };
+      return {
+        transactions: rows.map((row) => renderIndexed(row, fees)),
+        total_txs: totalTxs,
+        page: body.page,
+        total_pages,
+      };
     },
   );
   app.post<{ Body: z.infer<typeof hashRequest> }>(

@@ -65,9 +65,14 @@ export function registerRelayRoutes(
         servicers: servicer === undefined ? servicers : [servicer],
         application,
       };
-      const total_claims = await queries.claimCount(filter);
-      const { offset, total_pages } = paginate(page, per_page, total_claims);
-      return { claims: await queries.claims(filter, { offset, limit: per_page }), total_claims, page, total_pages };
+      const totalClaims = await queries.claimCount(filter);
+      const { offset, total_pages } = paginate(page, per_page, totalClaims);
+      return {
+        claims: await queries.claims(filter, { offset, limit: per_page }),
+        total_claims: totalClaims,
+        page,
+        total_pages,
+      };
     },
   );
 }

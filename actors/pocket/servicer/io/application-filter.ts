@@ -33,7 +33,7 @@ export class ApplicationFilter {
 
   /** @param application 40 hex digits */
   async canLookUp(application: string): Promise<boolean> {
-    const nowMs = this.#clock.monotonic_ms();
+    const nowMs = this.#clock.monotonicMs();
     if (this.#staked.has(application) || this.#unchecked.take('', 1, nowMs)) return true;
     if (nowMs >= this.#refreshAtMs) this.#refreshing = this.#refresh();
     await this.#refreshing;
@@ -47,7 +47,7 @@ export class ApplicationFilter {
     } catch {
       // The previous list stands. ChainView logs node outages.
     }
-    this.#refreshAtMs = this.#clock.monotonic_ms() + REFRESH_MS;
+    this.#refreshAtMs = this.#clock.monotonicMs() + REFRESH_MS;
   }
 
   async #fetchStaked(): Promise<Set<string>> {

@@ -51,7 +51,7 @@ export class Backend {
     this.#calls++;
     try {
       const answer = await this.#origin.call({
-        ...{ method, path, timeout_ms: this.#config.timeout_ms },
+        ...{ method, path, timeoutMs: this.#config.timeout_ms },
         headers: this.#forwarded(headers),
         body: body.length === 0 ? null : body,
       });

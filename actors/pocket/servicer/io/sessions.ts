@@ -41,7 +41,7 @@ export interface SessionCacheOptions {
   readonly chain: ChainView;
   readonly miner: Peer<MinerProtocol>;
   readonly clock: Clock;
-  readonly maxAge_ms: number;
+  readonly maxAgeMs: number;
 }
 
 /** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
@@ -63,10 +63,10 @@ export class SessionCache {
    * RELAY_SERVER_FULL
    */
   async getServedSession(key: SessionKey): Promise<ServedSession> {
-    const { chain, maxAge_ms } = this.#parts;
+    const { chain, maxAgeMs } = this.#parts;
     // Right after the start, the node has not reported its height yet.
     if (chain.height < 0n) await chain.reached(0n, CATCH_UP_MS);
-    if (chain.height < 0n || chain.age_ms > maxAge_ms) throw createServicerError('RELAY_NODE_BEHIND');
+    if (chain.height < 0n || chain.ageMs > maxAgeMs) throw createServicerError('RELAY_NODE_BEHIND');
     const session = this.#cached.get(cacheKeyOf(key)) ?? (await this.#lookUp(key));
     if (chain.height >= session.lastHeight) throw createServicerError('RELAY_SESSION_OVER');
     return session;
@@ -80,7 +80,7 @@ export class SessionCache {
   async #lookUp(key: SessionKey): Promise<ServedSession> {
     const cacheKey = cacheKeyOf(key);
     await this.#requireOpenSession(key.sessionHeight);
-    this.#failures.throwIfFailed(cacheKey, this.#parts.clock.monotonic_ms());
+    this.#failures.throwIfFailed(cacheKey, this.#parts.clock.monotonicMs());
     if (!this.#pending.has(cacheKey) && !(await this.#applications.canLookUp(toHex(key.application)))) {
       throw createServicerError('RELAY_APPLICATION_UNKNOWN');
     }
@@ -114,7 +114,7 @@ export class SessionCache {
     } catch (error) {
       const failure = toErrorRecord(error);
       const lifetimeMs = PERMANENT_CODES.has(failure.code) ? PERMANENT_FAILURE_MS : TRANSIENT_FAILURE_MS;
-      this.#failures.add(cacheKey, failure, this.#parts.clock.monotonic_ms() + lifetimeMs);
+      this.#failures.add(cacheKey, failure, this.#parts.clock.monotonicMs() + lifetimeMs);
       throw error;
     } finally {
       this.#pending.delete(cacheKey);

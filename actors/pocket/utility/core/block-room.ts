@@ -1,5 +1,5 @@
 /** The target time to build or execute a block. A round pays it twice: once on the leader, once on the replicas. */
-const AIM_ms = 500;
+const AIM_MS = 500;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
 const LEAST = 100;
 /** The weight of the newest block in the moving average. */
@@ -10,18 +10,18 @@ const WEIGHT = 0.5;
  * get smaller instead of late, so rounds do not time out.
  */
 export class AdaptiveBlockSize {
-  #each_ms = 0;
+  #eachMs = 0;
 
   /** Records the time that a block took to build or execute. */
-  note(transactions: number, took_ms: number): void {
+  note(transactions: number, tookMs: number): void {
     if (transactions < LEAST) return;
-    const each_ms = took_ms / transactions;
-    this.#each_ms = this.#each_ms === 0 ? each_ms : this.#each_ms + WEIGHT * (each_ms - this.#each_ms);
+    const eachMs = tookMs / transactions;
+    this.#eachMs = this.#eachMs === 0 ? eachMs : this.#eachMs + WEIGHT * (eachMs - this.#eachMs);
   }
 
   /** @param most the configured maximum */
   transactions(most: number): number {
-    if (this.#each_ms === 0) return most;
-    return Math.min(most, Math.max(LEAST, Math.floor(AIM_ms / this.#each_ms)));
+    if (this.#eachMs === 0) return most;
+    return Math.min(most, Math.max(LEAST, Math.floor(AIM_MS / this.#eachMs)));
   }
 }

@@ -226,7 +226,7 @@ export class World {
       { definition: utility, config: { genesis: parseGenesis(genesis), relaysFrom: null, utility: utilityConfig } },
       { definition: this.#consensus(), config: {} },
     ];
-    this.host = new SingleThreadHost(actors as unknown as HostedActor[], { seed: 1n, start_ms: 1_000_000 });
+    this.host = new SingleThreadHost(actors as unknown as HostedActor[], { seed: 1n, startMs: 1_000_000 });
   }
 
   get utility(): Peer<UtilityProtocol> {

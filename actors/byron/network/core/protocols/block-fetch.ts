@@ -12,7 +12,7 @@ export type BlockFetchMessage =
   /** The pair of kind and block. */
   | { readonly type: 'block'; readonly bytes: Uint8Array };
 
-const TIMEOUT_ms = 60_000;
+const TIMEOUT_MS = 60_000;
 const SMALL_BYTES = 65_535;
 const BLOCK_BYTES = 2_500_000;
 
@@ -22,18 +22,18 @@ export const blockFetch: MiniProtocol<BlockFetchMessage> = {
   first: 'idle',
   queueBytes: 23_068_694,
   states: {
-    idle: { speaker: 'client', next: { range: 'busy', done: DONE }, maxBytes: SMALL_BYTES, timeout_ms: FOREVER },
+    idle: { speaker: 'client', next: { range: 'busy', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
     busy: {
       speaker: 'server',
       next: { start: 'streaming', none: 'idle' },
       maxBytes: SMALL_BYTES,
-      timeout_ms: TIMEOUT_ms,
+      timeoutMs: TIMEOUT_MS,
     },
     streaming: {
       speaker: 'server',
       next: { block: 'streaming', end: 'idle' },
       maxBytes: BLOCK_BYTES,
-      timeout_ms: TIMEOUT_ms,
+      timeoutMs: TIMEOUT_MS,
     },
   },
   encode(message) {

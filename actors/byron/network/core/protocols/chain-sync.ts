@@ -18,23 +18,23 @@ export type ChainSyncMessage =
 
 interface Limits {
   readonly maxBytes: number;
-  readonly idle_ms: number;
-  readonly answer_ms: number;
+  readonly idleMs: number;
+  readonly answerMs: number;
 }
 
 /** The client sets the timeout for a new block, because it depends on the network's slot length. */
-function states({ maxBytes, idle_ms, answer_ms }: Limits): Record<string, State<ChainSyncMessage>> {
+function states({ maxBytes, idleMs, answerMs }: Limits): Record<string, State<ChainSyncMessage>> {
   const moved = { forward: 'idle', backward: 'idle' };
-  const answer = { speaker: 'server', maxBytes, timeout_ms: answer_ms } as const;
+  const answer = { speaker: 'server', maxBytes, timeoutMs: answerMs } as const;
   return {
     idle: {
       speaker: 'client',
       next: { next: 'canAwait', find: 'intersect', done: DONE },
       maxBytes,
-      timeout_ms: idle_ms,
+      timeoutMs: idleMs,
     },
     canAwait: { ...answer, next: { ...moved, await: 'mustReply' } },
-    mustReply: { ...answer, next: moved, timeout_ms: FOREVER },
+    mustReply: { ...answer, next: moved, timeoutMs: FOREVER },
     intersect: { ...answer, next: { found: 'idle', notFound: 'idle' } },
   };
 }
@@ -83,7 +83,7 @@ export const chainSync: MiniProtocol<ChainSyncMessage> = {
   name: 'chain-sync',
   number: 2,
   queueBytes: 462_000,
-  states: states({ maxBytes: HEADER_BYTES_MAX, idle_ms: 3_373_000, answer_ms: 10_000 }),
+  states: states({ maxBytes: HEADER_BYTES_MAX, idleMs: 3_373_000, answerMs: 10_000 }),
 };
 
 /** For local clients: whole blocks, no limits. */
@@ -92,7 +92,7 @@ export const localChainSync: MiniProtocol<ChainSyncMessage> = {
   name: 'local chain-sync',
   number: 5,
   queueBytes: 4_000_000,
-  states: states({ maxBytes: 4_000_000, idle_ms: FOREVER, answer_ms: FOREVER }),
+  states: states({ maxBytes: 4_000_000, idleMs: FOREVER, answerMs: FOREVER }),
 };
 
 /** Encodes a header for N2N chain-sync. `size` is the size of its block. */

@@ -12,7 +12,7 @@ const NODE_SHARING = 11;
 const NODE_PERAS = 16;
 const CLIENT_QUERY = 15;
 const MAX_BYTES = 5_760;
-const TIMEOUT_ms = 10_000;
+const TIMEOUT_MS = 10_000;
 const MAX_REASON_LENGTH = 512;
 
 /** One side's version data. */
@@ -47,12 +47,12 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
   first: 'propose',
   queueBytes: MAX_BYTES,
   states: {
-    propose: { speaker: 'client', next: { propose: 'confirm' }, maxBytes: MAX_BYTES, timeout_ms: TIMEOUT_ms },
+    propose: { speaker: 'client', next: { propose: 'confirm' }, maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS },
     confirm: {
       speaker: 'server',
       next: { accept: DONE, refuse: DONE, versions: DONE },
       maxBytes: MAX_BYTES,
-      timeout_ms: TIMEOUT_ms,
+      timeoutMs: TIMEOUT_MS,
     },
   },
   encode(message) {

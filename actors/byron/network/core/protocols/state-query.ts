@@ -14,7 +14,7 @@ export type StateQueryMessage =
   | { readonly type: 'query' | 'result'; readonly content: Uint8Array };
 
 const MAX_BYTES = 4_000_000;
-const unlimited = { maxBytes: MAX_BYTES, timeout_ms: FOREVER };
+const unlimited = { maxBytes: MAX_BYTES, timeoutMs: FOREVER };
 
 export const stateQuery: MiniProtocol<StateQueryMessage> = {
   name: 'local state-query',

@@ -20,7 +20,7 @@ export type TxMonitorMessage =
   | { readonly type: 'sizesAre'; readonly sizes: MempoolSizes };
 
 const MAX_BYTES = 4_000_000;
-const unlimited = { maxBytes: MAX_BYTES, timeout_ms: FOREVER };
+const unlimited = { maxBytes: MAX_BYTES, timeoutMs: FOREVER };
 
 export const txMonitor: MiniProtocol<TxMonitorMessage> = {
   name: 'local tx-monitor',

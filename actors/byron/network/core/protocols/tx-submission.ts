@@ -25,7 +25,7 @@ export type TxSubmissionMessage =
 
 const SMALL_BYTES = 5_760;
 const ITEMS_BYTES = 2_500_000;
-const TIMEOUT_ms = 10_000;
+const TIMEOUT_MS = 10_000;
 
 export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   name: 'tx-submission',
@@ -33,16 +33,16 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   first: 'init',
   queueBytes: 721_424,
   states: {
-    init: { speaker: 'client', next: { init: 'idle' }, maxBytes: SMALL_BYTES, timeout_ms: FOREVER },
+    init: { speaker: 'client', next: { init: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
     idle: {
       speaker: 'server',
       next: { waitForIds: 'waiting', askForIds: 'asked', request: 'requested' },
       maxBytes: SMALL_BYTES,
-      timeout_ms: FOREVER,
+      timeoutMs: FOREVER,
     },
-    waiting: { speaker: 'client', next: { ids: 'idle', done: DONE }, maxBytes: SMALL_BYTES, timeout_ms: FOREVER },
-    asked: { speaker: 'client', next: { ids: 'idle' }, maxBytes: SMALL_BYTES, timeout_ms: TIMEOUT_ms },
-    requested: { speaker: 'client', next: { items: 'idle' }, maxBytes: ITEMS_BYTES, timeout_ms: TIMEOUT_ms },
+    waiting: { speaker: 'client', next: { ids: 'idle', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
+    asked: { speaker: 'client', next: { ids: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: TIMEOUT_MS },
+    requested: { speaker: 'client', next: { items: 'idle' }, maxBytes: ITEMS_BYTES, timeoutMs: TIMEOUT_MS },
   },
   encode(message) {
     switch (message.type) {

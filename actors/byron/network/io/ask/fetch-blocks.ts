@@ -1,5 +1,5 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { STALL_ms } from '../../core/body-claims.ts';
+import { STALL_MS } from '../../core/body-claims.ts';
 import { chainError, protocolViolation } from '../../core/fault.ts';
 import { splitIntoRanges } from '../../core/fetch-ranges.ts';
 import { hasHeader, type OfferedHeader } from '../../core/header.ts';
@@ -7,16 +7,16 @@ import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import type { Channel } from '../link/channel.ts';
 import type { NetworkContext } from '../shared.ts';
 import { sleep, waitForChange } from '../wait.ts';
-import { type ChainSyncState, STRAY_ms } from './follow-headers.ts';
+import { type ChainSyncState, STRAY_MS } from './follow-headers.ts';
 
 /** Headers per validation request to storage. */
 const HEADERS_AT_ONCE = 1_000;
 /** Pipelined ranges: the next one arrives while one is verified. */
 const RANGES_AHEAD = 3;
 /** A peer that lacks the block for a header it sent is about to announce a rollback. This is the wait for it. */
-const SWITCH_ms = 10_000;
-const INVALID_REST_ms = 200_000;
-const FORGOTTEN_REST_ms = 180_000;
+const SWITCH_MS = 10_000;
+const INVALID_REST_MS = 200_000;
+const FORGOTTEN_REST_MS = 180_000;
 
 /** Fetches and stores the missing blocks of a peer's chain until stopped. */
 export async function fetchBlocks(
@@ -29,15 +29,15 @@ export async function fetchBlocks(
     const { count } = followed.news;
     const claimedBefore = claimed.count;
     const missing = await findMissing(followed, shared);
-    const run = claims.take(channel, missing, clock.monotonic_ms());
+    const run = claims.take(channel, missing, clock.monotonicMs());
     if (run.length > 0) {
       const isThere = await fetchRun(channel, run, followed, shared).finally(() => {
         claims.release(channel);
         claimed.notify();
       });
-      if (!isThere) await waitForChange(followed.news, count, clock, SWITCH_ms);
+      if (!isThere) await waitForChange(followed.news, count, clock, SWITCH_MS);
     } else if (missing.length > 0) {
-      await waitForChange(claimed, claimedBefore, clock, STALL_ms);
+      await waitForChange(claimed, claimedBefore, clock, STALL_MS);
     } else if (followed.candidate.headers.length === 0) {
       await followed.news.after(count);
     }
@@ -52,24 +52,24 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
   const headers = candidate.headers.slice(0, HEADERS_AT_ONCE);
   if (headers.length === 0) return headers;
   const offered = headers.map(({ kind, header }) => ({ kind, header }));
-  const { wanted, early_ms, refused } = await storage
+  const { wanted, earlyMs, refused } = await storage
     .ask('wanted', { after: candidate.after, headers: offered })
     .catch((error: Error) => {
       if (!hasCode(error, 'BYRON_POINT_UNKNOWN')) throw error;
-      throw chainError("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_ms);
+      throw chainError("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_MS);
     });
   if (refused && refused.code !== 'BYRON_FORK_TOO_DEEP')
-    throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+    throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_MS);
   const first = wanted.indexOf(true);
   const known = first < 0 ? wanted.length : first;
   const last = headers[known - 1];
   if (last) candidate.stored(last);
   if (refused) return leaveStray(followed, shared);
   const missing = headers.slice(known);
-  if (early_ms <= 0) return missing;
+  if (earlyMs <= 0) return missing;
   // The last header's slot has not started yet.
   if (missing.length > 1) return missing.slice(0, -1);
-  await sleep(clock, early_ms);
+  await sleep(clock, earlyMs);
   return missing;
 }
 
@@ -77,11 +77,11 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
 async function leaveStray(followed: ChainSyncState, { clock }: NetworkContext): Promise<readonly OfferedHeader[]> {
   const { candidate, news } = followed;
   const [stray] = candidate.headers;
-  const end_ms = clock.monotonic_ms() + STRAY_ms;
+  const endMs = clock.monotonicMs() + STRAY_MS;
   while (candidate.headers[0] === stray && !followed.isStopping) {
-    const left_ms = end_ms - clock.monotonic_ms();
-    if (left_ms <= 0) throw chainError("the peer's chain forks more than k blocks back", STRAY_ms);
-    await waitForChange(news, news.count, clock, left_ms);
+    const leftMs = endMs - clock.monotonicMs();
+    if (leftMs <= 0) throw chainError("the peer's chain forks more than k blocks back", STRAY_MS);
+    await waitForChange(news, news.count, clock, leftMs);
   }
   return [];
 }
@@ -128,7 +128,7 @@ async function receiveRange(
     const header = range[blocks.length];
     if (!header || !hasHeader(message.bytes, header)) throw protocolViolation('a block that was not requested');
     blocks.push(message.bytes);
-    claims.progressed(channel, clock.monotonic_ms());
+    claims.progressed(channel, clock.monotonicMs());
   }
   if (blocks.length < range.length)
     throw protocolViolation(`only ${blocks.length} of the ${range.length} requested blocks`);
@@ -138,7 +138,7 @@ async function receiveRange(
 async function store(blocks: Uint8Array[], { storage, metrics }: NetworkContext): Promise<void> {
   const { refused } = await storage.ask('add', { blocks });
   metrics.blocks.inc({ direction: 'in' }, refused?.index ?? blocks.length);
-  if (refused) throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_ms);
+  if (refused) throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_MS);
 }
 
 const first = (range: readonly OfferedHeader[]): OfferedHeader => range[0] as OfferedHeader;

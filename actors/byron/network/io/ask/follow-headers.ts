@@ -12,10 +12,10 @@ import { sleep } from '../wait.ts';
 const AHEAD = 200;
 /** Slots that a peer's chain may stall. Randomized, so that not all peers are dropped at once. */
 const SILENCE_SLOTS = { least: 135, more: 134 };
-const NO_INTERSECTION_REST_ms = 120_000;
+const NO_INTERSECTION_REST_MS = 120_000;
 /** Time that a peer on a deep fork has to switch to this node's chain. */
-export const STRAY_ms = 120_000;
-const LOOK_ms = 1_000;
+export const STRAY_MS = 120_000;
+const LOOK_MS = 1_000;
 
 /**
  * Finds the intersection with the peer's chain. A peer that was offline may be on a deep fork, so this waits while it
@@ -30,7 +30,7 @@ export async function findIntersection(
     await channel.send({ type: 'find', points });
     return (await channel.receive()) as Extract<ChainSyncMessage, { tip: Tip }>;
   };
-  for (const end_ms = clock.monotonic_ms() + STRAY_ms; clock.monotonic_ms() < end_ms; await sleep(clock, LOOK_ms)) {
+  for (const endMs = clock.monotonicMs() + STRAY_MS; clock.monotonicMs() < endMs; await sleep(clock, LOOK_MS)) {
     const recent = await find((await storage.ask('checkpoints', {})).points);
     if (recent.type === 'found') return recent.point;
     // The peer may instead be far behind on the same chain.
@@ -38,7 +38,7 @@ export async function findIntersection(
     const last = point && (await find([point]));
     if (last?.type === 'found') return last.point;
   }
-  throw chainError("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_ms);
+  throw chainError("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_MS);
 }
 
 /** The state that chain-sync and block-fetch share for one hot peer. */
@@ -58,7 +58,7 @@ export async function followHeaders(
   const { candidate, news } = followed;
   // A fork starts at most k blocks back, and is adopted once it is longer.
   const room = 2 * calendar.k + AHEAD;
-  const slot_ms = Math.max(1_000, calendar.slot_ms);
+  const slotMs = Math.max(1_000, calendar.slotMs);
   let distance = 1;
   for (;;) {
     const { count } = news;
@@ -69,8 +69,8 @@ export async function followHeaders(
       await news.after(count);
       continue;
     }
-    const silence_ms = (SILENCE_SLOTS.least + SILENCE_SLOTS.more * random.fraction()) * slot_ms;
-    const message = await channel.receive(silence_ms);
+    const silenceMs = (SILENCE_SLOTS.least + SILENCE_SLOTS.more * random.fraction()) * slotMs;
+    const message = await channel.receive(silenceMs);
     if (message.type === 'forward') {
       const header = readOfferedHeader(message.content, calendar.k);
       candidate.extend(header);

@@ -4,21 +4,21 @@ import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../link/channel.ts';
 import { sleep } from '../wait.ts';
 
-const INTERVAL_ms = 10_000;
+const INTERVAL_MS = 10_000;
 
 /** Sends keep-alive requests for as long as the peer is connected. */
 export async function runKeepAlive(
   channel: Channel<KeepAliveMessage>,
   clock: Clock,
-  measured: (roundTrip_ms: number) => void,
+  measured: (roundTripMs: number) => void,
 ): Promise<void> {
   for (let cookie = 0; ; cookie = (cookie + 1) % 0x1_0000) {
-    const start_ms = clock.monotonic_ms();
+    const startMs = clock.monotonicMs();
     await channel.send({ type: 'ping', cookie });
     const answer = await channel.receive();
     if (answer.type !== 'pong' || answer.cookie !== cookie)
       throw protocolViolation('a keep-alive response with the wrong cookie');
-    measured(clock.monotonic_ms() - start_ms);
-    await sleep(clock, INTERVAL_ms);
+    measured(clock.monotonicMs() - startMs);
+    await sleep(clock, INTERVAL_MS);
   }
 }

@@ -43,14 +43,14 @@ export class Channel<M extends Message> {
 
   /**
    * Receives the next message.
-   * @param most_ms a timeout for states in which the protocol sets none
+   * @param mostMs a timeout for states in which the protocol sets none
    * @throws PEER_PROTOCOL, BYRON_MALFORMED, PEER_TIMEOUT, or the reason why the connection closed
    */
-  async receive(most_ms = FOREVER): Promise<M> {
+  async receive(mostMs = FOREVER): Promise<M> {
     const awaited = this.#conversation.awaited;
     if (!awaited) throw new TypeError(`${this.#protocol.name}: the peer does not have agency`);
-    const patience_ms = Math.min(most_ms, awaited.timeout_ms);
-    const deadline_ms = this.#clock.monotonic_ms() + patience_ms;
+    const patienceMs = Math.min(mostMs, awaited.timeoutMs);
+    const deadlineMs = this.#clock.monotonicMs() + patienceMs;
     for (;;) {
       if (this.#ended) throw this.#ended;
       const bytes = this.#cutter.next(awaited.maxBytes);
@@ -61,7 +61,7 @@ export class Channel<M extends Message> {
         this.#conversation.received(message.type);
         return message;
       }
-      if (!(await this.#arrival(deadline_ms))) throw this.#late(patience_ms);
+      if (!(await this.#arrival(deadlineMs))) throw this.#late(patienceMs);
     }
   }
 
@@ -90,21 +90,21 @@ export class Channel<M extends Message> {
   }
 
   /** Resolves to false on timeout. */
-  #arrival(deadline_ms: number): Promise<boolean> {
+  #arrival(deadlineMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (arrived: boolean): void => {
         cancel();
         this.#wake = () => undefined;
         resolve(arrived);
       };
-      const left_ms = deadline_ms - this.#clock.monotonic_ms();
-      const cancel = deadline_ms === FOREVER ? () => undefined : this.#clock.after(left_ms, () => settle(false));
+      const leftMs = deadlineMs - this.#clock.monotonicMs();
+      const cancel = deadlineMs === FOREVER ? () => undefined : this.#clock.after(leftMs, () => settle(false));
       this.#wake = () => settle(true);
     });
   }
 
-  #late(patience_ms: number): CodedError {
+  #late(patienceMs: number): CodedError {
     const { name } = this.#protocol;
-    return new CodedError('PEER_TIMEOUT', `no ${name} message within ${Math.round(patience_ms / 1_000)} s`);
+    return new CodedError('PEER_TIMEOUT', `no ${name} message within ${Math.round(patienceMs / 1_000)} s`);
   }
 }

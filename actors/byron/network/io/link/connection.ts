@@ -8,8 +8,8 @@ import { EgressQueue } from '../../core/outbox.ts';
 import { Channel } from './channel.ts';
 
 /** Timeouts for completing a partial frame, and for the peer to read. */
-const FRAME_TIMEOUT_ms = 30_000;
-const WRITE_TIMEOUT_ms = 60_000;
+const FRAME_TIMEOUT_MS = 30_000;
+const WRITE_TIMEOUT_MS = 60_000;
 /** Egress queue limit per mini-protocol. Beyond it the sender waits. */
 const UNSENT_BYTES = 262_144;
 /** Limit on data buffered for mini-protocols that this side has not opened yet. */
@@ -17,7 +17,7 @@ const EARLY_BYTES = 65_535;
 /** A buffered frame costs far more memory than a payload of one byte. */
 const EARLY_FRAMES = 256;
 /** Time to flush the final messages to a peer that does not read. */
-const LAST_WORDS_ms = 2_000;
+const LAST_WORDS_MS = 2_000;
 
 /** Traffic counters shared by all connections. */
 export interface Traffic {
@@ -122,7 +122,7 @@ export class Connection {
   /** Closes the connection after flushing. */
   finish(reason: Error): void {
     this.#lastWords = reason;
-    this.#clock.after(LAST_WORDS_ms, () => this.close(reason));
+    this.#clock.after(LAST_WORDS_MS, () => this.close(reason));
     this.#schedule();
   }
 
@@ -139,7 +139,7 @@ export class Connection {
     this.#cancelFrame?.();
     const isCut = this.isOpen && this.#frames.partial;
     this.#cancelFrame = isCut
-      ? this.#closeAfter(FRAME_TIMEOUT_ms, 'timed out waiting for the rest of a frame')
+      ? this.#closeAfter(FRAME_TIMEOUT_MS, 'timed out waiting for the rest of a frame')
       : undefined;
   }
 
@@ -186,10 +186,10 @@ export class Connection {
   #pump(): void {
     if (this.#reason) return;
     for (let frame = this.#outbox.next(); frame; frame = this.#outbox.next()) {
-      const bytes = encodeFrame(frame, Math.floor(this.#clock.monotonic_ms() * 1_000));
+      const bytes = encodeFrame(frame, Math.floor(this.#clock.monotonicMs() * 1_000));
       this.#traffic.moved('out', bytes.length);
       if (!this.#socket.write(bytes)) {
-        this.#cancelWrite = this.#closeAfter(WRITE_TIMEOUT_ms, 'the peer stopped reading');
+        this.#cancelWrite = this.#closeAfter(WRITE_TIMEOUT_MS, 'the peer stopped reading');
         this.#freeRoom();
         return;
       }
@@ -212,8 +212,8 @@ export class Connection {
     for (const resolve of waiting) resolve();
   }
 
-  #closeAfter(delay_ms: number, what: string): () => void {
-    return this.#clock.after(delay_ms, () => this.close(new CodedError('PEER_TIMEOUT', what)));
+  #closeAfter(delayMs: number, what: string): () => void {
+    return this.#clock.after(delayMs, () => this.close(new CodedError('PEER_TIMEOUT', what)));
   }
 }
 

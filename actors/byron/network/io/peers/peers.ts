@@ -16,14 +16,14 @@ import { resolveRoots } from './roots.ts';
 import { PeerSession } from './session.ts';
 
 /** Interval at which the governor runs. */
-const TICK_ms = 1_000;
+const TICK_MS = 1_000;
 /** Intervals of DNS resolution and of peer-sharing requests. */
-const RESOLVE_ms = 60_000;
-const ASK_ms = 60_000;
+const RESOLVE_MS = 60_000;
+const ASK_MS = 60_000;
 const ASKED_PEERS = 10;
 /** Above this fraction of the connection limit, new connections are delayed so that old ones can close. */
 const BUSY_PART = 0.75;
-const BUSY_WAIT_ms = 5_000;
+const BUSY_WAIT_MS = 5_000;
 /** An initiator-only peer answers no keep-alive requests. It loses its slot unless it starts a mini-protocol in this time. */
 const UNUSED_MS = 60_000;
 /** Idle time before TCP probes begin. They free the slot of such a peer if its host vanishes. */
@@ -49,8 +49,8 @@ export class ConnectionManager {
   #port = 0;
   #isStopped = false;
   #cancelTick: () => void = () => undefined;
-  #resolved_ms = Number.NEGATIVE_INFINITY;
-  #asked_ms = Number.NEGATIVE_INFINITY;
+  #resolvedMs = Number.NEGATIVE_INFINITY;
+  #askedMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: NetworkConfig, topology: Topology, offer: VersionData, shared: NetworkContext, log: Logger) {
     this.#config = config;
@@ -59,7 +59,7 @@ export class ConnectionManager {
     this.#shared = shared;
     this.#log = log;
     const targets = { known: config.known_peers, established: config.established_peers, active: config.active_peers };
-    this.#governor = new Governor(targets, shared.clock.monotonic_ms(), config.retry_ms);
+    this.#governor = new Governor(targets, shared.clock.monotonicMs(), config.retry_ms);
     this.#server = createServer((socket) => void this.#accept(socket));
     this.#server.maxConnections = config.max_connections;
   }
@@ -90,7 +90,7 @@ export class ConnectionManager {
       void this.#resolve();
       void this.#askForPeers();
       this.#govern();
-      this.#cancelTick = this.#shared.clock.after(TICK_ms, tick);
+      this.#cancelTick = this.#shared.clock.after(TICK_MS, tick);
     };
     tick();
   }
@@ -121,14 +121,14 @@ export class ConnectionManager {
       address: formatAddress(address),
       phase,
       inbound: isInbound,
-      round_trip_ms: this.#sessions.get(idOf(address))?.roundTrip_ms ?? -1,
+      round_trip_ms: this.#sessions.get(idOf(address))?.roundTripMs ?? -1,
     }));
   }
 
   #govern(): void {
     if (this.#isStopped) return;
     const { clock, random } = this.#shared;
-    for (const action of this.#governor.decide(clock.monotonic_ms(), () => random.fraction())) this.#do(action);
+    for (const action of this.#governor.decide(clock.monotonicMs(), () => random.fraction())) this.#do(action);
   }
 
   #do({ do: what, peer }: Action): void {
@@ -143,7 +143,7 @@ export class ConnectionManager {
     try {
       const agreement = await initiateHandshake(connection, 'node', this.#offer);
       this.#begin(connection, agreement, peer, false);
-      this.#governor.onConnected(peer, this.#shared.clock.monotonic_ms());
+      this.#governor.onConnected(peer, this.#shared.clock.monotonicMs());
       this.#govern();
     } catch (error) {
       connection.close(error as Error);
@@ -157,7 +157,7 @@ export class ConnectionManager {
     socket.once('close', () => this.#accepted--);
     // A peer may disconnect during the delay.
     socket.on('error', () => undefined);
-    if (this.#accepted > this.#config.max_connections * BUSY_PART) await sleep(this.#shared.clock, BUSY_WAIT_ms);
+    if (this.#accepted > this.#config.max_connections * BUSY_PART) await sleep(this.#shared.clock, BUSY_WAIT_MS);
     if (socket.destroyed || this.#isStopped) {
       socket.destroy();
       return;
@@ -168,7 +168,7 @@ export class ConnectionManager {
       if (!agreement) return;
       if (agreement.initiatorOnly) connection.closeUnlessUsed(UNUSED_MS);
       this.#begin(connection, agreement, peer, true);
-      if (!agreement.initiatorOnly) this.#governor.onInbound(peer, this.#shared.clock.monotonic_ms());
+      if (!agreement.initiatorOnly) this.#governor.onInbound(peer, this.#shared.clock.monotonicMs());
       this.#govern();
     } catch (error) {
       connection.close(error as Error);
@@ -196,41 +196,41 @@ export class ConnectionManager {
   #ended(connection: Connection, peer: PeerAddress, reason: Error): void {
     this.#connections.delete(connection);
     const wasThere = this.#sessions.delete(idOf(peer));
-    const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { rest_ms?: number } };
+    const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { restMs?: number } };
     this.#shared.metrics.ended.inc({ with: 'node', reason: code });
     const { clock, random } = this.#shared;
-    this.#governor.onDisconnected(peer, clock.monotonic_ms(), random.fraction(), data?.rest_ms);
+    this.#governor.onDisconnected(peer, clock.monotonicMs(), random.fraction(), data?.restMs);
     if (this.#isStopped) return;
     const level = FAULTS.has(code) ? 'warn' : wasThere ? 'info' : 'debug';
     this.#log[level]({ peer: formatAddress(peer), code, reason: reason.message }, 'peer connection closed');
   }
 
   async #resolve(): Promise<void> {
-    const now_ms = this.#shared.clock.monotonic_ms();
-    if (now_ms - this.#resolved_ms < RESOLVE_ms) return;
-    this.#resolved_ms = now_ms;
+    const nowMs = this.#shared.clock.monotonicMs();
+    if (nowMs - this.#resolvedMs < RESOLVE_MS) return;
+    this.#resolvedMs = nowMs;
     const { local, public: roots } = await resolveRoots(this.#topology, this.#log);
     const others = (peers: readonly PeerAddress[]): PeerAddress[] => peers.filter((peer) => !this.#isSelf(peer));
     this.#governor.setLocal(
       local.map((group) => ({ ...group, peers: others(group.peers) })),
-      now_ms,
+      nowMs,
     );
-    this.#governor.learn(others(roots), now_ms);
+    this.#governor.learn(others(roots), nowMs);
     this.#govern();
   }
 
   async #askForPeers(): Promise<void> {
-    const now_ms = this.#shared.clock.monotonic_ms();
-    if (!this.#config.peer_sharing || !this.#governor.needsMorePeers || now_ms - this.#asked_ms < ASK_ms) return;
+    const nowMs = this.#shared.clock.monotonicMs();
+    if (!this.#config.peer_sharing || !this.#governor.needsMorePeers || nowMs - this.#askedMs < ASK_MS) return;
     const sharing = [...this.#sessions.values()].filter((session) => session.sharesPeers);
     const session = sharing[Math.floor(this.#shared.random.fraction() * sharing.length)];
     if (!session) return;
-    this.#asked_ms = now_ms;
+    this.#askedMs = nowMs;
     const told = await session.requestPeers(ASKED_PEERS);
     const least = reachOf(session.peer.host) ?? 0;
     // An address with a narrower scope than its source would point to a different machine here.
     const usable = told.filter((peer) => peer.port > 0 && (reachOf(peer.host) ?? -1) >= least && !this.#isSelf(peer));
-    this.#governor.learn(usable, this.#shared.clock.monotonic_ms());
+    this.#governor.learn(usable, this.#shared.clock.monotonicMs());
     this.#govern();
   }
 

@@ -24,7 +24,7 @@ import { receiveTransactions } from '../serve/transactions.ts';
 import type { NetworkContext } from '../shared.ts';
 
 /** Time for all mini-protocols to terminate. */
-const LEAVE_ms = 10_000;
+const LEAVE_MS = 10_000;
 
 export interface SessionOptions {
   /** The peer's listen address, or the source address of an inbound connection. */
@@ -46,7 +46,7 @@ export class PeerSession {
   readonly #sharing: Channel<PeerSharingMessage> | undefined;
   #followed: ChainSyncState | undefined;
   /** Round-trip time of the last keep-alive. */
-  roundTrip_ms: number | undefined;
+  roundTripMs: number | undefined;
 
   constructor({ peer, connection, agreement, isInbound, shared, knownPeers }: SessionOptions) {
     this.peer = peer;
@@ -55,8 +55,8 @@ export class PeerSession {
     const isDuplex = !agreement.initiatorOnly;
     if (isInbound || isDuplex) this.#serve(agreement, knownPeers);
     if (!isInbound || isDuplex) {
-      const asking = runKeepAlive(connection.open(keepAlive, 'client'), shared.clock, (roundTrip_ms) => {
-        this.roundTrip_ms = roundTrip_ms;
+      const asking = runKeepAlive(connection.open(keepAlive, 'client'), shared.clock, (roundTripMs) => {
+        this.roundTripMs = roundTripMs;
       });
       connection.run(asking);
       if (agreement.peerSharing) this.#sharing = connection.open(peerSharing, 'client');
@@ -91,7 +91,7 @@ export class PeerSession {
   /** Terminates the mini-protocols, then closes the connection. */
   closeGracefully(): void {
     const reason = new CodedError('PEER_CLOSED', 'the peer was replaced by peer churn');
-    this.#shared.clock.after(LEAVE_ms, () => this.#connection.close(reason));
+    this.#shared.clock.after(LEAVE_MS, () => this.#connection.close(reason));
     this.#stopFollowing();
   }
 

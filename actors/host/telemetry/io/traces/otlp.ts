@@ -5,7 +5,7 @@ import type { ReadableSpan } from '@opentelemetry/sdk-trace';
 import type { Span } from '../../../../../runtime/tracing/span.ts';
 import type { Exporter } from './traces.ts';
 
-const TIMEOUT_ms = 5_000;
+const TIMEOUT_MS = 5_000;
 const SCOPE = { name: 'potoroo' };
 
 /**
@@ -13,7 +13,7 @@ const SCOPE = { name: 'potoroo' };
  * @param url without /v1/traces
  */
 export function createOtlpExporter(url: string, instance: string): Exporter {
-  const exporter = new OTLPTraceExporter({ url: `${url.replace(/\/+$/, '')}/v1/traces`, timeoutMillis: TIMEOUT_ms });
+  const exporter = new OTLPTraceExporter({ url: `${url.replace(/\/+$/, '')}/v1/traces`, timeoutMillis: TIMEOUT_MS });
   const resource = resourceFromAttributes({ 'service.name': 'potoroo', 'service.instance.id': instance });
   return (spans) =>
     new Promise((resolve, reject) => {
@@ -55,7 +55,7 @@ function prefixed(about: Span['about']): Record<string, string | number> {
   return Object.fromEntries(Object.entries(about).map(([name, value]) => [`potoroo.${name}`, value]));
 }
 
-function highResolution(time_us: number): [seconds: number, nanoseconds: number] {
-  const seconds = Math.floor(time_us / 1e6);
-  return [seconds, Math.round((time_us - seconds * 1e6) * 1e3)];
+function highResolution(timeUs: number): [seconds: number, nanoseconds: number] {
+  const seconds = Math.floor(timeUs / 1e6);
+  return [seconds, Math.round((timeUs - seconds * 1e6) * 1e3)];
 }

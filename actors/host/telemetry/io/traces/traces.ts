@@ -4,7 +4,7 @@ import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { Span, Tracer } from '../../../../../runtime/tracing/span.ts';
 import type { TraceMetrics } from '../../metrics.ts';
 
-const COLLECT_ms = 1_000;
+const COLLECT_MS = 1_000;
 /** Spans kept for `potoroo trace`, of all traces: some megabytes, a few minutes of a busy node where all are recorded. */
 const MAX_KEPT = 50_000;
 
@@ -43,7 +43,7 @@ export class Traces {
   }
 
   #collectSoon(): void {
-    this.#cancel = this.#parts.clock.after(COLLECT_ms, () => {
+    this.#cancel = this.#parts.clock.after(COLLECT_MS, () => {
       this.#collectSoon();
       void this.#collect();
     });

@@ -12,11 +12,11 @@ import type { Sessions } from './sessions.ts';
 import { prunePeerStore } from './strangers.ts';
 
 /** A connection is closed if its handshake is not complete in this time. Longer than a signer restart. */
-const ADMISSION_TIMEOUT_ms = 20_000;
+const ADMISSION_TIMEOUT_MS = 20_000;
 /** Advertised addresses kept per peer: as many as a node can configure. */
 const MAX_ADDRESSES = 16;
 /** Interval of peer store pruning. The peers seen in this time take a few megabytes at most. */
-const FORGET_ms = 60_000;
+const FORGET_MS = 60_000;
 
 export interface ConnectionManagerOptions {
   readonly host: Host;
@@ -71,7 +71,7 @@ export class ConnectionManager {
 
   #forgetLater(): void {
     if (this.#stopped) return;
-    this.#cancelForgetting = this.#options.clock.after(FORGET_ms, () => void this.#forget());
+    this.#cancelForgetting = this.#options.clock.after(FORGET_MS, () => void this.#forget());
   }
 
   async #forget(): Promise<void> {
@@ -93,8 +93,8 @@ export class ConnectionManager {
     }
     if (host.getConnections().length > maxConnections && !this.#makeRoom(connection)) return;
     const session = sessions.enter(host.peerId.toString(), peerId);
-    session.opened(connection, clock.monotonic_ms());
-    const cancel = clock.after(ADMISSION_TIMEOUT_ms, () => {
+    session.opened(connection, clock.monotonicMs());
+    const cancel = clock.after(ADMISSION_TIMEOUT_MS, () => {
       if (session.isAdmitted(connection)) return;
       offences.count(peerId, 'handshake_timeout');
       connection.abort(new Error('no handshake'));
@@ -112,7 +112,7 @@ export class ConnectionManager {
     const strangers = sessions.all
       .filter(({ peerId, isValidator }) => !isValidator && !this.#events.isExpected(peerId))
       .flatMap((session) => session.connections.filter(({ outbound }) => !outbound || session.admitted))
-      .sort((a, b) => a.opened_ms - b.opened_ms);
+      .sort((a, b) => a.openedMs - b.openedMs);
     const unproven = strangers.find(({ admitted }) => !admitted);
     const leaving = (unproven ?? strangers.at(-1))?.connection ?? connection;
     if (leaving === connection && connection.direction === 'outbound') return true;

@@ -1,7 +1,7 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoff_ms } from '../../../../../net/backoff.ts';
+import { backoffMs } from '../../../../../net/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { peerIdOf } from '../../core/address.ts';
@@ -9,7 +9,7 @@ import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 /** Interval at which a connected or banned peer is checked again. */
-const IDLE_ms = 1_000;
+const IDLE_MS = 1_000;
 /** The failure count that selects the maximum backoff, used after a refusal. */
 const HOPELESS_FAILURES = 16;
 
@@ -94,7 +94,7 @@ export class Dialer {
     if (this.#stopped || one.dialling) return;
     const { peerId } = one;
     if (peerId !== undefined && (this.#events.connected(peerId) || this.#events.banned(peerId))) {
-      one.cancel = this.#clock.after(IDLE_ms, () => void this.#step(one));
+      one.cancel = this.#clock.after(IDLE_MS, () => void this.#step(one));
       return;
     }
     if (await this.#dial(one)) this.#wait(one);
@@ -131,7 +131,7 @@ export class Dialer {
     if (this.#stopped) return;
     one.cancel();
     one.cancel = this.#clock.after(
-      backoff_ms(Math.max(0, one.failures - 1), this.#random.fraction()),
+      backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()),
       () => void this.#step(one),
     );
   }

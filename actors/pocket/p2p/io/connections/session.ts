@@ -59,9 +59,9 @@ export class Session {
     return [...this.#open.values()];
   }
 
-  opened(connection: Connection, now_ms: number): void {
+  opened(connection: Connection, nowMs: number): void {
     const outbound = connection.direction === 'outbound';
-    this.#open.set(connection.id, { id: connection.id, outbound, opened_ms: now_ms, connection, admitted: false });
+    this.#open.set(connection.id, { id: connection.id, outbound, openedMs: nowMs, connection, admitted: false });
     this.#choose();
   }
 

@@ -8,15 +8,15 @@ import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import type { SignerProtocol } from '../../../../host/signer/protocol.ts';
 import { CertificateManager } from './certificates.ts';
 
-const TTL_ms = 3_600_000;
+const TTL_MS = 3_600_000;
 
 test('a certificate that ends early because the clock is put forward is soon replaced', async () => {
   const clock = new VirtualClock();
-  const ask = (kind: string, body: { expires_ms?: number }) =>
+  const ask = (kind: string, body: { expiresMs?: number }) =>
     Promise.resolve(
       kind === 'identity'
         ? { address: new Uint8Array(20) }
-        : { certificate: Uint8Array.of(1), expires_ms: body.expires_ms },
+        : { certificate: Uint8Array.of(1), expiresMs: body.expiresMs },
     );
   const signer = { ask } as unknown as Peer<SignerProtocol>;
   let renewals = 0;
@@ -25,7 +25,7 @@ test('a certificate that ends early because the clock is put forward is soon rep
   const own = new CertificateManager({
     signer,
     peerId: '',
-    ttl_ms: TTL_ms,
+    ttlMs: TTL_MS,
     clock,
     random: seededRandom(1n),
     log,
@@ -34,9 +34,9 @@ test('a certificate that ends early because the clock is put forward is soon rep
   own.start();
   await turn();
   assert.ok(own.current);
-  clock.adjust(2 * TTL_ms);
+  clock.adjust(2 * TTL_MS);
   assert.equal(own.current, undefined);
-  for (const end_ms = clock.monotonic_ms() + 120_000; clock.next()! <= end_ms; await turn()) clock.step();
+  for (const endMs = clock.monotonicMs() + 120_000; clock.next()! <= endMs; await turn()) clock.step();
   assert.ok(own.current);
   assert.equal(renewals, 2, 'once, and again after the step');
 });

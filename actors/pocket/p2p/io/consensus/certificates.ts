@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { backoff_ms } from '../../../../../net/backoff.ts';
+import { backoffMs } from '../../../../../net/backoff.ts';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
@@ -10,12 +10,12 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 /** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;
 /** Expiry is in wall-clock time, which can jump forward, so it is checked at this interval. */
-const LOOK_ms = 60_000;
+const LOOK_MS = 60_000;
 
 export interface CertificateOptions {
   readonly signer: Peer<SignerProtocol>;
   readonly peerId: string;
-  readonly ttl_ms: number;
+  readonly ttlMs: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -27,7 +27,7 @@ export interface CertificateOptions {
 export class CertificateManager {
   readonly #options: CertificateOptions;
   #certificate: Uint8Array | undefined;
-  #expires_ms = 0;
+  #expiresMs = 0;
   #address = '';
   #failures = 0;
   #stopped = false;
@@ -44,7 +44,7 @@ export class CertificateManager {
 
   /** The certificate to present, whether or not its key is a validator's. Undefined if there is no valid one. */
   get current(): Uint8Array | undefined {
-    return this.#expires_ms > this.#options.clock.now() ? this.#certificate : undefined;
+    return this.#expiresMs > this.#options.clock.now() ? this.#certificate : undefined;
   }
 
   start(): void {
@@ -57,42 +57,42 @@ export class CertificateManager {
   }
 
   async #renew(): Promise<void> {
-    const { clock, random, log, ttl_ms } = this.#options;
+    const { clock, random, log, ttlMs } = this.#options;
     try {
-      const due_ms = await this.#fetch();
+      const dueMs = await this.#fetch();
       if (this.#stopped) return;
       this.#failures = 0;
       this.#options.renewed();
-      this.#renewAt(due_ms);
+      this.#renewAt(dueMs);
     } catch (error) {
       if (this.#stopped) return;
       // An unreachable remote signer is already logged.
       const level = this.#failures > 0 && hasCode(error, 'SIGNER_UNREACHABLE') ? 'debug' : 'warn';
-      log[level]({ ...toErrorRecord(error), ttl_ms }, 'could not get a certificate from the signer; retrying');
-      this.#cancel = clock.after(backoff_ms(this.#failures++, random.fraction()), () => void this.#renew());
+      log[level]({ ...toErrorRecord(error), ttlMs }, 'could not get a certificate from the signer; retrying');
+      this.#cancel = clock.after(backoffMs(this.#failures++, random.fraction()), () => void this.#renew());
     }
   }
 
-  #renewAt(due_ms: number): void {
+  #renewAt(dueMs: number): void {
     const { clock } = this.#options;
-    const left_ms = due_ms - clock.now();
-    this.#cancel = clock.after(Math.min(left_ms, LOOK_ms), () => {
-      if (left_ms <= LOOK_ms) void this.#renew();
-      else this.#renewAt(due_ms);
+    const leftMs = dueMs - clock.now();
+    this.#cancel = clock.after(Math.min(leftMs, LOOK_MS), () => {
+      if (leftMs <= LOOK_MS) void this.#renew();
+      else this.#renewAt(dueMs);
     });
   }
 
   /** Fetches a certificate and returns the wall-clock time of the next renewal. */
   async #fetch(): Promise<number> {
-    const { signer, peerId, ttl_ms, clock } = this.#options;
+    const { signer, peerId, ttlMs, clock } = this.#options;
     const identity = await signer.ask('identity', {});
     this.#address = toHex(identity.address);
-    const wanted_ms = Math.floor(clock.now()) + ttl_ms;
+    const wantedMs = Math.floor(clock.now()) + ttlMs;
     // If a remote signer is unreachable, its last certificate is returned, which expires earlier.
-    const { certificate, expires_ms } = await signer.ask('certify', { peerId, expires_ms: wanted_ms });
+    const { certificate, expires_ms } = await signer.ask('certify', { peerId, expires_ms: wantedMs });
     // Copy it: a value from another thread is a view that would retain its whole frame.
     this.#certificate = Uint8Array.from(certificate);
-    this.#expires_ms = expires_ms;
+    this.#expiresMs = expires_ms;
     return clock.now() + (expires_ms - clock.now()) * RENEW_AT;
   }
 }

@@ -19,11 +19,11 @@ import { MAX_FRAME_MESSAGES } from '../../core/outbox.ts';
 import type { Violation } from '../../core/score.ts';
 
 /** The hello must be the first frame of the stream. */
-const HELLO_TIMEOUT_ms = 10_000;
+const HELLO_TIMEOUT_MS = 10_000;
 /** Time to flush a refusal. */
-const REFUSAL_TIMEOUT_ms = 1_000;
+const REFUSAL_TIMEOUT_MS = 1_000;
 /** The longest delay of a timer. */
-const MAX_DELAY_ms = 2 ** 31 - 1;
+const MAX_DELAY_MS = 2 ** 31 - 1;
 
 export interface InboundEvents {
   judge(hello: Uint8Array): HelloResult;
@@ -56,7 +56,7 @@ export class InboundStream {
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
     this.#parts = new MessageReassembler(maxMessageBytes);
-    this.#cancelExpiry = clock.after(HELLO_TIMEOUT_ms, () => this.#stop('handshake_timeout'));
+    this.#cancelExpiry = clock.after(HELLO_TIMEOUT_MS, () => this.#stop('handshake_timeout'));
     this.#framed = new FramedStream(stream, MAX_HANDSHAKE_BYTES, clock, {
       frame: (frame) => this.#onFrame(frame),
       writable: () => undefined,
@@ -112,15 +112,15 @@ export class InboundStream {
     this.#cancelExpiry();
     if (!judgement.accepted) {
       this.#refused = true;
-      this.#framed.finish(REFUSAL_TIMEOUT_ms);
+      this.#framed.finish(REFUSAL_TIMEOUT_MS);
       this.#events.refused(judgement.code, judgement.reason, judgement.offence);
       return;
     }
     this.#address = judgement.address;
     // Room for the list's own length field, and for a largest message alone in its frame.
     this.#framed.maxPayloadBytes = this.#maxMessageBytes + MAX_HANDSHAKE_BYTES;
-    const left_ms = Math.min(judgement.expires_ms - this.#clock.now(), MAX_DELAY_ms);
-    this.#cancelExpiry = this.#clock.after(left_ms, () => this.#stop('certificate_expired'));
+    const leftMs = Math.min(judgement.expiresMs - this.#clock.now(), MAX_DELAY_MS);
+    this.#cancelExpiry = this.#clock.after(leftMs, () => this.#stop('certificate_expired'));
     this.#events.accepted(judgement.address);
   }
 

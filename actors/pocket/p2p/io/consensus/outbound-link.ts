@@ -1,6 +1,6 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import { backoff_ms } from '../../../../../net/backoff.ts';
+import { backoffMs } from '../../../../../net/backoff.ts';
 import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
 import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -10,7 +10,7 @@ import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/han
 import { encodeList } from '../../core/list.ts';
 import { SendQueue, type SendQueueLimits } from '../../core/outbox.ts';
 import type { Violation } from '../../core/score.ts';
-import { PATIENCE_ms } from '../libp2p-host.ts';
+import { PATIENCE_MS } from '../libp2p-host.ts';
 
 export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.1.0';
 /** Version 1.0 peers do not support forwarding or its request frame. */
@@ -108,7 +108,7 @@ export class OutboundStream {
     this.#opening = true;
     try {
       const stream = await this.connection.newStream(CONSENSUS_PROTOCOLS, {
-        signal: AbortSignal.timeout(PATIENCE_ms),
+        signal: AbortSignal.timeout(PATIENCE_MS),
       });
       const framed: FramedStream = new FramedStream(stream, MAX_HANDSHAKE_BYTES, this.#clock, {
         frame: (frame) => this.#onFrame(frame),
@@ -185,7 +185,7 @@ export class OutboundStream {
 
   #retry(): void {
     if (this.#closed) return;
-    const delay_ms = backoff_ms(this.#failures++, this.#random.fraction());
-    this.#cancelRetry = this.#clock.after(delay_ms, () => this.present());
+    const delayMs = backoffMs(this.#failures++, this.#random.fraction());
+    this.#cancelRetry = this.#clock.after(delayMs, () => this.present());
   }
 }

@@ -8,7 +8,7 @@ import type { CertificateManager } from './certificates.ts';
 import type { ValidatorTracker } from './validator-watch.ts';
 
 /** Debounce delay: peers connect and disconnect in bursts. */
-const SETTLE_ms = 100;
+const SETTLE_MS = 100;
 
 export interface ForwardingOptions {
   readonly sessions: Sessions;
@@ -45,7 +45,7 @@ export class Forwarding {
 
   /** The set of peers or the validator set changed. */
   changed(): void {
-    this.#cancel ??= this.#options.clock.after(SETTLE_ms, () => {
+    this.#cancel ??= this.#options.clock.after(SETTLE_MS, () => {
       this.#cancel = undefined;
       this.#tellPeers();
       this.emitWanted();

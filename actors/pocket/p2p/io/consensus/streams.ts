@@ -226,9 +226,9 @@ export class ConsensusStreams {
 
   #judge(hello: Uint8Array, session: Session): HelloResult {
     const { clock, genesis, maxObservers, sessions, validators } = this.#options;
-    const now_ms = clock.now();
+    const nowMs = clock.now();
     const { peerId } = session;
-    if (!this.#helloRates.take(peerId, 1, now_ms)) {
+    if (!this.#helloRates.take(peerId, 1, nowMs)) {
       const reason = 'too many handshakes in a short time';
       return { accepted: false, offence: 'too_many_streams', code: 'PEER_UNREACHABLE', reason };
     }
@@ -238,7 +238,7 @@ export class ConsensusStreams {
     const roomForObserver = observers < maxObservers;
     const isValidator = (address: string) => validators.has(address);
     const roomFor = (address: string) => others.filter((one) => one.address === address).length < MAX_PEERS_OF_ADDRESS;
-    const judge = { networkId: genesis.networkId, peerId, now_ms, isValidator, roomFor, roomForObserver };
+    const judge = { networkId: genesis.networkId, peerId, nowMs, isValidator, roomFor, roomForObserver };
     const judgement = validateHello(hello, judge);
     if (judgement.accepted) session.certificate = Uint8Array.from(judgement.certificate);
     return judgement;

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { backoff_ms } from '../../../../../net/backoff.ts';
+import { backoffMs } from '../../../../../net/backoff.ts';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
@@ -86,7 +86,7 @@ export class ValidatorTracker {
     } catch (error) {
       if (this.#stopped) return;
       log.debug(toErrorRecord(error), 'could not load the validator set; retrying');
-      this.#cancel = clock.after(backoff_ms(this.#failures++, random.fraction()), () => void this.#ask());
+      this.#cancel = clock.after(backoffMs(this.#failures++, random.fraction()), () => void this.#ask());
     }
   }
 

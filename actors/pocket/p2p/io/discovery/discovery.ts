@@ -2,7 +2,7 @@ import '../../../../../net/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoff_ms } from '../../../../../net/backoff.ts';
+import { backoffMs } from '../../../../../net/backoff.ts';
 import { RateLimiter } from '../../../../../net/rate.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
@@ -22,24 +22,24 @@ import { openEntry } from './peer-entry.ts';
 import { PeerFile } from './peer-file.ts';
 
 /** Interval of the check for missing peers. */
-const LOOK_ms = 1_000;
+const LOOK_MS = 1_000;
 /** Target peer count of a non-validator. A validator connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
 /** Maximum backoff between peer exchange requests, and between dials of one peer. */
-const LONGEST_ASK_ms = 60_000;
-const LONGEST_DIAL_ms = 300_000;
+const LONGEST_ASK_MS = 60_000;
+const LONGEST_DIAL_MS = 300_000;
 /** Concurrency and rate of dials to discovered peers, so that false entries cannot delay other dials for long. */
 const MAX_DIALLING = 16;
 const DIAL_RATE = { perSecond: 10, burst: 100 };
 /** When two nodes discover each other, the one with the larger peer id waits this long before it dials. */
-const DEFERENCE_ms = 2_000;
+const DEFERENCE_MS = 2_000;
 /** Random peers in a response, in addition to the requested ones. */
 const MAX_UNASKED = 16;
 /** Peer exchange requests per peer. */
 const ASK_RATE = { perSecond: 1, burst: 10 };
 const MAX_REMEMBERED = 1_024;
 /** Maximum delay before a change is written to the peer file. */
-const SAVE_ms = 2_000;
+const SAVE_MS = 2_000;
 
 export interface DiscoveryOptions {
   readonly host: Host;
@@ -70,9 +70,9 @@ export class Discovery {
   readonly #dialling = new Set<string>();
   /** Requests since the set of peers last changed. */
   #asked = 0;
-  #nextAsk_ms = 0;
+  #nextAskMs = 0;
   /** Time of the first change that is not in the peer file yet, or null. */
-  #unsaved_ms: number | null = null;
+  #unsavedMs: number | null = null;
   #started = false;
   #stopped = false;
   #cancel: () => void = () => undefined;
@@ -90,7 +90,7 @@ export class Discovery {
     host.addEventListener('peer:identify', ({ detail }) => void this.#meet(detail.connection));
     for (const entry of await this.#file.read(networkId)) {
       const dialable = dialableFrom(0, entry.multiaddrs);
-      this.#book.learn({ entry, dialable, source: '', met_ms: MET_BEFORE_START_MS }, clock.monotonic_ms());
+      this.#book.learn({ entry, dialable, source: '', metMs: MET_BEFORE_START_MS }, clock.monotonicMs());
     }
     this.#look();
   }
@@ -98,7 +98,7 @@ export class Discovery {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cancel();
-    if (this.#unsaved_ms !== null) await this.#save();
+    if (this.#unsavedMs !== null) await this.#save();
   }
 
   /** True if the address book lists the peer as a validator's node, even before its handshake. */
@@ -123,8 +123,8 @@ export class Discovery {
 
   /** One side refused the other. The peer is retried after the maximum backoff. */
   onRefused(peerId: string): void {
-    const nextDialMs = this.#options.clock.monotonic_ms() + LONGEST_DIAL_ms;
-    for (const known of this.#book.entriesOf(peerId)) known.next_ms = nextDialMs;
+    const nextDialMs = this.#options.clock.monotonicMs() + LONGEST_DIAL_MS;
+    for (const known of this.#book.entriesOf(peerId)) known.nextMs = nextDialMs;
   }
 
   /** A peer disconnected, so it or a replacement may have to be dialled. */
@@ -132,9 +132,9 @@ export class Discovery {
     const { clock } = this.#options;
     this.#asked = 0;
     const best = this.#book.get(peerId);
-    if (best !== undefined && best.met_ms > MET_BEFORE_START_MS) best.met_ms = clock.now();
-    const nextDialMs = clock.monotonic_ms() + this.#deference(peerId);
-    for (const known of this.#book.entriesOf(peerId)) known.next_ms = Math.max(known.next_ms, nextDialMs);
+    if (best !== undefined && best.metMs > MET_BEFORE_START_MS) best.metMs = clock.now();
+    const nextDialMs = clock.monotonicMs() + this.#deference(peerId);
+    for (const known of this.#book.entriesOf(peerId)) known.nextMs = Math.max(known.nextMs, nextDialMs);
   }
 
   /** Serves a peer exchange stream of an admitted peer. */
@@ -186,15 +186,15 @@ export class Discovery {
     const source = from.remotePeer.toString();
     // Skip this node, and any node with the same validator key: its predecessor or its replacement.
     if (entry.peerId === host.peerId.toString() || entry.address === certificates.address) return;
-    const now_ms = clock.monotonic_ms();
+    const nowMs = clock.monotonicMs();
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
-    const heard = { entry, dialable, source, met_ms: metMs };
-    const isNews = this.#book.learn(heard, now_ms + this.#deference(entry.peerId));
-    if (isNews && metMs > 0) this.#unsaved_ms ??= now_ms;
+    const heard = { entry, dialable, source, metMs: metMs };
+    const isNews = this.#book.learn(heard, nowMs + this.#deference(entry.peerId));
+    if (isNews && metMs > 0) this.#unsavedMs ??= nowMs;
   }
 
   #deference(peerId: string): number {
-    return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_ms;
+    return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_MS;
   }
 
   /** The validators that this node is not connected to. Empty unless it is a validator itself. */
@@ -220,24 +220,24 @@ export class Discovery {
   #look(): void {
     if (this.#stopped) return;
     const { clock, random, sessions } = this.#options;
-    const now_ms = clock.monotonic_ms();
+    const nowMs = clock.monotonicMs();
     const missing = this.#missing();
     const lacking = this.#lacking();
     if (missing.size > 0 || lacking > 0) {
-      this.#dialSome(missing, lacking, now_ms);
+      this.#dialSome(missing, lacking, nowMs);
       const able = sessions.all.filter(({ admitted, link }) => admitted && link?.accepted);
       const [asked] = shuffled(able, random);
-      if (now_ms >= this.#nextAsk_ms && asked?.current !== undefined) void this.#ask(asked.current);
+      if (nowMs >= this.#nextAskMs && asked?.current !== undefined) void this.#ask(asked.current);
     }
-    if (this.#unsaved_ms !== null && now_ms - this.#unsaved_ms >= SAVE_ms) void this.#save();
-    this.#cancel = clock.after(LOOK_ms, () => this.#look());
+    if (this.#unsavedMs !== null && nowMs - this.#unsavedMs >= SAVE_MS) void this.#save();
+    this.#cancel = clock.after(LOOK_MS, () => this.#look());
   }
 
-  #dialSome(missing: ReadonlySet<string>, lacking: number, now_ms: number): void {
+  #dialSome(missing: ReadonlySet<string>, lacking: number, nowMs: number): void {
     const { sessions, offences, random } = this.#options;
     const due = this.#book.all.filter(
-      ({ entry, next_ms, dialable }) =>
-        next_ms <= now_ms &&
+      ({ entry, nextMs, dialable }) =>
+        nextMs <= nowMs &&
         sessions.get(entry.peerId) === undefined &&
         !this.#dialling.has(entry.peerId) &&
         !offences.isBanned(entry.peerId) &&
@@ -249,7 +249,7 @@ export class Discovery {
     for (const peer of chosen.slice(0, MAX_DIALLING - this.#dialling.size)) {
       // A peer may have several entries.
       if (this.#dialling.has(peer.entry.peerId)) continue;
-      if (!this.#dialRate.take('', 1, now_ms)) return;
+      if (!this.#dialRate.take('', 1, nowMs)) return;
       void this.#dial(peer);
     }
   }
@@ -266,7 +266,7 @@ export class Discovery {
     if (!isConnected) this.#book.onDialFailed(peerId, sessions.size === 0);
     const fraction = random.fraction();
     for (const known of entries) {
-      known.next_ms = clock.monotonic_ms() + backoff_ms(known.failures, fraction, LONGEST_DIAL_ms);
+      known.nextMs = clock.monotonicMs() + backoffMs(known.failures, fraction, LONGEST_DIAL_MS);
     }
   }
 
@@ -291,7 +291,7 @@ export class Discovery {
   async #ask(connection: Connection): Promise<void> {
     const { clock, random, offences, log } = this.#options;
     const peerId = connection.remotePeer.toString();
-    this.#nextAsk_ms = clock.monotonic_ms() + backoff_ms(this.#asked++, random.fraction(), LONGEST_ASK_ms);
+    this.#nextAskMs = clock.monotonicMs() + backoffMs(this.#asked++, random.fraction(), LONGEST_ASK_MS);
     try {
       const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
       const told = await requestPeers(connection, wanted.map(fromHex), clock);
@@ -307,8 +307,8 @@ export class Discovery {
   }
 
   async #save(): Promise<void> {
-    this.#unsaved_ms = null;
-    await this.#file.write(this.#book.all.filter(({ met_ms }) => met_ms > 0).map(({ entry }) => entry));
+    this.#unsavedMs = null;
+    await this.#file.write(this.#book.all.filter(({ metMs }) => metMs > 0).map(({ entry }) => entry));
   }
 }
 

@@ -15,7 +15,7 @@ export const MAX_WANTED = 64;
 export const MAX_SHARED_PEERS = 96;
 const ADDRESS_BYTES = 20;
 /** Time for request and response on a busy link. */
-const TIMEOUT_ms = 20_000;
+const TIMEOUT_MS = 20_000;
 
 /** Each peer takes two items: its record and its certificate. */
 const ANSWER = { maxItems: 2 * MAX_SHARED_PEERS, maxItemBytes: MAX_RECORD_BYTES };
@@ -36,7 +36,7 @@ export async function requestPeers(
   wanted: readonly Uint8Array[],
   clock: Clock,
 ): Promise<SharedPeer[]> {
-  const signal = AbortSignal.timeout(TIMEOUT_ms);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const stream = await connection.newStream(PEERS_PROTOCOL, { signal });
   const question = encodeList(wanted.length === 0 ? [ANYBODY] : wanted.slice(0, MAX_WANTED));
   try {
@@ -69,7 +69,7 @@ export function servePeers(
   told: (wanted: readonly Uint8Array[]) => readonly SharedPeer[] | null,
   broken: (error: unknown) => void,
 ): void {
-  const cancel = clock.after(TIMEOUT_ms, () => stream.abort(new Error('deadline')));
+  const cancel = clock.after(TIMEOUT_MS, () => stream.abort(new Error('deadline')));
   stream.addEventListener('close', cancel);
   let isAnswered = false;
   const framed: FramedStream = new FramedStream(stream, MAX_QUESTION_BYTES, clock, {
@@ -84,7 +84,7 @@ export function servePeers(
       framed.write(encodeFrame(FRAME_PEERS, encodeList(parts)));
     },
     writable: () => {
-      if (isAnswered) framed.finish(TIMEOUT_ms);
+      if (isAnswered) framed.finish(TIMEOUT_MS);
     },
     broken: (_fault, error) => broken(error),
     closed: () => undefined,

@@ -20,13 +20,13 @@ export async function openEntry(record: Uint8Array, certificate: Uint8Array, net
     throw new CodedError('LIST_MALFORMED', 'the peer record is signed by another peer');
   }
   const text = peerId.toString();
-  const address = verifyCertificate(certificate, { networkId, peerId: text, now_ms: 0 });
+  const address = verifyCertificate(certificate, { networkId, peerId: text, nowMs: 0 });
   return {
     peerId: text,
     record: Uint8Array.from(record),
     seq: seqNumber,
     certificate: Uint8Array.from(certificate),
-    expires_ms: decodeCertificate(certificate).expires_ms,
+    expiresMs: decodeCertificate(certificate).expiresMs,
     address: Buffer.from(address).toString('hex'),
     multiaddrs,
   };

@@ -9,9 +9,9 @@ import type { P2pMetrics } from '../metrics.ts';
 import type { Gossip } from './gossip.ts';
 
 /** Delay from admission to the start of gossip. Simultaneous dials have arrived by then. */
-const GOSSIP_DELAY_ms = 500;
+const GOSSIP_DELAY_MS = 500;
 /** Interval of the check that a validator is still subscribed. */
-const GOSSIP_CHECK_ms = 10_000;
+const GOSSIP_CHECK_MS = 10_000;
 
 export interface GossipStarterOptions {
   readonly host: Host;
@@ -49,18 +49,18 @@ export class GossipStarter {
       if (this.#stopped || session.current !== connection || connection.status !== 'open') return;
       host.services.identify.identify(connection).then(
         () => {
-          cancel = clock.after(GOSSIP_CHECK_ms, check);
+          cancel = clock.after(GOSSIP_CHECK_MS, check);
         },
         (error: unknown) => {
           log.debug({ ...toErrorRecord(error), peerId }, 'identify failed; retrying');
-          cancel = clock.after(GOSSIP_CHECK_ms, identify);
+          cancel = clock.after(GOSSIP_CHECK_MS, identify);
         },
       );
     };
-    let cancel = clock.after(GOSSIP_DELAY_ms, identify);
+    let cancel = clock.after(GOSSIP_DELAY_MS, identify);
     const check = (): void => {
       if (connection.status !== 'open') return;
-      cancel = clock.after(GOSSIP_CHECK_ms, check);
+      cancel = clock.after(GOSSIP_CHECK_MS, check);
       if (!session.isValidator || gossip.reaches(peerId)) return;
       metrics.gossipRepairs.inc();
       log.info({ peerId }, 'gossip with a validator has stopped; reconnecting');

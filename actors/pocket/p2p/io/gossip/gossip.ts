@@ -22,11 +22,11 @@ const MAX_PUBLISHING = 64;
  * Transactions from validators are collected for up to this long, because validating a few costs about as much as validating
  * a hundred. A fifth of the usual block interval.
  */
-const GATHER_ms = 100;
+const GATHER_MS = 100;
 /** This many are delivered immediately. */
 const GATHERED = 256;
 /** Polling interval while batches wait for a first peer. */
-const WAIT_ms = 250;
+const WAIT_MS = 250;
 
 export function gossipTopic(networkId: string): string {
   return `potoroo/tx/${networkId}/1`;
@@ -84,10 +84,10 @@ export class Gossip {
     limitGossipsub(pubsub, {
       maxWaitingBytes: GOSSIP_BUFFER_BYTES / 2,
       admits: (peerId, bytes) => {
-        const now_ms = this.#clock.now();
+        const nowMs = this.#clock.now();
         const isAdmitted =
-          (this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, now_ms)) &&
-          this.#rates.take(peerId, bytes, now_ms);
+          (this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)) &&
+          this.#rates.take(peerId, bytes, nowMs);
         if (isAdmitted) this.#metrics.moved('gossip', 'in', bytes, 0);
         else this.#events.offence(peerId, 'gossip_rate');
         return isAdmitted;
@@ -121,11 +121,11 @@ export class Gossip {
         this.#metrics.dropped.inc({ what: 'gossip_out_size' });
         continue;
       }
-      this.#publish(this.#batcher.add(transaction, this.#clock.monotonic_ms()));
+      this.#publish(this.#batcher.add(transaction, this.#clock.monotonicMs()));
     }
-    const { due_ms } = this.#batcher;
-    if (due_ms === undefined || this.#cancelFlush !== undefined) return;
-    this.#cancelFlush = this.#clock.after(Math.max(0, due_ms - this.#clock.monotonic_ms()), () => {
+    const { dueMs } = this.#batcher;
+    if (dueMs === undefined || this.#cancelFlush !== undefined) return;
+    this.#cancelFlush = this.#clock.after(Math.max(0, dueMs - this.#clock.monotonicMs()), () => {
       this.#cancelFlush = undefined;
       this.#publish(this.#batcher.take());
     });
@@ -155,7 +155,7 @@ export class Gossip {
     if (this.#waiting.length > MAX_PUBLISHING) {
       this.#metrics.dropped.inc({ what: 'gossip_out' }, this.#waiting.shift()?.transactions);
     }
-    this.#cancelWait ??= this.#clock.after(WAIT_ms, () => {
+    this.#cancelWait ??= this.#clock.after(WAIT_MS, () => {
       this.#cancelWait = undefined;
       for (const one of this.#waiting.splice(0)) this.#publish(one);
     });
@@ -183,7 +183,7 @@ export class Gossip {
   #gather(transactions: readonly Uint8Array[]): void {
     this.#gathered.push(...transactions);
     if (this.#gathered.length >= GATHERED) this.#endGathering();
-    else this.#cancelGather ??= this.#clock.after(GATHER_ms, () => this.#endGathering());
+    else this.#cancelGather ??= this.#clock.after(GATHER_MS, () => this.#endGathering());
   }
 
   #endGathering(): void {

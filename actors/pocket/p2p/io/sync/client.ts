@@ -16,7 +16,7 @@ const MAX_PER_PEER = 4;
 
 /** A response that grows by this much per timeout period is awaited, up to the total time below. */
 const MIN_PROGRESS_BYTES = 64 * 1024;
-const LONGEST_ANSWER_ms = 60_000;
+const LONGEST_ANSWER_MS = 60_000;
 
 export interface SyncClientOptions {
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export class SyncClient {
   }
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
-  async request(connection: Connection, request: Uint8Array, patience_ms: number): Promise<Uint8Array> {
+  async request(connection: Connection, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
     const { metrics } = this.#options;
     const peerId = connection.remotePeer.toString();
     const ofPeer = this.#inWork.get(peerId) ?? 0;
@@ -48,7 +48,7 @@ export class SyncClient {
     this.#inWork.set(peerId, ofPeer + 1);
     this.#total++;
     try {
-      const response = await this.#exchange(connection, request, patience_ms);
+      const response = await this.#exchange(connection, request, patienceMs);
       metrics.sync.inc({ side: 'made', outcome: 'ok' });
       metrics.moved('sync', 'in', response.length, 1);
       return response;
@@ -68,16 +68,16 @@ export class SyncClient {
     else this.#inWork.set(peerId, left);
   }
 
-  async #exchange(connection: Connection, request: Uint8Array, patience_ms: number): Promise<Uint8Array> {
-    const opening = AbortSignal.timeout(patience_ms);
-    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not respond within ${patience_ms} ms`, {
-      patience_ms,
+  async #exchange(connection: Connection, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
+    const opening = AbortSignal.timeout(patienceMs);
+    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not respond within ${patienceMs} ms`, {
+      patience_ms: patienceMs,
     });
     const stream = await connection.newStream(SYNC_PROTOCOL, { signal: opening }).catch((error: Error) => {
       throw opening.aborted ? late : unreachable(error.message);
     });
     const { clock } = this.#options;
-    const end_ms = clock.monotonic_ms() + LONGEST_ANSWER_ms;
+    const endMs = clock.monotonicMs() + LONGEST_ANSWER_MS;
     let cancel = (): void => undefined;
     const answer = await new Promise<Uint8Array>((resolve, reject) => {
       let sent = false;
@@ -87,7 +87,7 @@ export class SyncClient {
           else reject(new CodedError('PEER_PROTOCOL', 'the peer responded with an unexpected frame type'));
         },
         writable: () => {
-          if (sent) framed.finish(LONGEST_ANSWER_ms);
+          if (sent) framed.finish(LONGEST_ANSWER_MS);
         },
         broken: (_offence, error) =>
           reject(
@@ -99,8 +99,8 @@ export class SyncClient {
         closed: () => reject(unreachable('the peer closed the stream')),
       });
       const watch = (received: number): void => {
-        cancel = clock.after(patience_ms, () => {
-          if (framed.received - received >= MIN_PROGRESS_BYTES && clock.monotonic_ms() < end_ms) {
+        cancel = clock.after(patienceMs, () => {
+          if (framed.received - received >= MIN_PROGRESS_BYTES && clock.monotonicMs() < endMs) {
             watch(framed.received);
             return;
           }

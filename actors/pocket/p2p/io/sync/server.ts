@@ -28,9 +28,9 @@ const MAX_IN_WORK = 8;
 /** Of the total, the slots for all non-validators together. A per-peer limit is not enough, because keys are free. */
 const MAX_OF_OTHERS = 4;
 /** Time for the request to arrive. It is sent as the stream opens. */
-const REQUEST_ms = 5_000;
+const REQUEST_MS = 5_000;
 /** Time for the database read, and then for each MIN_PROGRESS_BYTES of the response. */
-const DEADLINE_ms = 15_000;
+const DEADLINE_MS = 15_000;
 const MIN_PROGRESS_BYTES = 64 * 1024;
 
 export interface SyncServerOptions {
@@ -73,7 +73,7 @@ export class SyncServer {
     };
     let sent = 0;
     const watch = (): void => {
-      cancel = clock.after(DEADLINE_ms, () => {
+      cancel = clock.after(DEADLINE_MS, () => {
         if (framed.sent - sent < MIN_PROGRESS_BYTES) {
           giveUp(answered);
           return;
@@ -82,7 +82,7 @@ export class SyncServer {
         watch();
       });
     };
-    let cancel = clock.after(REQUEST_ms, () => giveUp(true));
+    let cancel = clock.after(REQUEST_MS, () => giveUp(true));
     const framed: FramedStream = new FramedStream(stream, MAX_REQUEST_BYTES, clock, {
       frame: (frame) => {
         if (asked) {
@@ -102,7 +102,7 @@ export class SyncServer {
         });
       },
       writable: () => {
-        if (answered) framed.finish(2 * DEADLINE_ms);
+        if (answered) framed.finish(2 * DEADLINE_MS);
       },
       broken: (what, error) => offence(peerId, what, error),
       // A peer half-closes after its request. Without a request there is nothing to wait for.

@@ -68,8 +68,8 @@ describe('sync', () => {
     await until(() => server.network.provenValidators === 1, 'the proof');
   });
   after(() => Promise.all([server.stop(), client.stop()]));
-  const ask = (request: Uint8Array, timeout_ms = 5_000) =>
-    client.network.request(addressOfValidator(0), request, timeout_ms);
+  const ask = (request: Uint8Array, timeoutMs = 5_000) =>
+    client.network.request(addressOfValidator(0), request, timeoutMs);
 
   it('brings blocks, of several megabytes, with the limits of the server', async () => {
     const block = new Uint8Array(700_000).fill(1);
@@ -185,9 +185,9 @@ describe('sync with a peer that does not keep to it', () => {
 
   it('limits the rate of one peer, and tells it so', async (t) => {
     const store = new FakePersistence();
-    const now_ms = Date.now();
+    const nowMs = Date.now();
     // Its clock stands, so that no tokens come back.
-    const clock = { ...systemClock, now: () => now_ms };
+    const clock = { ...systemClock, now: () => nowMs };
     const server = await testNode({ index: 0, persistence: store.peer, clock });
     t.after(() => server.stop());
     const client = await testNode({ index: 1, peers: [server.address] });
@@ -217,7 +217,7 @@ describe('sync with a peer that does not keep to it', () => {
     await peer.handle(SYNC_PROTOCOL, (stream) => void stream.send(left.shift()!));
     const connection = await peer.dial(multiaddr(client.address));
     const stream = await connection.newStream(CONSENSUS_PROTOCOL);
-    const signer = testSigner(seedOf(0), 'test', { lifetime_ms: 60_000 });
+    const signer = testSigner(seedOf(0), 'test', { lifetimeMs: 60_000 });
     const { certificate } = await signer.ask('certify', { peerId: peer.peerId.toString(), expires_ms: 0 });
     const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate });
     stream.send(encodeFrame(FRAME_HELLO, hello));

@@ -32,13 +32,13 @@ for (const { size: schema, index, step } of TABLES) {
     const database = new Database({ ...settings, onRetry: () => undefined });
     const sql = connect(server.url, schema);
     t.after(() => Promise.all([database.close(), sql.end()]));
-    const deadline_ms = Number.POSITIVE_INFINITY;
-    await migrate(database, { schema, deadline_ms, log: silent, migrations: EARLIER });
+    const deadlineMs = Number.POSITIVE_INFINITY;
+    await migrate(database, { schema, deadlineMs, log: silent, migrations: EARLIER });
     await sql`
       insert into tx select height, 0, hash, '', 0, 0, '', '', '', '', '' from (
         values (1, ${transactionHash(committed)}::bytea), (2, ${lookalike}::bytea)
         union all select n, sha256(int4send(n)) from generate_series(3, 2000) n) t (height, hash)`;
-    await migrate(database, { schema, deadline_ms, log: silent, migrations: [...EARLIER, step] });
+    await migrate(database, { schema, deadlineMs, log: silent, migrations: [...EARLIER, step] });
 
     const found = (hash: Uint8Array) => sql`select height::int from transaction_by_hash(${toHex(hash)})`;
     assert.deepEqual([...(await found(transactionHash(committed)))], [{ height: 1 }]);
@@ -47,8 +47,8 @@ for (const { size: schema, index, step } of TABLES) {
     assert.match(JSON.stringify(plan), new RegExp(index));
 
     const journal = new Journal(database);
-    await journal.add([committed, waiting], deadline_ms);
-    const { transactions } = await journal.page(0n, 10, deadline_ms);
+    await journal.add([committed, waiting], deadlineMs);
+    const { transactions } = await journal.page(0n, 10, deadlineMs);
     assert.deepEqual(transactions.map(toHex), [toHex(waiting)]);
   });
 }

@@ -13,8 +13,8 @@ export const DATABASE_USER = 'potoroo';
 export const DATABASE_NAME = 'potoroo';
 
 /** How long another node may take to make the cluster that is copied; then this one makes its own. */
-const PATIENCE_ms = 30_000;
-const POLL_ms = 20;
+const PATIENCE_MS = 30_000;
+const POLL_MS = 20;
 
 /**
  * Makes the cluster of a home if there is none: a copy of one that is kept with the binaries, since initdb takes ten times the
@@ -65,12 +65,12 @@ async function makeKept(context: ServerContext, folder: string, data: string): P
 
 /** Takes a lock that others hold for some seconds. @returns releases it */
 async function whenFree(path: string): Promise<() => void> {
-  for (let waited_ms = 0; waited_ms < PATIENCE_ms; waited_ms += POLL_ms) {
+  for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs += POLL_MS) {
     const attempt = takeFileLock(path);
     if (attempt.taken) return attempt.release;
-    await sleep(POLL_ms);
+    await sleep(POLL_MS);
   }
-  throw new CodedError('EMBEDDED_BUSY', `${path} is held for ${PATIENCE_ms / 1_000} s`);
+  throw new CodedError('EMBEDDED_BUSY', `${path} is held for ${PATIENCE_MS / 1_000} s`);
 }
 
 async function makeWhole(data: string, make: (partial: string) => Promise<void>): Promise<void> {

@@ -158,9 +158,9 @@ class ServerSupervisor {
   async #restart(): Promise<void> {
     const now = performance.now();
     this.#restarts = [...this.#restarts.filter((at) => at > now - RESTART_WINDOW_MS), now];
-    const delay_ms = Math.min(RESTART_DELAY_MS * 2 ** (this.#restarts.length - 1), MAX_RESTART_DELAY_MS);
+    const delayMs = Math.min(RESTART_DELAY_MS * 2 ** (this.#restarts.length - 1), MAX_RESTART_DELAY_MS);
     try {
-      await sleep(delay_ms);
+      await sleep(delayMs);
       if (this.#stopping) return;
       await stopOrphanedServer(this.#context.place, this.#context.log);
       this.#child = await launch(this.#context);

@@ -85,7 +85,7 @@ function diesWithParent(): string[] {
 }
 
 async function untilReady(context: ServerContext, child: ChildProcess, until: number): Promise<'ready' | 'ended'> {
-  let waited_ms = 0;
+  let waitedMs = 0;
   while (child.exitCode === null && child.signalCode === null && child.pid !== undefined) {
     const state = readPidFile(context.place.data);
     if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return 'ready';
@@ -95,8 +95,8 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
       return 'ended';
     }
     await sleep(POLL_MS);
-    waited_ms += POLL_MS;
-    if (waited_ms === 1_000) context.log.info('waiting for PostgreSQL to start or finish crash recovery');
+    waitedMs += POLL_MS;
+    if (waitedMs === 1_000) context.log.info('waiting for PostgreSQL to start or finish crash recovery');
   }
   return 'ended';
 }
@@ -105,10 +105,10 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
 export async function shutDown(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = waitForExit(child);
-  for (const [signal, patience_ms] of STOP_STEPS) {
+  for (const [signal, patienceMs] of STOP_STEPS) {
     child.kill(signal);
     const timer = new AbortController();
-    const outcome = await Promise.race([ended, sleep(patience_ms, 'patience', { signal: timer.signal })]);
+    const outcome = await Promise.race([ended, sleep(patienceMs, 'patience', { signal: timer.signal })]);
     timer.abort();
     if (outcome !== 'patience') return;
   }
@@ -129,9 +129,9 @@ export async function stopOrphanedServer({ data, socket }: ServerLocation, log: 
   const state = readPidFile(data);
   if (state !== undefined && isServerOn(state.pid, data)) {
     log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
-    for (const [signal, patience_ms] of STOP_STEPS) {
+    for (const [signal, patienceMs] of STOP_STEPS) {
       signalProcess(state.pid, signal);
-      if (await gone(state.pid, data, patience_ms)) return;
+      if (await gone(state.pid, data, patienceMs)) return;
     }
   }
   await unserved(socket);
@@ -161,8 +161,8 @@ function removeEmptyPidFile(data: string): void {
 
 /** Waits for the end of a server in another container, which was told to stop when its node died. @throws EMBEDDED_BUSY */
 async function unserved(socket: string): Promise<void> {
-  for (let waited_ms = 0; await isSocketListening(socket); waited_ms += UNSEEN_POLL_MS) {
-    if (waited_ms >= FAST_STOP_MS) {
+  for (let waitedMs = 0; await isSocketListening(socket); waitedMs += UNSEEN_POLL_MS) {
+    if (waitedMs >= FAST_STOP_MS) {
       throw new CodedError(
         'EMBEDDED_BUSY',
         `Another PostgreSQL server, possibly in another container, is listening in ${socket}. Stop it first.`,
@@ -181,8 +181,8 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-async function gone(pid: number, data: string, patience_ms: number): Promise<boolean> {
-  for (let waited_ms = 0; waited_ms < patience_ms; waited_ms += POLL_MS) {
+async function gone(pid: number, data: string, patienceMs: number): Promise<boolean> {
+  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += POLL_MS) {
     if (!isServerOn(pid, data)) return true;
     await sleep(POLL_MS);
   }

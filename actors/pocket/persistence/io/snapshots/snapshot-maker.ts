@@ -76,7 +76,7 @@ export class SnapshotScheduler {
 
   async #make(height: bigint): Promise<void> {
     const { clock, log, metrics, openDatabase } = this.#options;
-    const began_ms = clock.monotonic_ms();
+    const beganMs = clock.monotonicMs();
     const database = openDatabase();
     this.#database = database;
     try {
@@ -86,11 +86,11 @@ export class SnapshotScheduler {
         (tx) => writeSnapshot(tx, this.#store, request),
         LONG_ATTEMPT_MS,
       );
-      const took_ms = clock.monotonic_ms() - began_ms;
+      const tookMs = clock.monotonicMs() - beganMs;
       metrics.snapshotHeight.set(Number(height));
       metrics.snapshotBytes.set(bytes);
-      metrics.snapshotSeconds.set(took_ms / 1_000);
-      log.info({ height, bytes, took_ms }, 'snapshot made');
+      metrics.snapshotSeconds.set(tookMs / 1_000);
+      log.info({ height, bytes, took_ms: tookMs }, 'snapshot made');
     } catch (error) {
       if (this.#stopped) return;
       metrics.snapshotFailures.inc();
@@ -103,12 +103,12 @@ export class SnapshotScheduler {
 
   #pacer(): () => Promise<void> {
     const { clock } = this.#options;
-    let began_ms = clock.monotonic_ms();
+    let beganMs = clock.monotonicMs();
     return async () => {
       if (this.#stopped) throw new Error('the actor stops');
-      const pause_ms = Math.max(MIN_PAUSE_MS, clock.monotonic_ms() - began_ms);
-      await new Promise<void>((resolve) => clock.after(pause_ms, resolve));
-      began_ms = clock.monotonic_ms();
+      const pauseMs = Math.max(MIN_PAUSE_MS, clock.monotonicMs() - beganMs);
+      await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+      beganMs = clock.monotonicMs();
     };
   }
 }

@@ -146,7 +146,7 @@ describe('snapshots', () => {
   const start = async (place?: { schema: string; snapshots: string }, interval = INTERVAL): Promise<Node> => {
     nodes += 1;
     const { schema, snapshots } = place ?? { schema: `node_${nodes}`, snapshots: join(folder, `node-${nodes}`) };
-    const actor = await startActor(server.url, { schema, snapshots, interval, genesis: GENESIS, timeout_ms: 60_000 });
+    const actor = await startActor(server.url, { schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
     actors.push(actor);
     return { actor, schema, snapshots };
   };
@@ -361,7 +361,7 @@ describe('snapshots', () => {
     const node = await start();
     const untouched = await shown(node.actor);
     const memory = StateTries.empty();
-    const held_bytes = memory.others_bytes;
+    const heldBytes = memory.othersBytes;
     const lies: [string, string, (chunk: SnapshotChunk) => void][] = [
       ['STATE_HASH_MISMATCH', 'account', ({ values }) => values.splice(3, 1)],
       [
@@ -390,7 +390,7 @@ describe('snapshots', () => {
       assert.deepEqual(readdirSync(node.snapshots), []);
     }
     // Each of the refused states has 1,500 accounts, of some 170 bytes.
-    assert.ok(memory.others_bytes - held_bytes < 100_000, 'their tries are released');
+    assert.ok(memory.othersBytes - heldBytes < 100_000, 'their tries are released');
     await advance(node.actor);
     await restore(origin.actor, (await restart(node)).actor, manifest);
   });
@@ -499,10 +499,10 @@ describe('snapshots', () => {
     }
 
     it('at any time of the transaction: the state is the old or the new one', async () => {
-      for (const delay_ms of [5, 50, 200]) {
+      for (const delayMs of [5, 50, 200]) {
         const place = await emptyNode();
         const child = await restorer(place, 'ending');
-        await new Promise((resolve) => setTimeout(resolve, delay_ms));
+        await new Promise((resolve) => setTimeout(resolve, delayMs));
         await kill(child);
         const { actor } = await start(place);
         const { height } = await actor.ask.tip({});

@@ -54,15 +54,15 @@ export class Snapshots {
   }
 
   /** Finds what is on disk, and removes what is not of this chain. */
-  async open(tip: bigint, deadline_ms: number): Promise<void> {
+  async open(tip: bigint, deadlineMs: number): Promise<void> {
     const { database, log } = this.#options;
     await this.#openDirectory(tip);
     for (const height of this.#store.heights) {
-      if (height <= tip && (await this.#isOurs(height, deadline_ms))) continue;
+      if (height <= tip && (await this.#isOurs(height, deadlineMs))) continue;
       log.warn({ height, tip }, 'removing a snapshot that is damaged or does not belong to the stored chain');
       await this.#store.remove(height);
     }
-    const { stateFrom } = await database.run(deadline_ms, readExtent);
+    const { stateFrom } = await database.run(deadlineMs, readExtent);
     this.#maker.catchUp(tip, stateFrom);
   }
 
@@ -114,19 +114,22 @@ export class Snapshots {
    * Puts the incoming snapshot in the place of the chain: all of it in one transaction of the database, or nothing.
    * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, STATE_HASH_MISMATCH
    */
-  restore(deadline_ms: number): ReturnType<typeof loadState> {
+  restore(deadlineMs: number): ReturnType<typeof loadState> {
     return this.#inTurn(async () => {
       const { database, genesis, relays, clock, log, metrics } = this.#options;
       this.#incoming.requireComplete();
-      const began_ms = clock.monotonic_ms();
+      const beganMs = clock.monotonicMs();
       const options = { windowBlocks: genesis.txWindowBlocks, rules: this.#rules, relays };
       try {
         const work = (tx: Transaction) => restoreSnapshot(tx, this.#incoming, options);
-        const state = await database.transaction(deadline_ms, work, LONG_ATTEMPT_MS);
+        const state = await database.transaction(deadlineMs, work, LONG_ATTEMPT_MS);
         await this.#adopt();
-        const took_ms = clock.monotonic_ms() - began_ms;
-        metrics.restoreSeconds.set(took_ms / 1_000);
-        log.info({ height: state.tip.header.height, took_ms }, 'snapshot restored: the chain begins at its height');
+        const tookMs = clock.monotonicMs() - beganMs;
+        metrics.restoreSeconds.set(tookMs / 1_000);
+        log.info(
+          { height: state.tip.header.height, took_ms: tookMs },
+          'snapshot restored: the chain begins at its height',
+        );
         return state;
       } catch (error) {
         if (CONDEMNED.some((code) => hasCode(error, code))) await this.#incoming.discard();
@@ -155,10 +158,10 @@ export class Snapshots {
   }
 
   /** Of a height below the beginning of the chain nothing in the database speaks against it. */
-  async #isOurs(height: bigint, deadline_ms: number): Promise<boolean> {
+  async #isOurs(height: bigint, deadlineMs: number): Promise<boolean> {
     const manifest = await this.#store.read(height);
     if (manifest === null || manifest.header.networkId !== this.#options.genesis.networkId) return false;
-    const hash = await this.#options.database.run(deadline_ms, (sql) => readHashAt(sql, height));
+    const hash = await this.#options.database.run(deadlineMs, (sql) => readHashAt(sql, height));
     return hash === null || equalBytes(hash, blockHash(manifest.header));
   }
 

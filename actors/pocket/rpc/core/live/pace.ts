@@ -25,9 +25,9 @@ export function measurePace(latest: readonly PaceBlock[], commit: LastCommit, no
   // The genesis timestamp is arbitrary.
   const blocks = latest.filter(({ height }) => height > 0n);
   const committed = commit.isLive ? blocks.find(({ height }) => height === commit.height) : undefined;
-  const commit_ms = committed === undefined ? null : Math.max(0, commit.seenAtMs - Number(committed.timestamp_ms));
+  const commitMs = committed === undefined ? null : Math.max(0, commit.seenAtMs - Number(committed.timestamp_ms));
   const spanMs = Number((blocks[0]?.timestamp_ms ?? 0n) - (blocks.at(-1)?.timestamp_ms ?? 0n));
-  if (spanMs <= 0) return { transactions_per_s: null, block_interval_ms: null, commit_ms };
+  if (spanMs <= 0) return { transactions_per_s: null, block_interval_ms: null, commit_ms: commitMs };
   // The oldest block only marks the start of the span.
   const transactions = blocks.slice(0, -1).reduce((sum, block) => sum + block.transactions, 0);
   // A halted chain must not keep showing its last throughput.
@@ -35,6 +35,6 @@ export function measurePace(latest: readonly PaceBlock[], commit: LastCommit, no
   return {
     transactions_per_s: isHalted ? 0 : Math.round((transactions * 10_000) / spanMs) / 10,
     block_interval_ms: Math.round(spanMs / (blocks.length - 1)),
-    commit_ms,
+    commit_ms: commitMs,
   };
 }

@@ -52,7 +52,7 @@ export class NodeStats {
 
   async #look(): Promise<NodeEvent> {
     const { clock, version, state, queries, utility } = this.#parts;
-    const options = { timeout_ms: HEALTH_TIMEOUT_MS };
+    const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [health, consensus, mempool, pace, actors] = await Promise.all([
       state.health(),
       orNull(state.consensus()),
@@ -80,13 +80,13 @@ export class NodeStats {
 
   /** Like `actors`, without the cache. */
   async readActors(): Promise<ActorStats[]> {
-    const { actors } = await this.#parts.supervisor.ask('actors', {}, { timeout_ms: HEALTH_TIMEOUT_MS });
+    const { actors } = await this.#parts.supervisor.ask('actors', {}, { timeoutMs: HEALTH_TIMEOUT_MS });
     return actors.map((actor) => this.#figuresOf(actor));
   }
 
   #figuresOf(actor: ActorStatus): ActorStats {
     const { name, incarnation, lastDeath, uptime_ms, cpu_s, heap_bytes, external_bytes } = actor;
-    const at_ms = this.#parts.clock.monotonic_ms();
+    const atMs = this.#parts.clock.monotonicMs();
     const isKnown = cpu_s !== null && uptime_ms !== null;
     return {
       name,
@@ -103,7 +103,7 @@ export class NodeStats {
       },
       mailbox: actor.waiting,
       delay_ms: actor.delay_ms === null ? null : Math.round(actor.delay_ms),
-      cpu: isKnown ? this.#shares.record({ name, incarnation, uptime_ms, at_ms, cpu_s }) : null,
+      cpu: isKnown ? this.#shares.record({ name, incarnation, uptimeMs: uptime_ms, atMs, cpuSeconds: cpu_s }) : null,
       memory_bytes: heap_bytes === null ? null : heap_bytes + (external_bytes ?? 0),
       heap_bytes,
       external_bytes,

@@ -16,7 +16,7 @@ import { encodeEvent, type Transport } from './frames.ts';
 import { type Connection, Subscriber } from './subscriber.ts';
 
 /** Interval of liveness checks and `node` events. */
-const TICK_ms = 1_000;
+const TICK_MS = 1_000;
 /** Proxies close connections that are silent for a minute or less. */
 const TICKS_PER_BEAT = 15;
 
@@ -28,9 +28,9 @@ interface HubParts {
   readonly state: NodeState;
   readonly figures: NodeStats;
   readonly consensus: Peer<ConsensusProtocol>;
-  readonly maxWaiting_bytes: number;
+  readonly maxWaitingBytes: number;
   /** Time for clients to disconnect during shutdown. */
-  readonly drain_ms: number;
+  readonly drainMs: number;
 }
 
 /** A consensus step. */
@@ -60,9 +60,9 @@ export class Hub {
   async subscribe(wish: Subscription, outlet: Connection, next: bigint): Promise<void> {
     // The client disconnected during the handshake.
     if (outlet.socket.destroyed) return;
-    const { clock, metrics, maxWaiting_bytes } = this.#parts;
+    const { clock, metrics, maxWaitingBytes } = this.#parts;
     const subscriber: Subscriber = new Subscriber({
-      ...{ wish, outlet, clock, maxWaiting_bytes, next, feed: this.#feed },
+      ...{ wish, outlet, clock, maxWaitingBytes, next, feed: this.#feed },
       ended: (code) => {
         metrics.subscribersLost.inc({ code });
         this.#leave(subscriber);
@@ -112,7 +112,7 @@ export class Hub {
     this.#isClosed = true;
     this.#cancelTick();
     const reason = new CodedError('SERVER_STOPPING', RPC_ERRORS.SERVER_STOPPING);
-    for (const subscriber of this.#subscribers) subscriber.end(reason, this.#parts.drain_ms);
+    for (const subscriber of this.#subscribers) subscriber.end(reason, this.#parts.drainMs);
   }
 
   #leave(subscriber: Subscriber): void {
@@ -166,7 +166,7 @@ export class Hub {
 
   #tickSoon(): void {
     this.#cancelTick();
-    this.#cancelTick = this.#parts.clock.after(TICK_ms, () => {
+    this.#cancelTick = this.#parts.clock.after(TICK_MS, () => {
       this.#tickSoon();
       this.#tick();
     });
@@ -175,14 +175,14 @@ export class Hub {
   #tick(): void {
     const { consensus, figures, metrics } = this.#parts;
     const isBeat = ++this.#ticks % TICKS_PER_BEAT === 0;
-    let waiting_bytes = 0;
+    let waitingBytes = 0;
     for (const subscriber of this.#subscribers) {
-      waiting_bytes += subscriber.waiting_bytes;
+      waitingBytes += subscriber.waitingBytes;
       subscriber.checkLiveness(isBeat);
       // Retries heights that could not be loaded while the database was unavailable.
       subscriber.onCommit(this.#tip);
     }
-    metrics.subscriberBytes.set(waiting_bytes);
+    metrics.subscriberBytes.set(waitingBytes);
     // Consensus reports new heights. Polling the database covers lost reports.
     this.knownTip().catch(this.#passes);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});

@@ -52,7 +52,7 @@ export class Recorder {
 
   async #sample(): Promise<void> {
     const { clock, figures, p2p, state, utility } = this.#parts;
-    const options = { timeout_ms: HEALTH_TIMEOUT_MS };
+    const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [consensus, mempool, network, actors] = await Promise.all([
       orNull(state.consensus()),
       orNull(utility.ask('load', {}, options)),

@@ -8,9 +8,9 @@ import type { Feed } from './feed.ts';
 import { encodeEvent, type Transport } from './frames.ts';
 
 /** A client with unread data for this long is disconnected. */
-const PATIENCE_ms = 10_000;
+const PATIENCE_MS = 10_000;
 /** Time for a disconnected client to read the `end` event. */
-const FAREWELL_ms = 10_000;
+const FAREWELL_MS = 10_000;
 
 /** The way to one client. */
 export interface Connection {
@@ -29,7 +29,7 @@ interface SubscriberParts {
   readonly feed: Feed;
   readonly clock: Clock;
   /** Maximum unsent bytes. */
-  readonly maxWaiting_bytes: number;
+  readonly maxWaitingBytes: number;
   /** First height that it gets. */
   readonly next: bigint;
   /** Called once, with the code of the end. */
@@ -52,7 +52,7 @@ export class Subscriber {
   #isSending = false;
   #isOver = false;
   /** When the client last had no unread data. */
-  #read_ms: number;
+  #readMs: number;
 
   constructor(parts: SubscriberParts) {
     this.wish = parts.wish;
@@ -60,11 +60,11 @@ export class Subscriber {
     this.#parts = parts;
     this.#isOfChain = hasChainEvents(parts.wish);
     this.#next = parts.next;
-    this.#read_ms = parts.clock.monotonic_ms();
+    this.#readMs = parts.clock.monotonicMs();
     parts.outlet.socket.once('close', () => this.#over('CLIENT_GONE'));
   }
 
-  get waiting_bytes(): number {
+  get waitingBytes(): number {
     return this.#parts.outlet.socket.writableLength;
   }
 
@@ -81,27 +81,27 @@ export class Subscriber {
   /** Sends a transient event. */
   send(bytes: Buffer): void {
     if (this.#isOver) return;
-    const waiting = this.waiting_bytes;
-    if (waiting > 0 && waiting + bytes.length > this.#parts.maxWaiting_bytes) this.#tooSlow();
+    const waiting = this.waitingBytes;
+    if (waiting > 0 && waiting + bytes.length > this.#parts.maxWaitingBytes) this.#tooSlow();
     else this.#parts.outlet.write(bytes);
   }
 
   /** Disconnects the client if it has stopped reading. @param isBeat true if a heartbeat is due */
   checkLiveness(isBeat: boolean): void {
     const { clock, outlet } = this.#parts;
-    const now_ms = clock.monotonic_ms();
-    if (this.waiting_bytes === 0) this.#read_ms = now_ms;
-    if (now_ms - this.#read_ms > PATIENCE_ms || (isBeat && !outlet.beat())) this.#tooSlow();
+    const nowMs = clock.monotonicMs();
+    if (this.waitingBytes === 0) this.#readMs = nowMs;
+    if (nowMs - this.#readMs > PATIENCE_MS || (isBeat && !outlet.beat())) this.#tooSlow();
   }
 
-  /** Sends the `end` event and closes. @param farewell_ms time for the client to read it */
-  end({ code, message }: CodedError, farewell_ms = FAREWELL_ms): void {
+  /** Sends the `end` event and closes. @param farewellMs time for the client to read it */
+  end({ code, message }: CodedError, farewellMs = FAREWELL_MS): void {
     if (this.#isOver) return;
     const { clock, outlet } = this.#parts;
     const from = this.#isOfChain ? this.#next : null;
     outlet.write(encodeEvent(outlet.transport, { event: 'end', code, message, from }));
     outlet.close(code);
-    const cancel = clock.after(farewell_ms, () => outlet.socket.destroy());
+    const cancel = clock.after(farewellMs, () => outlet.socket.destroy());
     outlet.socket.once('close', cancel);
     this.#over(code);
   }
@@ -138,7 +138,7 @@ export class Subscriber {
       outlet.write(piece);
       if (outlet.socket.writableNeedDrain) await drained(outlet.socket);
       // A client that is catching up always has unread data. It only has to make progress.
-      if (this.#isBehind) this.#read_ms = clock.monotonic_ms();
+      if (this.#isBehind) this.#readMs = clock.monotonicMs();
     }
   }
 }
