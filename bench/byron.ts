@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { decodeBlock } from '../actors/byron/chain/block.ts';
-import { splitBlocks } from '../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../actors/byron/chain/genesis.ts';
 import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { readGenesisFile } from '../actors/byron/genesis-file.ts';
 import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';
-import { loadState, saveState } from '../actors/byron/ledger/core/saved-state.ts';
+import { loadState, saveState } from '../actors/byron/ledger/core/state-json.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import { readParsed } from '../runtime/input/file.ts';
 import { writeFileAtomically } from '../runtime/whole-file.ts';

@@ -1,6 +1,6 @@
 /** Validates stored blocks in a process that does nothing else, and says how much memory that has then: `memory.js GENESIS BLOCKS`. */
 import { readFileSync } from 'node:fs';
-import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../../actors/byron/ledger/core/replay.ts';

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { STORED_BLOCK_BYTES, splitBlocks } from '../../actors/byron/chain/block-run.ts';
+import { STORED_BLOCK_BYTES, splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { CodedError } from '../../runtime/errors.ts';
 
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { localSubmission } from '../../actors/byron/network/core/protocols/local-submission.ts';
-import { encodeItem } from '../../actors/byron/network/core/protocols/transaction-form.ts';
-import { Connection } from '../../actors/byron/network/io/link/connection.ts';
-import { initiateHandshake } from '../../actors/byron/network/io/link/handshake.ts';
+import { encodeItem } from '../../actors/byron/network/core/protocols/transaction-encoding.ts';
+import { Connection } from '../../actors/byron/network/io/mux/connection.ts';
+import { initiateHandshake } from '../../actors/byron/network/io/mux/handshake.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { toHex } from '../../wasm/bytes.ts';

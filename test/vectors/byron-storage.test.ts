@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { splitBlocks } from '../../actors/byron/chain/block-run.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import type { Point } from '../../actors/byron/storage/protocol.ts';
 import { ChainReader } from '../../actors/byron/storage/reader.ts';

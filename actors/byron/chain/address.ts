@@ -1,8 +1,8 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import { crc32 } from '../../../wasm/hash.ts';
+import type { CborReader } from './cbor-reader.ts';
+import { blob, embedded, head, join, record, uint } from './cbor-writer.ts';
 import { ROOT_BYTES } from './hashes.ts';
-import type { CborReader } from './reader.ts';
-import { blob, embedded, head, join, record, uint } from './writer.ts';
 
 const ALPHABET = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
 const TEXT_MAX = 512;

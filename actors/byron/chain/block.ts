@@ -1,4 +1,6 @@
 import { readSscKind, readSscPayload, type SscParts } from './body-proof.ts';
+import { CborReader } from './cbor-reader.ts';
+import { join } from './cbor-writer.ts';
 import {
   type Certificate,
   type Proposal,
@@ -10,9 +12,7 @@ import {
   type Vote,
 } from './governance.ts';
 import { HASH_BYTES, KEY_BYTES, ROOT_BYTES } from './hashes.ts';
-import { CborReader } from './reader.ts';
 import { readTransaction, type Transaction } from './transaction.ts';
-import { join } from './writer.ts';
 
 const SIGNATURE_BYTES = 64;
 /** The tag of a delegate signature, the only type that occurs on the chain. */

@@ -1,7 +1,7 @@
 import { compareBytes } from '../../../wasm/bytes.ts';
+import type { CborReader } from './cbor-reader.ts';
+import { blob, head, join } from './cbor-writer.ts';
 import { addressHashes, digest, digests, KEY_BYTES } from './hashes.ts';
-import type { CborReader } from './reader.ts';
-import { blob, head, join } from './writer.ts';
 
 const LEAF = Uint8Array.of(0);
 const BRANCH = Uint8Array.of(1);

@@ -3,10 +3,10 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { verify } from '../../../wasm/ed25519.ts';
 import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
+import { CborReader } from './cbor-reader.ts';
 import type { Certificate } from './governance.ts';
 import { addressHashes, addressRootInput, digest, digests, ED25519_BYTES, hashKey, KEY_BYTES } from './hashes.ts';
 import type { Parameters } from './parameters.ts';
-import { CborReader } from './reader.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 

@@ -1,6 +1,6 @@
+import type { CborReader } from './cbor-reader.ts';
 import { HASH_BYTES, KEY_BYTES } from './hashes.ts';
 import { type Parameters, readChanges } from './parameters.ts';
-import type { CborReader } from './reader.ts';
 
 const SIGNATURE_BYTES = 64;
 

@@ -1,8 +1,8 @@
 import { encodeWitnessList, merkleRoot } from './body-proof.ts';
+import { blob, head, join, list, record, uint } from './cbor-writer.ts';
 import type { Version } from './governance.ts';
 import { digest } from './hashes.ts';
 import { blockMessage } from './signing.ts';
-import { blob, head, join, list, record, uint } from './writer.ts';
 
 const EMPTY_MAP = head(5, 0);
 /** SSC is never run, so blocks carry an empty payload. */

@@ -1,8 +1,8 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import { toBase58 } from './address.ts';
+import { blob, record, uint } from './cbor-writer.ts';
 import { hashKey } from './hashes.ts';
 import { certificateMessage } from './signing.ts';
-import { blob, record, uint } from './writer.ts';
 
 /** A genesis key and its delegate. */
 export interface GenesisDelegation {

@@ -1,8 +1,8 @@
 import { encodeAddress, magicAttributes, REDEEM_KEY, VERIFICATION_KEY } from './address.ts';
+import { blob, embedded, head, list, record, uint } from './cbor-writer.ts';
 import { addressHashes, addressRootInput, digest, ED25519_BYTES } from './hashes.ts';
 import type { SignedTransaction } from './make-block.ts';
 import { witnessMessage } from './signing.ts';
-import { blob, embedded, head, list, record, uint } from './writer.ts';
 
 /** A key that can spend an output. */
 interface Spender {

@@ -1,4 +1,4 @@
-import type { CborReader } from './reader.ts';
+import type { CborReader } from './cbor-reader.ts';
 
 /** The updatable protocol parameters, in wire order. Fractions and fees are scaled by 10^9 or 10^15, as on the wire. */
 export const PARAMETERS = [

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { L, littleEndian, numberOf, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
 import { decodeBlock, type MainBlock } from './block.ts';
+import { join } from './cbor-writer.ts';
 import { checkBlocks } from './checked-block.ts';
 import { readGenesis } from './genesis.ts';
 import { signedByDelegate } from './signing.ts';
 import { delegateOf, genesisText, MAGIC, mainBlock } from './testing.ts';
-import { join } from './writer.ts';
 
 const block = decodeBlock(mainBlock({ previous: new Uint8Array(32), slot: 0n, number: 1n }).bytes) as MainBlock;
 

@@ -1,10 +1,10 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import type { SignedMessage } from '../../../wasm/verify-format.ts';
 import type { MainBlock } from './block.ts';
+import { blob, join, uint } from './cbor-writer.ts';
 import type { Certificate, Proposal, Vote } from './governance.ts';
 import { ED25519_BYTES } from './hashes.ts';
 import type { Witness } from './transaction.ts';
-import { blob, join, uint } from './writer.ts';
 
 /** Signed messages start with a purpose tag and the network magic, so a signature cannot be reused in another role. */
 const TRANSACTION = 1;

@@ -1,11 +1,11 @@
 import { publicKeyOf, sign } from '../../../wasm/ed25519.ts';
 import { encodeAddress, magicAttributes, VERIFICATION_KEY } from './address.ts';
+import { blob, head, join, record, uint } from './cbor-writer.ts';
 import type { Version } from './governance.ts';
 import { addressHashes, addressRootInput, digest } from './hashes.ts';
 import { type ForgedBlock, makeBlock, makeBoundaryBlock, type SignedTransaction } from './make-block.ts';
 import { type GenesisDelegation, makeCertificate, makeGenesis } from './make-genesis.ts';
 import { makeTransaction } from './make-transaction.ts';
-import { blob, head, join, record, uint } from './writer.ts';
 
 export type { ForgedBlock } from './make-block.ts';
 

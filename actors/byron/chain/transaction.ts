@@ -1,6 +1,6 @@
 import { type Address, readAddress, readAttributes, totalBytes } from './address.ts';
+import type { CborReader } from './cbor-reader.ts';
 import { ED25519_BYTES, HASH_BYTES, KEY_BYTES } from './hashes.ts';
-import type { CborReader } from './reader.ts';
 
 /** An upper bound on the lovelace supply. */
 export const LOVELACE_MAX = 45_000_000_000_000_000n;

@@ -4,15 +4,15 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { headerOf } from '../chain/block.ts';
-import { CborReader } from '../chain/reader.ts';
+import { CborReader } from '../chain/cbor-reader.ts';
 import type { Point } from '../storage/protocol.ts';
 import { positionOf } from './core/header.ts';
 import { type ChainSyncMessage, localChainSync, readBlock } from './core/protocols/chain-sync.ts';
 import { isSamePoint } from './core/protocols/point.ts';
-import { RecentPoints } from './core/trail.ts';
-import type { Channel } from './io/link/channel.ts';
-import { Connection } from './io/link/connection.ts';
-import { initiateHandshake } from './io/link/handshake.ts';
+import { RecentPoints } from './core/recent-points.ts';
+import type { Channel } from './io/mux/channel.ts';
+import { Connection } from './io/mux/connection.ts';
+import { initiateHandshake } from './io/mux/handshake.ts';
 import { sleep } from './io/wait.ts';
 
 /** Pipelined requests, so that the next blocks arrive while one is processed. */

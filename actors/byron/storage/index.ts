@@ -1,12 +1,12 @@
 import { defineActor } from '../../../runtime/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { readGenesis } from '../chain/genesis.ts';
-import { ChainDb } from './chain.ts';
+import { buildBlockTemplate } from './block-template.ts';
+import { ChainDb } from './chain-db.ts';
 import type { StorageStart } from './config.ts';
-import type { VolatileBlock } from './core/branches.ts';
-import { MempoolAdmission } from './intake.ts';
+import type { VolatileBlock } from './core/block-tree.ts';
+import { MempoolAdmission } from './mempool-admission.ts';
 import { type StorageMetrics, storageMetrics } from './metrics.ts';
-import { buildBlockTemplate } from './prospect.ts';
 import { type StorageProtocol, storageProtocol } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 

@@ -7,8 +7,8 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { replay } from '../ledger/core/replay.ts';
-import { saveState } from '../ledger/core/saved-state.ts';
-import type { ChainDb } from './chain.ts';
+import { saveState } from '../ledger/core/state-json.ts';
+import type { ChainDb } from './chain-db.ts';
 import {
   boundary,
   bytesOf,

@@ -1,11 +1,11 @@
 import { latin1 } from '../chain/hashes.ts';
-import type { Tip as ChainTip } from '../ledger/core/succession.ts';
-import { baseOf, type ChainState, tipOf } from './blocks.ts';
-import type { VolatileBlock } from './core/branches.ts';
+import type { Tip as ChainTip } from '../ledger/core/header-envelope.ts';
+import { unknownPoint } from './block-precheck.ts';
+import { baseOf, type ChainState, tipOf } from './chain-state.ts';
+import type { VolatileBlock } from './core/block-tree.ts';
 import { hashOf } from './core/stored-block.ts';
-import { unknownPoint } from './examiner.ts';
 import { HEADER_OFFSET } from './io/chunk.ts';
-import type { ImmutableLocation } from './io/immutable.ts';
+import type { ImmutableLocation } from './io/immutable-db.ts';
 import type { Point, StoredBlock, StoredHeader, Tip } from './protocol.ts';
 
 /** A response ends with the block that exceeds this size. */

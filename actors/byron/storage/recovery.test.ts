@@ -10,8 +10,8 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { headerOf } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing.ts';
-import { saveState } from '../ledger/core/saved-state.ts';
-import type { ChainDb } from './chain.ts';
+import { saveState } from '../ledger/core/state-json.ts';
+import type { ChainDb } from './chain-db.ts';
 import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryDirectory } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));

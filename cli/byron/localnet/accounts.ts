@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { join as joined } from '../../../actors/byron/chain/writer.ts';
+import { join as joined } from '../../../actors/byron/chain/cbor-writer.ts';
 import { writeFileAtomically } from '../../../runtime/whole-file.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { publicKeyOf } from '../../../wasm/ed25519.ts';

@@ -1,9 +1,9 @@
+import { record } from '../../../actors/byron/chain/cbor-writer.ts';
 import type { Genesis } from '../../../actors/byron/chain/genesis.ts';
 import { latin1 } from '../../../actors/byron/chain/hashes.ts';
 import { addressOfKey, makeTransaction } from '../../../actors/byron/chain/make-transaction.ts';
-import { record } from '../../../actors/byron/chain/writer.ts';
 import type { LedgerState } from '../../../actors/byron/ledger/core/ledger.ts';
-import { parseUtxoKey } from '../../../actors/byron/ledger/core/outputs.ts';
+import { parseUtxoKey } from '../../../actors/byron/ledger/core/utxo.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { sign } from '../../../wasm/ed25519.ts';

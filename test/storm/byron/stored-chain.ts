@@ -3,7 +3,7 @@ import { pino } from 'pino';
 import { decodeBlock } from '../../../actors/byron/chain/block.ts';
 import type { Genesis } from '../../../actors/byron/chain/genesis.ts';
 import { digest, hashKey } from '../../../actors/byron/chain/hashes.ts';
-import { ChainDb } from '../../../actors/byron/storage/chain.ts';
+import { ChainDb } from '../../../actors/byron/storage/chain-db.ts';
 import type { Point } from '../../../actors/byron/storage/protocol.ts';
 import { ChainReader } from '../../../actors/byron/storage/reader.ts';
 import { systemClock } from '../../../runtime/clock.ts';

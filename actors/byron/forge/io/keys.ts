@@ -3,9 +3,9 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { readText } from '../../../../runtime/input/file.ts';
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { publicKeyOf, verify } from '../../../../wasm/ed25519.ts';
+import { blob, join, record, uint } from '../../chain/cbor-writer.ts';
 import { ED25519_BYTES } from '../../chain/hashes.ts';
 import { certificateMessage } from '../../chain/signing.ts';
-import { blob, join, record, uint } from '../../chain/writer.ts';
 
 const FILE_BYTES_MAX = 10_000;
 

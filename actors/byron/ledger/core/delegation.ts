@@ -1,6 +1,6 @@
 import type { Certificate } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
-import { ledgerError } from './refusal.ts';
+import { ledgerError } from './ledger-error.ts';
 
 /** The delegation state, by key hash. Immutable: a block produces a new one. */
 export interface Delegation {

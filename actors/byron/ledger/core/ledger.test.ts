@@ -26,7 +26,7 @@ import {
 } from '../../chain/testing.ts';
 import { Ledger } from './ledger.ts';
 import { replay } from './replay.ts';
-import { loadState, saveState } from './saved-state.ts';
+import { loadState, saveState } from './state-json.ts';
 
 const genesis = readGenesis(genesisText());
 const FEE = 200_000n;

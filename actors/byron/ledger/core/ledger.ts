@@ -3,12 +3,12 @@ import type { CheckedBlock } from '../../chain/checked-block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import { hashKey } from '../../chain/hashes.ts';
 import { activateDelegations, type Delegation, initialDelegation, issuerOf } from './delegation.ts';
-import { PendingState } from './draft.ts';
-import { genesisUtxo, restoreUtxo, UtxoDiff, type UtxoEntry, type UtxoUndo } from './outputs.ts';
-import { ledgerError } from './refusal.ts';
-import { SIGNATURE_THRESHOLD, SignatureWindow } from './signers.ts';
-import { type Tip, validateEnvelope } from './succession.ts';
+import { type Tip, validateEnvelope } from './header-envelope.ts';
+import { ledgerError } from './ledger-error.ts';
+import { PendingState } from './pending-state.ts';
+import { SIGNATURE_THRESHOLD, SignatureWindow } from './signature-window.ts';
 import { adoptUpdate, initialUpdateState, type UpdateState } from './updates.ts';
+import { genesisUtxo, restoreUtxo, UtxoDiff, type UtxoEntry, type UtxoUndo } from './utxo.ts';
 
 const BOUNDARY_SIZE_MAX = 2_000_000n;
 

@@ -1,11 +1,11 @@
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { type Address, REDEEM_KEY, readAddress } from '../../chain/address.ts';
+import { CborReader } from '../../chain/cbor-reader.ts';
 import { addressHashes, addressRootInput } from '../../chain/hashes.ts';
 import type { Parameters } from '../../chain/parameters.ts';
-import { CborReader } from '../../chain/reader.ts';
 import { LOVELACE_MAX, type Transaction } from '../../chain/transaction.ts';
-import { type UtxoDiff, type UtxoEntry, utxoKey } from './outputs.ts';
-import { ledgerError } from './refusal.ts';
+import { ledgerError } from './ledger-error.ts';
+import { type UtxoDiff, type UtxoEntry, utxoKey } from './utxo.ts';
 
 /** Fee parameters are scaled by this factor. */
 const FEE_PARTS = 1_000_000_000n;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CborReader } from '../../chain/cbor-reader.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import { readProposal } from '../../chain/governance.ts';
-import { CborReader } from '../../chain/reader.ts';
 import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing.ts';
 import { initialUpdateState, registerProposal } from './updates.ts';
 

@@ -1,7 +1,7 @@
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Proposal, Version, Vote } from '../../chain/governance.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
-import { ledgerError } from './refusal.ts';
+import { ledgerError } from './ledger-error.ts';
 
 /** Thresholds are scaled by this factor. */
 const WHOLE = 1_000_000_000_000_000n;

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Point } from '../../storage/protocol.ts';
 import { reachOf } from './address.ts';
-import { InFlightBlocks, STALL_MS } from './body-claims.ts';
 import { Candidate } from './candidate.ts';
 import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';
+import { InFlightBlocks, STALL_MS } from './in-flight-blocks.ts';
 import { KnownTransactions } from './known-transactions.ts';
 import {
   handshake,
@@ -16,7 +16,7 @@ import {
   type VersionData,
 } from './protocols/handshake.ts';
 import { ORIGIN } from './protocols/point.ts';
-import { answerQuery } from './state-answers.ts';
+import { answerQuery } from './state-queries.ts';
 import { readTopology } from './topology.ts';
 
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));

@@ -8,16 +8,16 @@ import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
 import type { NetworkStart } from '../config.ts';
-import { InFlightBlocks } from '../core/body-claims.ts';
-import { ChangeNotifier } from '../core/changes.ts';
+import { ChangeNotifier } from '../core/change-notifier.ts';
+import { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
 import { readTopology, type Topology } from '../core/topology.ts';
 import { NetworkMetrics } from '../metrics.ts';
 import type { ByronPeer } from '../protocol.ts';
-import { LocalServer } from './clients.ts';
-import { ConnectionManager } from './peers/peers.ts';
-import type { NetworkContext } from './shared.ts';
-import { StorageClient } from './storage-link.ts';
+import type { NetworkContext } from './context.ts';
+import { LocalServer } from './local-server.ts';
+import { ConnectionManager } from './peers/connection-manager.ts';
+import { StorageClient } from './storage-client.ts';
 
 const TOPOLOGY_BYTES_MAX = 1_000_000;
 

@@ -1,4 +1,4 @@
-import type { VolatileBlock } from './branches.ts';
+import type { VolatileBlock } from './block-tree.ts';
 
 /** The selected chain after the immutable tip. */
 export class Fragment {

@@ -1,4 +1,5 @@
 import type { SignedMessage } from '../../../../wasm/verify-format.ts';
+import { CborReader } from '../../chain/cbor-reader.ts';
 import {
   type Certificate,
   type Proposal,
@@ -8,10 +9,9 @@ import {
   type Vote,
 } from '../../chain/governance.ts';
 import { digest } from '../../chain/hashes.ts';
-import { CborReader } from '../../chain/reader.ts';
 import { signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from '../../chain/signing.ts';
 import { readTransaction, type Transaction } from '../../chain/transaction.ts';
-import type { PendingState } from '../../ledger/core/draft.ts';
+import type { PendingState } from '../../ledger/core/pending-state.ts';
 
 interface Common {
   readonly id: Uint8Array;

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { latin1 } from '../../chain/hashes.ts';
-import type { PendingState } from '../../ledger/core/draft.ts';
+import type { PendingState } from '../../ledger/core/pending-state.ts';
 import { addItem, type Item } from './mempool-item.ts';
 
 /** Block space reserved for the header, the wrappers, certificates and an update. */

@@ -1,12 +1,12 @@
 import type { CodedError } from '../../../../runtime/errors.ts';
+import { blob, embedded, head, join, record, uint } from '../../chain/cbor-writer.ts';
 import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
 import { LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
-import { blob, embedded, head, join, record, uint } from '../../chain/writer.ts';
 import type { DelegationRule } from '../../ledger/core/delegation.ts';
-import type { PendingState } from '../../ledger/core/draft.ts';
-import { utxoKey } from '../../ledger/core/outputs.ts';
+import type { PendingState } from '../../ledger/core/pending-state.ts';
 import type { ProposalRule, VoteRule } from '../../ledger/core/updates.ts';
+import { utxoKey } from '../../ledger/core/utxo.ts';
 import type { Item } from './mempool-item.ts';
 
 const TEXT = new TextEncoder();

@@ -1,8 +1,8 @@
 import { crc32 } from '../../../../wasm/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
-import type { UtxoEntry } from '../../ledger/core/outputs.ts';
-import { loadState, saveState } from '../../ledger/core/saved-state.ts';
+import { loadState, saveState } from '../../ledger/core/state-json.ts';
+import type { UtxoEntry } from '../../ledger/core/utxo.ts';
 
 /**
  * The snapshot format: a marker, the format version, and the length-prefixed JSON of the state without its UTxO set. Then

@@ -1,6 +1,6 @@
 import { type Header, headerHashInput } from '../../chain/block.ts';
 import { digest, latin1 } from '../../chain/hashes.ts';
-import type { BlockLocation, VolatileBlock } from './branches.ts';
+import type { BlockLocation, VolatileBlock } from './block-tree.ts';
 
 /** The hash of a block. */
 export function hashOfHeader({ isBoundary, bytes }: Header): Uint8Array {

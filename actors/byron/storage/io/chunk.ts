@@ -4,7 +4,7 @@ import { decodeHeader } from '../../chain/block.ts';
 import { ChunkIndex, type IndexedBlock } from '../core/chunk-index.ts';
 import { hashOfHeader, slotOfHeader } from '../core/stored-block.ts';
 import { AppendOnlyFile } from './disk.ts';
-import { readStoredBlocks } from './volatile-files.ts';
+import { readStoredBlocks } from './volatile-db.ts';
 
 /** Offset of the header in a stored block, after the bytes `82 kind 83`. */
 export const HEADER_OFFSET = 3;

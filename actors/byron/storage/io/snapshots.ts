@@ -5,7 +5,7 @@ import { hasCode } from '../../../../runtime/errors.ts';
 import { crc32 } from '../../../../wasm/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
-import type { PastLedgerView } from '../core/former-state.ts';
+import type { PastLedgerView } from '../core/past-ledger-view.ts';
 import { CHECKSUM_BYTES, decodeSnapshot, encodeHead, encodeOutputs } from '../core/snapshot-format.ts';
 import { diskError, withDiskErrors } from './disk.ts';
 

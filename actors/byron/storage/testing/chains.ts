@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import { boundaryBlock, type Draft, type ForgedBlock, genesisText, K, mainBlock } from '../../chain/testing.ts';
-import { ChainDb, type ChainDbOptions } from '../chain.ts';
+import { ChainDb, type ChainDbOptions } from '../chain-db.ts';
 
 export const genesis = readGenesis(genesisText());
 const SLOTS = BigInt(10 * K);

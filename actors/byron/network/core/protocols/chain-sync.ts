@@ -1,5 +1,5 @@
-import { CborReader } from '../../../chain/reader.ts';
-import { embedded, record, uint } from '../../../chain/writer.ts';
+import { CborReader } from '../../../chain/cbor-reader.ts';
+import { embedded, record, uint } from '../../../chain/cbor-writer.ts';
 import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';

@@ -1,5 +1,5 @@
-import { CborReader } from '../../../chain/reader.ts';
-import { head, join, record, text, uint } from '../../../chain/writer.ts';
+import { CborReader } from '../../../chain/cbor-reader.ts';
+import { head, join, record, text, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 

@@ -1,8 +1,8 @@
-import { record, uint } from '../../../chain/writer.ts';
+import { record, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
 export type LocalSubmissionMessage =
-  /** A transaction as CBOR: see transaction-form.ts. */
+  /** A transaction as CBOR: see transaction-encoding.ts. */
   | { readonly type: 'submit'; readonly item: Uint8Array }
   | { readonly type: 'accepted' | 'done' }
   /** The published CBOR of the rejection. */

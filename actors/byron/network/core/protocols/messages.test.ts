@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { toHex } from '../../../../../wasm/bytes.ts';
-import { CborReader } from '../../../chain/reader.ts';
+import { CborReader } from '../../../chain/cbor-reader.ts';
 import { type Message, type MiniProtocol, ProtocolStateMachine } from '../mini-protocol.ts';
 import { blockFetch } from './block-fetch.ts';
 import { chainSync, localChainSync } from './chain-sync.ts';

@@ -1,6 +1,6 @@
 import { equalBytes } from '../../../../../wasm/bytes.ts';
-import type { CborReader } from '../../../chain/reader.ts';
-import { blob, record, uint } from '../../../chain/writer.ts';
+import type { CborReader } from '../../../chain/cbor-reader.ts';
+import { blob, record, uint } from '../../../chain/cbor-writer.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 
 /** Before the first block. */

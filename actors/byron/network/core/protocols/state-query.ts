@@ -1,4 +1,4 @@
-import { record, uint } from '../../../chain/writer.ts';
+import { record, uint } from '../../../chain/cbor-writer.ts';
 import type { Point } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { encodePoint, readPoint } from './point.ts';

@@ -1,5 +1,5 @@
-import type { CborReader } from '../../../chain/reader.ts';
-import { record, uint } from '../../../chain/writer.ts';
+import type { CborReader } from '../../../chain/cbor-reader.ts';
+import { record, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
 /** Mempool capacity and usage, in bytes and transactions. */

@@ -1,5 +1,5 @@
-import type { CborReader } from '../../../chain/reader.ts';
-import { list, record, uint } from '../../../chain/writer.ts';
+import type { CborReader } from '../../../chain/cbor-reader.ts';
+import { list, record, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
@@ -13,7 +13,7 @@ export interface OfferedId {
 
 /**
  * In this mini-protocol the client has the transactions and the server requests them. Ids and transactions are CBOR: see
- * transaction-form.ts.
+ * transaction-encoding.ts.
  */
 export type TxSubmissionMessage =
   | { readonly type: 'init' | 'done' }

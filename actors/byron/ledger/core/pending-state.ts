@@ -1,0 +1,91 @@
+import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
+import { hashKey } from '../../chain/hashes.ts';
+import type { Parameters } from '../../chain/parameters.ts';
+import type { Transaction } from '../../chain/transaction.ts';
+import { type Delegation, issuerOf, scheduleDelegation } from './delegation.ts';
+import { ledgerError } from './ledger-error.ts';
+import { applyTransaction, reapplyTransaction } from './transactions.ts';
+import { type ProposalRule, registerEndorsement, registerProposal, registerVote, type UpdateState } from './updates.ts';
+import type { UtxoDiff } from './utxo.ts';
+
+/** The ledger state ticked to a slot. */
+interface Beginning {
+  readonly slot: bigint;
+  readonly epoch: bigint;
+  readonly k: bigint;
+  readonly magic: number;
+  readonly addressMagic: number | undefined;
+  readonly delegation: Delegation;
+  readonly updates: UpdateState;
+  readonly outputs: UtxoDiff;
+}
+
+/** The changes of a block that is being applied or assembled. The ledger itself is not modified. Each addition is atomic. */
+export class PendingState {
+  readonly slot: bigint;
+  readonly outputs: UtxoDiff;
+  readonly #start: Beginning;
+  #delegation: Delegation;
+  #updates: UpdateState;
+
+  constructor(start: Beginning) {
+    this.slot = start.slot;
+    this.outputs = start.outputs;
+    this.#start = start;
+    this.#delegation = start.delegation;
+    this.#updates = start.updates;
+  }
+
+  get delegation(): Delegation {
+    return this.#delegation;
+  }
+
+  get updates(): UpdateState {
+    return this.#updates;
+  }
+
+  /** Constant within a block, because updates take effect only at an epoch boundary. */
+  get parameters(): Parameters {
+    return this.#updates.parameters;
+  }
+
+  /** @throws CodedError BYRON_DELEGATION */
+  addCertificate(certificate: Certificate, isSigned: boolean): void {
+    const { epoch, slot, k } = this.#start;
+    this.#delegation = scheduleDelegation(this.#delegation, certificate, epoch, slot + 2n * k, isSigned);
+  }
+
+  /** @param unsigned the witnesses with invalid signatures @throws CodedError BYRON_TX_…, BYRON_SIZE */
+  addTransaction(transaction: Transaction, id: Uint8Array, unsigned: ReadonlySet<object>): void {
+    const { addressMagic } = this.#start;
+    applyTransaction(this.outputs, transaction, id, { parameters: this.parameters, addressMagic, unsigned });
+  }
+
+  /** Reapplies a transaction that was valid under the same parameters. Returns false if an input is spent. */
+  addAgain(transaction: Transaction, id: Uint8Array): boolean {
+    return reapplyTransaction(this.outputs, transaction, id);
+  }
+
+  /** @throws CodedError BYRON_PROPOSAL */
+  addProposal(proposal: Proposal, id: Uint8Array, isSigned: boolean): void {
+    if (issuerOf(this.#delegation, hashKey(proposal.proposer)) === undefined) {
+      const rule: ProposalRule = 'proposer';
+      throw ledgerError('BYRON_PROPOSAL', 'The update proposal was not issued by the delegate of a genesis key.', {
+        rule,
+      });
+    }
+    this.#updates = registerProposal(this.#updates, proposal, id, this.#start, isSigned);
+  }
+
+  /** @throws CodedError BYRON_VOTE */
+  addVote(one: Vote, isSigned: boolean): void {
+    const voter = issuerOf(this.#delegation, hashKey(one.voter));
+    this.#updates = registerVote(this.#updates, one, voter, isSigned, this.slot, this.#delegation.active.length);
+  }
+
+  /** Records the issuer's endorsement of the block's protocol version. */
+  endorse(version: Version, maker: string): void {
+    const keys = this.#delegation.active.length;
+    this.#updates = registerEndorsement(this.#updates, version, maker, this.slot, this.#start.k, keys);
+  }
+}

@@ -1,0 +1,106 @@
+import * as z from 'zod';
+import { toHex } from '../../../../wasm/bytes.ts';
+import type { Genesis } from '../../chain/genesis.ts';
+import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
+import type { Ledger, LedgerState } from './ledger.ts';
+import { ledgerError } from './ledger-error.ts';
+import { SignatureWindow } from './signature-window.ts';
+import { parseUtxoKey, utxoKey } from './utxo.ts';
+
+const FORMAT = 'potoroo-byron-ledger-1';
+
+const natural = z
+  .string()
+  .regex(/^\d{1,20}$/)
+  .transform(BigInt);
+const bytes = z
+  .string()
+  .regex(/^(?:[0-9a-f]{2})*$/)
+  .transform((text) => new Uint8Array(Buffer.from(text, 'hex')));
+const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
+const version = z.tuple([z.int(), z.int(), z.int()]);
+const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
+const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
+
+const FILE = z.object({
+  format: z.literal(FORMAT),
+  genesis: hash,
+  tip: z.object({ hash, slot: natural, number: natural, isBoundary: z.boolean() }).optional(),
+  delegation: z.object({
+    active: z.array(mandate),
+    scheduled: z.array(mandate),
+    issued: z.array(z.object({ epoch: natural, issuer: z.string() })),
+  }),
+  updates: z.object({
+    version,
+    parameters,
+    applications: z.record(z.string(), z.int()),
+    proposals: z.array(
+      z.object({
+        id: z.string(),
+        slot: natural,
+        protocol: z.object({ version, parameters }).optional(),
+        application: z.object({ name: z.string(), version: z.int() }).optional(),
+        voters: z.array(z.string()),
+        confirmed: natural.optional(),
+        endorsers: z.array(z.string()),
+      }),
+    ),
+    candidates: z.array(z.object({ slot: natural, version, parameters })),
+  }),
+  signers: z.array(z.string()),
+  outputs: z.array(z.tuple([hash, z.int().min(0).max(0xffff), bytes, natural])),
+});
+
+/** Encodes a state as JSON, with bytes in hex and amounts as strings. */
+export function saveState({ genesis, state }: Pick<Ledger, 'genesis' | 'state'>): string {
+  const outputs = [...state.outputs].map(([key, { address, lovelace }]) => {
+    const { transaction, index } = parseUtxoKey(key);
+    return [transaction, index, address, lovelace];
+  });
+  const file = { format: FORMAT, genesis: genesis.hash, ...state, signers: state.signers.list(), outputs };
+  return JSON.stringify(file, (_, value) => {
+    if (typeof value === 'bigint') return value.toString();
+    return value instanceof Uint8Array ? toHex(value) : value;
+  });
+}
+
+/** @throws CodedError BYRON_STATE */
+export function loadState(text: string, genesis: Genesis): LedgerState {
+  const result = FILE.safeParse(parse(text));
+  if (!result.success) {
+    const issue = result.error.issues[0];
+    throw ledgerError(
+      'BYRON_STATE',
+      `Invalid or unsupported ledger state: ${issue?.path.join('.')}: ${issue?.message}.`,
+    );
+  }
+  const { tip, delegation, updates, signers, outputs, genesis: of } = result.data;
+  if (toHex(of) !== toHex(genesis.hash))
+    throw ledgerError('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
+  return {
+    tip,
+    delegation,
+    updates: {
+      ...updates,
+      proposals: updates.proposals.map(({ protocol, application, confirmed, ...one }) => ({
+        ...one,
+        protocol,
+        application,
+        confirmed,
+      })),
+    },
+    signers: new SignatureWindow(genesis.k, signers),
+    outputs: new Map(
+      outputs.map(([transaction, index, address, lovelace]) => [utxoKey(transaction, index), { address, lovelace }]),
+    ),
+  };
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw ledgerError('BYRON_STATE', 'The ledger state file is not valid JSON. It may be truncated.');
+  }
+}

@@ -1,0 +1,21 @@
+import type { Clock } from '../../../../runtime/clock.ts';
+import type { Random } from '../../../../runtime/random.ts';
+import type { ChangeNotifier } from '../core/change-notifier.ts';
+import type { InFlightBlocks } from '../core/in-flight-blocks.ts';
+import type { KnownTransactions } from '../core/known-transactions.ts';
+import type { SlotConfig } from '../core/state-queries.ts';
+import type { NetworkMetrics } from '../metrics.ts';
+import type { StorageClient } from './storage-client.ts';
+
+/** The state shared by all connections. */
+export interface NetworkContext {
+  readonly storage: StorageClient;
+  readonly calendar: SlotConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly metrics: NetworkMetrics;
+  readonly transactions: KnownTransactions;
+  /** Block assignments, and a notifier for changes to them. */
+  readonly claims: InFlightBlocks<object>;
+  readonly claimed: ChangeNotifier;
+}

@@ -1,0 +1,77 @@
+import { equalBytes } from '../../../../../wasm/bytes.ts';
+import type { MempoolEntry, MempoolItem } from '../../../storage/protocol.ts';
+import { protocolViolation } from '../../core/peer-errors.ts';
+import { decodeId, encodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
+import { type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
+import type { NetworkContext } from '../context.ts';
+import type { Channel } from '../mux/channel.ts';
+import type { StorageClient } from '../storage-client.ts';
+
+/** Size of the two wrappers around a transaction on the wire. */
+const WRAPPER_BYTES = 4;
+
+/** Offers each new mempool transaction to a peer once. */
+export async function offerTransactions(
+  channel: Channel<TxSubmissionMessage>,
+  { storage, transactions, metrics }: NetworkContext,
+  dialect: PeerEncoding,
+): Promise<void> {
+  await channel.send({ type: 'init' });
+  const place = { ticket: 0n, life: storage.lives };
+  let offered: readonly MempoolEntry[] = [];
+  for (;;) {
+    const message = await channel.receive();
+    if (message.type === 'request') {
+      const ids = message.ids.map((id) => decodeId(id).id);
+      const isOffered = (id: Uint8Array): boolean => offered.some((one) => equalBytes(one.id, id));
+      if (!ids.every(isOffered)) throw protocolViolation('a request for a transaction that was not offered');
+      const { items } = await storage.ask('pendingItems', { ids });
+      const present = items.filter((item): item is MempoolItem => item !== null);
+      metrics.transactions.inc({ direction: 'out' }, present.length);
+      await channel.send({ type: 'items', items: present.map((item) => encodeItem(item, dialect.form)) });
+    } else if (message.type === 'waitForIds' || message.type === 'askForIds') {
+      offered = acknowledge(offered, message);
+      const fresh = await pending(storage, place, message.wanted, message.type === 'waitForIds');
+      offered = [...offered, ...fresh];
+      for (const { id } of fresh) transactions.add(id);
+      const ids = fresh.map((one) => ({ id: encodeId(one, dialect.form), size: one.size + WRAPPER_BYTES }));
+      await channel.send({ type: 'ids', ids });
+    }
+  }
+}
+
+/**
+ * Returns the ids that remain outstanding.
+ * @throws PEER_PROTOCOL if the peer exceeds the window, or blocks while ids are outstanding
+ */
+function acknowledge(
+  offered: readonly MempoolEntry[],
+  { type, acknowledged, wanted }: Extract<TxSubmissionMessage, { acknowledged: number }>,
+): readonly MempoolEntry[] {
+  const rest = offered.slice(acknowledged);
+  const isRight =
+    type === 'waitForIds' ? rest.length === 0 && wanted > 0 : rest.length > 0 && acknowledged + wanted > 0;
+  if (acknowledged > offered.length || rest.length + wanted > UNACKNOWLEDGED_MAX || !isRight) {
+    throw protocolViolation(
+      `a request for ${wanted} ids that acknowledges ${acknowledged}, with ${offered.length} outstanding`,
+    );
+  }
+  return rest;
+}
+
+/** The next mempool items. @param place the last offered position; it resets when storage restarts */
+async function pending(
+  storage: StorageClient,
+  place: { ticket: bigint; life: number },
+  limit: number,
+  isPatient: boolean,
+): Promise<readonly MempoolEntry[]> {
+  for (;;) {
+    const { count } = storage.mempool;
+    if (place.life !== storage.lives) Object.assign(place, { ticket: 0n, life: storage.lives });
+    const { entries } = await storage.ask('pendingAfter', { ticket: place.ticket, limit });
+    place.ticket = entries.at(-1)?.ticket ?? place.ticket;
+    if (entries.length > 0 || !isPatient) return entries;
+    await storage.mempool.after(count);
+  }
+}

@@ -1,0 +1,130 @@
+import { chmodSync, lstatSync, rmSync } from 'node:fs';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Logger } from 'pino';
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { localChainSync } from '../core/protocols/chain-sync.ts';
+import type { VersionData } from '../core/protocols/handshake.ts';
+import { localSubmission } from '../core/protocols/local-submission.ts';
+import { stateQuery } from '../core/protocols/state-query.ts';
+import type { PeerEncoding } from '../core/protocols/transaction-encoding.ts';
+import { txMonitor } from '../core/protocols/tx-monitor.ts';
+import type { NetworkContext } from './context.ts';
+import { Connection } from './mux/connection.ts';
+import { respondToHandshake } from './mux/handshake.ts';
+import { serve } from './mux/serve.ts';
+import { followChainBlocks, serveChain } from './responder/chain-sync.ts';
+import { serveSubmission } from './responder/local-submission.ts';
+import { serveState } from './responder/state-query.ts';
+import { serveMempool } from './responder/tx-monitor.ts';
+
+/** Enough for the wallets and explorers of one machine. More suggests a client that leaks connections. */
+const MAX_CLIENTS = 128;
+/** Linux allows 107 bytes, macOS 103. */
+const MAX_PATH_BYTES = 103;
+/** Owner and group. */
+const MODE = 0o660;
+
+/** Serves local clients over a Unix socket. */
+export class LocalServer {
+  readonly #path: string;
+  readonly #offer: VersionData;
+  readonly #shared: NetworkContext;
+  readonly #log: Logger;
+  readonly #server: Server;
+  readonly #open = new Set<Connection>();
+
+  constructor(path: string, offer: VersionData, shared: NetworkContext, log: Logger) {
+    this.#path = path;
+    this.#offer = offer;
+    this.#shared = shared;
+    this.#log = log;
+    this.#server = createServer((socket) => void this.#serve(socket));
+    this.#server.maxConnections = MAX_CLIENTS;
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  /** @throws SOCKET_BUSY, SOCKET_UNUSABLE */
+  async listen(): Promise<void> {
+    await makeRoom(this.#path);
+    await new Promise<void>((resolve, reject) => {
+      const failed = (error: Error): void => reject(unusable(this.#path, error.message));
+      this.#server.once('error', failed);
+      this.#server.listen(this.#path, () => {
+        this.#server.off('error', failed);
+        resolve();
+      });
+    });
+    chmodSync(this.#path, MODE);
+    this.#server.on('error', (error) => this.#log.warn({ err: error }, 'could not accept a local client'));
+  }
+
+  stop(reason: Error): void {
+    // This removes the socket, too.
+    this.#server.close();
+    for (const connection of this.#open) connection.close(reason);
+  }
+
+  async #serve(socket: Socket): Promise<void> {
+    const { clock, metrics, storage, calendar } = this.#shared;
+    const traffic = { moved: (direction: string, n: number) => metrics.bytes.inc({ with: 'client', direction }, n) };
+    const connection = new Connection(socket, clock, traffic);
+    this.#open.add(connection);
+    void connection.closed.then((reason) => this.#ended(connection, reason));
+    try {
+      if (!(await respondToHandshake(connection, 'client', this.#offer))) return;
+      const dialect: PeerEncoding = { form: 'kind' };
+      serve(connection, localChainSync, (channel) => serveChain(channel, storage, followChainBlocks(storage)));
+      serve(connection, localSubmission, (channel) => serveSubmission(channel, storage, dialect));
+      serve(connection, stateQuery, (channel) => serveState(channel, storage, calendar));
+      serve(connection, txMonitor, (channel) => serveMempool(channel, storage, dialect));
+      connection.settled();
+    } catch (error) {
+      connection.close(error as Error);
+    }
+  }
+
+  #ended(connection: Connection, reason: Error): void {
+    this.#open.delete(connection);
+    const { code = 'INTERNAL_ERROR' } = reason as { code?: string };
+    this.#shared.metrics.ended.inc({ with: 'client', reason: code });
+    const level = code === 'PEER_CLOSED' ? 'debug' : 'info';
+    this.#log[level]({ code, reason: reason.message }, 'local client disconnected');
+  }
+}
+
+/** Removes a stale socket left by a killed node. */
+async function makeRoom(path: string): Promise<void> {
+  if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
+    throw unusable(
+      path,
+      `the path is longer than ${MAX_PATH_BYTES} bytes. Use a shorter one, for example in /run or /tmp`,
+    );
+  }
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (!found) return;
+  if (!found.isSocket()) throw unusable(path, 'the path exists and is not a socket. Move that file away');
+  if (await isAnswering(path)) {
+    throw new CodedError('SOCKET_BUSY', `another process is listening on ${path}. Stop it, or change network.socket`, {
+      path,
+    });
+  }
+  rmSync(path, { force: true });
+}
+
+function isAnswering(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(true);
+    });
+    // Another user's socket may be in use.
+    socket.on('error', (error) => resolve(hasCode(error, 'EACCES')));
+  });
+}
+
+function unusable(path: string, why: string): CodedError {
+  return new CodedError('SOCKET_UNUSABLE', `cannot listen on ${path} (network.socket): ${why}`, { path });
+}

@@ -1,0 +1,51 @@
+import { protocolViolation } from '../../core/peer-errors.ts';
+import { decodeId, decodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
+import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
+import type { NetworkContext } from '../context.ts';
+import type { Channel } from '../mux/channel.ts';
+
+/**
+ * The tx-submission responder: fetches the peer's transactions that this node lacks. It requests nothing while the mempool
+ * is full.
+ */
+export async function receiveTransactions(
+  channel: Channel<TxSubmissionMessage>,
+  shared: NetworkContext,
+  dialect: PeerEncoding,
+): Promise<void> {
+  await channel.receive();
+  for (let acknowledged = 0; ; ) {
+    await channel.send({ type: 'waitForIds', acknowledged, wanted: UNACKNOWLEDGED_MAX });
+    const answer = await channel.receive();
+    if (answer.type !== 'ids') return;
+    acknowledged = answer.ids.length;
+    if (acknowledged === 0 || acknowledged > UNACKNOWLEDGED_MAX) {
+      throw protocolViolation(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
+    }
+    await take(answer.ids, channel, shared, dialect);
+  }
+}
+
+async function take(
+  offered: readonly OfferedId[],
+  channel: Channel<TxSubmissionMessage>,
+  { storage, transactions, metrics }: NetworkContext,
+  dialect: PeerEncoding,
+): Promise<void> {
+  const ids = offered.map(({ id }) => decodeId(id));
+  dialect.form = ids[0]?.form ?? dialect.form;
+  const { items: pending } = await storage.ask('pendingItems', { ids: ids.map(({ id }) => id) });
+  // Request the ids in their original bytes, because clients encode them differently.
+  const absent = ids.flatMap(({ id }, i) => (pending[i] ? [] : [{ id, sent: (offered[i] as OfferedId).id }]));
+  await transactions.fetchNew(absent, async (missing) => {
+    await channel.send({ type: 'request', ids: missing.map(({ sent }) => sent) });
+    const answer = await channel.receive();
+    if (answer.type !== 'items' || answer.items.length > missing.length) {
+      throw protocolViolation('transactions that were not requested');
+    }
+    metrics.transactions.inc({ direction: 'in' }, answer.items.length);
+    const items = answer.items.map(decodeItem).flatMap((sent) => ('era' in sent ? [] : [sent.item]));
+    const verdicts = await storage.submit(items, () => channel.isOpen);
+    for (const { id, code } of verdicts) if (code === '') transactions.add(id);
+  });
+}

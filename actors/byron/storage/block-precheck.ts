@@ -1,0 +1,205 @@
+import type { Clock } from '../../../runtime/clock.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { toHex } from '../../../wasm/bytes.ts';
+import { LruMap } from '../../../wasm/lru.ts';
+import { type Block, decodeBlock, decodeHeader, type Header, headerOf } from '../chain/block.ts';
+import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
+import { hashKey, latin1 } from '../chain/hashes.ts';
+import { slotAt, slotStartMs } from '../chain/slots.ts';
+import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';
+import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
+import { baseOf, type ChainState, endOf, tipOf } from './chain-state.ts';
+import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
+import type { Point, Rejection, TaggedHeader } from './protocol.ts';
+
+/** Allowed clock skew. */
+const TOLERANCE_MS = 2_000;
+/** Cache size for delegates named by certificates in blocks outside the selected chain. */
+const HEIRS_KEPT = 1_024;
+/** Limit on blocks outside the selected chain: a multiple of k, with a minimum. */
+const BRANCH_BLOCKS_MIN = 1_000;
+const BRANCH_BLOCKS_PER_K = 5;
+
+/** A new block that passed the checks that need no ledger state. */
+export interface NewBlock {
+  /** Its index in the examined batch. */
+  readonly index: number;
+  readonly bytes: Uint8Array;
+  readonly header: Header;
+  readonly checked: CheckedBlock;
+}
+
+/** Checks headers and blocks from peers before anything is stored. */
+export class BlockPrecheck {
+  readonly #blocks: ChainState;
+  readonly #makers: () => readonly string[];
+  readonly #clock: Clock;
+  readonly #heirs = new LruMap<string, true>(HEIRS_KEPT);
+  /** Blocks outside the selected chain at startup, which wait for missing parents. */
+  #waiting = 0;
+
+  /** @param makers key hashes of the current and scheduled delegates on the selected chain */
+  constructor(blocks: ChainState, makers: () => readonly string[], clock: Clock) {
+    this.#blocks = blocks;
+    this.#makers = makers;
+    this.#clock = clock;
+  }
+
+  /** Call this after loading the database, so that its blocks do not count towards the limit for peers. */
+  begin(): void {
+    this.#waiting = this.#besides;
+  }
+
+  /** Returns the new blocks, up to the first one that is rejected. */
+  examine(stored: readonly Uint8Array[]): { fresh: NewBlock[]; refused: Rejection | null } {
+    const blocks: Block[] = [];
+    let refused: Rejection | null = null;
+    try {
+      for (const bytes of stored) blocks.push(decodeBlock(bytes));
+    } catch (error) {
+      refused = refusalOf(blocks.length, error);
+    }
+    const fresh: NewBlock[] = [];
+    const names = new Set<string>();
+    const makers = new Set(this.#makers());
+    for (const [index, checked] of checkBlocks(blocks, this.#blocks.genesis.magic, this.#isNew(blocks)).entries()) {
+      const name = latin1(checked.hash);
+      const bytes = stored[index] as Uint8Array;
+      const header = headerOf(bytes);
+      if (names.has(name) || this.isKnown(header, checked.hash)) continue;
+      try {
+        if (!names.has(latin1(header.previous))) this.#checkParent(header);
+        checkBlockIntegrity(checked);
+        this.#checkTime(header);
+        this.#checkMaker(header, makers);
+        this.#checkRoom();
+      } catch (error) {
+        return { fresh, refused: refusalOf(index, error) };
+      }
+      if (checked.block.kind === 'main')
+        for (const { delegate } of checked.block.certificates) this.#heirs.set(hashKey(delegate), true);
+      names.add(name);
+      fresh.push({ index, bytes, header, checked });
+    }
+    return { fresh, refused };
+  }
+
+  /** Implements the `wanted` request. @throws CodedError BYRON_POINT_UNKNOWN */
+  wanted(after: Point, headers: readonly TaggedHeader[]) {
+    const { genesis, immutable } = this.#blocks;
+    const wanted: boolean[] = [];
+    const makers = new Set(this.#makers());
+    const horizon = (tipOf(this.#blocks)?.slot ?? 0n) + 2n * BigInt(genesis.k);
+    let last = this.#endAt(after);
+    let earlyMs = 0;
+    for (const [index, { kind, header: bytes }] of headers.entries()) {
+      try {
+        const header = decodeHeader(kind, bytes);
+        const slot = validateEnvelope(header, header.isBoundary, last, genesis);
+        const hash = hashOfHeader(header);
+        const isKnown = this.isKnown(header, hash);
+        if (!isKnown) {
+          if (last !== undefined && immutable.tip !== undefined && last.slot < immutable.tip.slot) throw tooDeep();
+          earlyMs = Math.max(earlyMs, this.#checkTime(header));
+          // Beyond the horizon, certificates in the blocks in between may have changed the delegates.
+          if (slot <= horizon) this.#checkMaker(header, makers);
+        }
+        wanted.push(!isKnown);
+        last = { hash, slot, number: header.number, isBoundary: header.isBoundary };
+      } catch (error) {
+        return { wanted, earlyMs, refused: refusalOf(index, error) };
+      }
+    }
+    return { wanted, earlyMs, refused: null };
+  }
+
+  #endAt(point: Point): Tip | undefined {
+    const { slot, hash } = point;
+    if (hash.length === 0) return undefined;
+    const { branches, immutable } = this.#blocks;
+    const block = branches.get(latin1(hash));
+    if (block !== undefined) return endOf(block);
+    const place = immutable.find(slot, hash);
+    if (place === undefined) throw unknownPoint(point);
+    return immutable.tipAt(place);
+  }
+
+  /** Whether the block is in the ImmutableDB or the VolatileDB. */
+  isKnown(header: Header, hash: Uint8Array): boolean {
+    const { branches, immutable } = this.#blocks;
+    if (branches.get(latin1(hash)) !== undefined) return true;
+    const slot = this.#slotOf(header);
+    return immutable.tip !== undefined && slot <= immutable.tip.slot && immutable.find(slot, hash) !== undefined;
+  }
+
+  #checkParent({ previous }: Header): void {
+    const name = latin1(previous);
+    if (name === baseOf(this.#blocks) || this.#blocks.branches.get(name) !== undefined) return;
+    const message = 'The previous block is unknown, or is already in the immutable part of the chain.';
+    throw new CodedError('BYRON_PREVIOUS', message);
+  }
+
+  /** Returns the time until the block's slot begins. */
+  #checkTime(header: Header): number {
+    const slot = this.#slotOf(header);
+    const earlyMs = slotStartMs(this.#blocks.genesis, slot) - this.#clock.now();
+    if (earlyMs <= TOLERANCE_MS) return Math.max(0, earlyMs);
+    const message = `Slot ${slot} begins in ${Math.ceil(earlyMs / 1000)} s. Check this machine's clock.`;
+    throw new CodedError('BYRON_FUTURE', message, { slot, early_ms: earlyMs });
+  }
+
+  /**
+   * Checks that the signer is a plausible delegate. The ledger checks this only once the branch is selected, and until then
+   * anyone could fill the disk.
+   */
+  #checkMaker({ delegate }: Header, makers: ReadonlySet<string>): void {
+    if (delegate === undefined) return;
+    const name = hashKey(delegate);
+    if (makers.has(name) || this.#heirs.get(name) !== undefined) return;
+    throw new CodedError(
+      'BYRON_DELEGATE',
+      `The block was signed by ${name}, which is not the delegate of a genesis key.`,
+    );
+  }
+
+  #checkRoom(): void {
+    const most = Math.max(BRANCH_BLOCKS_MIN, BRANCH_BLOCKS_PER_K * this.#blocks.genesis.k) + this.#waiting;
+    if (this.#besides <= most) return;
+    throw new CodedError('BYRON_BRANCHES_FULL', `More than ${most} stored blocks are outside the selected chain.`, {
+      most,
+    });
+  }
+
+  /** Number of volatile blocks outside the selected chain. */
+  get #besides(): number {
+    return this.#blocks.branches.size - this.#blocks.fragment.length;
+  }
+
+  /** True for recent blocks, which the network may not have accepted yet. */
+  #isNew(blocks: readonly Block[]): boolean {
+    const { genesis } = this.#blocks;
+    const k = BigInt(genesis.k);
+    const last = blocks.at(-1);
+    return last !== undefined && (last.epoch + 1n) * 10n * k + k > slotAt(genesis, this.#clock.now());
+  }
+
+  #slotOf(header: Header): bigint {
+    return slotOfHeader(header, 10n * BigInt(this.#blocks.genesis.k));
+  }
+}
+
+export function unknownPoint({ slot, hash }: Point): CodedError {
+  const message = `Block ${toHex(hash)} at slot ${slot} is unknown. Find a new intersection.`;
+  return new CodedError('BYRON_POINT_UNKNOWN', message, { slot });
+}
+
+function tooDeep(): CodedError {
+  const message = 'Adopting the block would roll back more than k blocks, which are immutable.';
+  return new CodedError('BYRON_FORK_TOO_DEEP', message);
+}
+
+/** @throws any error that is not a validation failure */
+function refusalOf(index: number, error: unknown): Rejection {
+  if (!(error instanceof CodedError) || error.code.startsWith('BYRON_DATABASE')) throw error;
+  return { index, code: error.code, message: error.message };
+}

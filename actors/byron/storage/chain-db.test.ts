@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { systemClock } from '../../../runtime/clock.ts';
+import { toHex } from '../../../wasm/bytes.ts';
+import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
+import { headerOf } from '../chain/block.ts';
+import { latin1 } from '../chain/hashes.ts';
+import { slotStartMs } from '../chain/slots.ts';
+import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing.ts';
+import { saveState } from '../ledger/core/state-json.ts';
+import type { ChainDb } from './chain-db.ts';
+import type { Point, TaggedHeader } from './protocol.ts';
+import { ChainReader } from './reader.ts';
+import {
+  boundary,
+  bytesOf,
+  FIRST,
+  type Grown,
+  genesis,
+  grow,
+  lineOf,
+  openChain,
+  temporaryDirectory,
+} from './testing/chains.ts';
+
+const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
+const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
+const namesOf = (points: readonly { hash: Uint8Array }[]): string[] => points.map(({ hash }) => toHex(hash));
+
+function headersOf(blocks: readonly Grown[]): TaggedHeader[] {
+  return blocks.map(({ bytes }) => {
+    const { isBoundary, bytes: header } = headerOf(bytes);
+    return { kind: isBoundary ? 0 : 1, header };
+  });
+}
+
+function assertTip(chain: ChainDb, expected: Grown): void {
+  assert.equal(toHex(chain.tip?.hash ?? new Uint8Array()), toHex(expected.hash));
+}
+
+async function chainOf(t: TestContext, blocks: readonly Grown[]): Promise<ChainDb> {
+  const chain = await openChain(temporaryDirectory(t));
+  t.after(() => chain.close());
+  const { refused } = await chain.add(bytesOf(blocks));
+  assert.equal(refused, null);
+  return chain;
+}
+
+test('the longest chain is chosen; of equal ones the first, unless one of them ends its epoch', async (t) => {
+  const trunk = grow(FIRST, 10);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const one = grow(trunk[9]!, 3);
+  const other = grow(trunk[9]!, 3, 1);
+  await chain.add(bytesOf(one));
+  await chain.add(bytesOf(other));
+  assertTip(chain, one[2]!);
+  const [longer] = grow(other[2]!, 1) as [Grown];
+  await chain.add([longer.bytes]);
+  assertTip(chain, longer);
+  const [equal] = grow(one[2]!, 1) as [Grown];
+  await chain.add([equal.bytes]);
+  assertTip(chain, longer);
+  await chain.add([boundary(equal).bytes]);
+  assertTip(chain, boundary(equal));
+});
+
+test('a fork takes back k blocks at most', async (t) => {
+  const trunk = grow(FIRST, K + 5);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const [final, deepest] = trunk.slice(3, 5) as [Grown, Grown];
+  const tooDeep = grow(final, 1, 1);
+  assert.equal((await chain.add(bytesOf(tooDeep))).refused?.code, 'BYRON_PREVIOUS');
+  assert.equal(chain.examiner.wanted(pointOf(final), headersOf(tooDeep)).refused?.code, 'BYRON_FORK_TOO_DEEP');
+  const fork = grow(deepest, K + 1, 1);
+  assert.deepEqual(chain.examiner.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(true));
+  assert.deepEqual(await chain.add(bytesOf(fork)), { added: K + 1, refused: null });
+  assert.deepEqual(chain.examiner.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(false));
+  assertTip(chain, fork[K]!);
+});
+
+test('a fork with an invalid block is left again, and the ledger is as before', async (t) => {
+  const trunk = grow(FIRST, 20);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const before = saveState({ genesis, state: chain.state });
+  const good = grow(trunk[9]!, 5, 1);
+  const nothing = { inputs: [{ transaction: genesis.hash, index: 0 }], signers: [RICH] };
+  const transactions = [pay({ ...nothing, outputs: [{ address: addressOf(RICH), lovelace: 1n }] })];
+  const bad = grow(good[4]!, 1, 0, { transactions });
+  const rest = grow(bad[0]!, 10);
+  const { added, refused } = await chain.add(bytesOf([...good, ...bad, ...rest]));
+  assert.deepEqual([added, refused?.index, refused?.code], [5, 5, 'BYRON_TX_INPUT']);
+  assertTip(chain, trunk[19]!);
+  assert(saveState({ genesis, state: chain.state }) === before);
+  await chain.add(bytesOf(grow(good[4]!, 6)));
+  assert.equal(chain.tip?.number, 21n);
+});
+
+test('what cannot be valid anywhere is not kept', async (t) => {
+  const chain = await chainOf(t, [FIRST, ...grow(FIRST, 3)]);
+  const [unsigned] = grow(FIRST, 1, 1) as [Grown];
+  const forged = unsigned.bytes.slice();
+  forged[forged.length - 30] = (forged[forged.length - 30] as number) ^ 1;
+  assert.equal((await chain.add([forged])).refused?.code, 'BYRON_PROOF');
+  const foreign = grow(FIRST, 1, 1, { maker: signer(99) });
+  assert.equal((await chain.add(bytesOf(foreign))).refused?.code, 'BYRON_DELEGATE');
+  assert.equal((await chain.add([unsigned.bytes.subarray(0, -1)])).refused?.code, 'BYRON_MALFORMED');
+  const slots = (BigInt(Date.now()) / 1000n - BigInt(genesis.startTimeSeconds)) * 1n;
+  const early = grow(FIRST, 1, Number(slots) + 60);
+  assert.equal((await chain.add(bytesOf(early))).refused?.code, 'BYRON_FUTURE');
+  assert.equal(chain.blocks.branches.size, 4);
+});
+
+test('what is new at the tip must have a signature that other nodes take, too', async (t) => {
+  const withTorsion = (message: Uint8Array): Uint8Array =>
+    signWithTorsion(message, littleEndian(1n), littleEndian(Y8), delegateOf(1).seed).signature;
+  const [first] = grow(FIRST, 1) as [Grown];
+  const [second] = grow(first, 1, 0, { sign: withTorsion }) as [Grown];
+  const old = await chainOf(t, [FIRST, first]);
+  assert.equal((await old.add([second.bytes])).refused, null);
+  const clock = { ...systemClock, now: () => slotStartMs(genesis, second.slot) };
+  const fresh = await openChain(temporaryDirectory(t), { clock });
+  t.after(() => fresh.close());
+  const { added, refused } = await fresh.add(bytesOf([FIRST, first, second]));
+  assert.deepEqual([added, refused?.code], [2, 'BYRON_SIGNATURE']);
+});
+
+test('a follower gets every block once, and is told where a fork began', async (t) => {
+  const trunk = grow(FIRST, 2 * K);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const reader = new ChainReader(chain.blocks);
+  const line = [FIRST, ...trunk];
+  const followed: Uint8Array[] = [];
+  for (let after = ORIGIN; ; ) {
+    const { headers, rollback } = reader.headersAfter(after, 7);
+    assert.equal(rollback, null);
+    if (headers.length === 0) break;
+    followed.push(...headers.map(({ point }) => point.hash));
+    after = headers.at(-1)!.point;
+  }
+  assert.deepEqual(followed.map(toHex), namesOf(line));
+
+  const fork = grow(trunk.at(-10)!, 12, 1);
+  await chain.add(bytesOf(fork));
+  const { rollback, blocks } = reader.blocksAfter(pointOf(trunk.at(-1)!), 3);
+  assert.equal(toHex(rollback!.hash), toHex(trunk.at(-10)!.hash));
+  assert.deepEqual(namesOf(blocks.map(({ point }) => point)), namesOf(fork.slice(0, 3)));
+  assert.throws(() => reader.headersAfter({ slot: 3n, hash: genesis.hash }, 1), { code: 'BYRON_POINT_UNKNOWN' });
+
+  // It hears nothing until the chain has forgotten the branch.
+  await chain.add(bytesOf(grow(fork.at(-1)!, 2 * K)));
+  assert.equal(chain.blocks.branches.get(latin1(trunk.at(-1)!.hash)), undefined);
+  assert.deepEqual(reader.headersAfter(pointOf(trunk.at(-1)!), 1).rollback, rollback);
+  assert.equal(reader.intersect([pointOf(trunk.at(-1)!), pointOf(trunk[5]!)])?.slot, trunk[5]!.slot);
+  const checkpoints = reader.checkpoints();
+  assert.deepEqual(reader.intersect(checkpoints), checkpoints[0]);
+  assert.deepEqual(checkpoints.at(-1), reader.immutable().point);
+});
+
+test('a range of blocks is served in pieces, also of a branch that is not chosen', async (t) => {
+  const trunk = grow(FIRST, 2 * K);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const side = grow(trunk.at(-10)!, 5, 1);
+  await chain.add(bytesOf(side));
+  const reader = new ChainReader(chain.blocks);
+  const line = lineOf(side.at(-1)!).slice(3);
+  const [from, to] = [pointOf(line[0]!), pointOf(line.at(-1)!)];
+  const served: Uint8Array[] = [];
+  for (let after: Point | null = null, isEnd = false; !isEnd; ) {
+    const answer = reader.range(from, to, after, 9);
+    assert(answer.blocks && answer.blocks.length > 0);
+    served.push(...answer.blocks.map(({ bytes }) => bytes));
+    after = answer.blocks.at(-1)!.point;
+    isEnd = answer.isEnd;
+  }
+  assert.deepEqual(served.map(toHex), bytesOf(line).map(toHex));
+  assert.equal(reader.range(to, from, null, 9).blocks, null);
+  assert.equal(reader.range(pointOf(trunk.at(-1)!), to, null, 9).blocks, null);
+});

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { systemClock } from '../../../runtime/clock.ts';
+import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
+import { record } from '../chain/cbor-writer.ts';
+import { makeTransaction } from '../chain/make-transaction.ts';
+import { addressOf, MAGIC, RICH, RICH_INPUT } from '../chain/testing.ts';
+import { Ledger } from '../ledger/core/ledger.ts';
+import { MempoolAdmission } from './mempool-admission.ts';
+import { storageMetrics } from './metrics.ts';
+import { genesis } from './testing/chains.ts';
+
+test('a transaction whose signature has a part of small order does not come to the mempool', async () => {
+  const log = pino({ level: 'silent' });
+  const draft = new Ledger(genesis).draft(0n);
+  const intake = new MempoolAdmission({
+    genesis,
+    draft,
+    clock: systemClock,
+    log,
+    metrics: storageMetrics(new Registry()),
+  });
+  const submit = async (part: bigint): Promise<string | undefined> => {
+    const sign = (message: Uint8Array): Uint8Array =>
+      signWithTorsion(message, littleEndian(1n), littleEndian(part), RICH.seed).signature;
+    const outputs = [{ address: addressOf(RICH), lovelace: 1_000_000n }];
+    const spent = { inputs: [RICH_INPUT], outputs, spenders: [{ key: RICH.key, sign }] };
+    const { bytes, witnesses } = makeTransaction(spent, MAGIC);
+    const [verdict] = await intake.submit([{ kind: 0, bytes: record(bytes, witnesses) }], false);
+    return verdict?.code;
+  };
+  assert.equal(await submit(Y8), 'BYRON_TX_SIGNATURE');
+  assert.equal(await submit(1n), '');
+});
