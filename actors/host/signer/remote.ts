@@ -1,8 +1,8 @@
 import { loadNodeKey } from '../../../net/node-key.ts';
 import type { Behaviour, Context } from '../../../runtime/actor.ts';
 import type { SignerStart } from './config.ts';
-import { SignerIdentityCache } from './io/remembered-signer.ts';
 import { RemoteClient } from './io/remote-client.ts';
+import { SignerIdentityCache } from './io/signer-identity-cache.ts';
 import { remoteSignerMetrics } from './metrics.ts';
 import type { SignerProtocol } from './protocol.ts';
 

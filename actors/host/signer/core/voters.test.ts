@@ -5,7 +5,7 @@ import { encodeQc, STEP_COMMIT } from '../../../pocket/chain/consensus/consensus
 import { TEST_NETWORK, testHeaders, testQc, testValidators } from '../../../pocket/chain/testing.ts';
 import type { ShownHeader } from '../protocol.ts';
 import { applyValidatorChange, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
-import { formatVoters, parseVoters } from './voters-text.ts';
+import { formatVoters, parseVoters } from './voters-format.ts';
 
 const all = testValidators(9);
 /** The set changes at every second height. */

@@ -28,7 +28,7 @@ import {
 } from '../core/record.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../core/rules.ts';
 import { takeLock } from './lock-file.ts';
-import { readMachineDigest } from './machine.ts';
+import { readMachineDigest } from './machine-id.ts';
 
 const SLOTS = 2n;
 /** Only the owner may read the record. */

@@ -23,7 +23,7 @@ import { SIGNER_ERRORS } from '../errors.ts';
 import type { RemoteMetrics } from '../metrics.ts';
 import { createLinkHost, LINK_TIMEOUT_MS } from './link-host.ts';
 import { LinkStream } from './link-stream.ts';
-import type { SignerIdentityCache } from './remembered-signer.ts';
+import type { SignerIdentityCache } from './signer-identity-cache.ts';
 
 /** Shorter than the 5 s timeout of consensus, so that it sees SIGNER_UNREACHABLE instead of its own deadline. */
 const ANSWER_TIMEOUT_MS = 4_000;

@@ -26,9 +26,9 @@ import { electionInput } from '../../../pocket/chain/consensus/sortition.ts';
 import { TEST_NETWORK, testValidators } from '../../../pocket/chain/testing.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
-import { SignerIdentityCache } from './remembered-signer.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
+import { SignerIdentityCache } from './signer-identity-cache.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'potoroo-remote-'));
 after(() => rmSync(home, { recursive: true }));

@@ -4,7 +4,7 @@ import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../../runtime/whole-file.ts';
 import type { Validator } from '../../../pocket/chain/consensus/validators.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';
-import { formatVoters, parseVoters } from '../core/voters-text.ts';
+import { formatVoters, parseVoters } from '../core/voters-format.ts';
 
 /**
  * What is proven about the sets of validators, in a file beside the record. It is a convenience: without it, or with a
