@@ -4,8 +4,8 @@ import { type Behaviour, type Context, defineActor } from '../../../runtime/acto
 import { closeHttp } from '../../../runtime/listen.ts';
 import { mainProtocol } from '../../../runtime/main-protocol.ts';
 import type { TelemetryConfig } from './config.ts';
+import { CheckpointStore } from './io/checkpoint-store.ts';
 import { createCollector } from './io/collector.ts';
-import { CheckpointStore } from './io/memory.ts';
 import { createMetricsServer, listen } from './io/server.ts';
 import type { Traces } from './io/traces/traces.ts';
 import { telemetryMetrics, traceMetrics } from './metrics.ts';

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import type { Observation } from '../../../../runtime/actor.ts';
+import { checkpointSchema, encodeWithinLimit } from './checkpoint.ts';
 import { formatExposition } from './exposition.ts';
-import { checkpointSchema, encodeWithinLimit } from './note.ts';
 import { Totals } from './totals.ts';
 
 const packr = new Packr({ useRecords: false });

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { MAX_NOTE_BYTES, type MainProtocol } from '../../../../runtime/main-protocol.ts';
-import { checkpointSchema, encodeWithinLimit } from '../core/note.ts';
+import { checkpointSchema, encodeWithinLimit } from '../core/checkpoint.ts';
 import { Totals } from '../core/totals.ts';
 
 /** The main thread is mostly idle. If it takes this long, the machine is overloaded. */
