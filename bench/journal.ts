@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { Journal } from '../actors/pocket/consensus/journal.ts';
+import { Journal } from '../actors/pocket/consensus/io/journal.ts';
 import { consensusMetrics } from '../actors/pocket/consensus/metrics.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { seededRandom } from '../runtime/random.ts';

@@ -1,6 +1,6 @@
 import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/blocks/sync.ts';
 import type { Tip } from '../../persistence/protocol.ts';
-import type { ReceivedMessage } from './relay-state.ts';
+import type { ReceivedMessage } from './messages/forwarding-state.ts';
 
 /**
  * - `view`: the round has timed out.

@@ -4,7 +4,7 @@ import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
-import { newForwardingState } from './relay-state.ts';
+import { newForwardingState } from './messages/forwarding-state.ts';
 import type { VerifiedQc } from './rules.ts';
 import { findPendingRequest, type KnownBlock, type Start, type State, type View } from './state.ts';
 import { initialState, type StartResult, step } from './step.ts';

@@ -10,9 +10,9 @@ import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { CoreEvent, CoreRequest, Effect, RequestKind } from './effect.ts';
 import type { TimerName } from './input.ts';
-import type { ForwardingState, ReceivedMessage } from './relay-state.ts';
+import type { ForwardingState, ReceivedMessage } from './messages/forwarding-state.ts';
 import type { Rules, VerifiedQc } from './rules.ts';
-import type { Sync } from './sync-state.ts';
+import type { Sync } from './sync/state.ts';
 
 /** Fixed for the lifetime of the actor. */
 export interface Settings {

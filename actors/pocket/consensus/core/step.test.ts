@@ -37,7 +37,7 @@ import {
   timeoutFor,
   vote,
 } from '../testing/four-validators.ts';
-import type { ReceivedMessage } from './relay-state.ts';
+import type { ReceivedMessage } from './messages/forwarding-state.ts';
 
 test('a replica votes step by step, once each, and commits on DECIDE', () => {
   const node = new Harness(replica!);

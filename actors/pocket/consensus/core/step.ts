@@ -2,19 +2,15 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { executeAhead, onExecutedAhead } from './ahead.ts';
-import { nextSource, onSearchResponse, otherValidators } from './blocks.ts';
-import { verifyCertificate } from './certificates.ts';
-import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './decide.ts';
+import { nextSource, onSearchResponse, otherValidators } from './commit/blocks.ts';
+import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './commit/decide.ts';
+import { executeAhead, onExecutedAhead } from './commit/execute-ahead.ts';
 import type { CoreRequest, Effect } from './effect.ts';
-import { dispatchBuffered, receive } from './inbox.ts';
 import type { Input, TimerName } from './input.ts';
-import { advanceLeader, onBlockBuilt } from './leader.ts';
-import { enterView, joinHigherRound, maybeStartViewTimer, newView, onViewTimeout, trigger } from './pacemaker.ts';
-import { newForwardingState } from './relay-state.ts';
-import { onExecutionFailed } from './replica.ts';
+import { newForwardingState } from './messages/forwarding-state.ts';
+import { dispatchBuffered, receive } from './messages/inbox.ts';
+import { onSigned, onSignFailed, resendMessages, signNextMessage } from './messages/outbound.ts';
 import type { VerifiedQc } from './rules.ts';
-import { onSigned, onSignFailed, resendMessages, signNextMessage } from './speech.ts';
 import {
   ask,
   canRequest,
@@ -28,9 +24,20 @@ import {
   setTimer,
   wallClockMs,
 } from './state.ts';
-import { isSyncRequest, measureProgress, onSyncResponse, synchronize } from './sync.ts';
-import { onPeersConnected } from './sync-peers.ts';
-import { newSync } from './sync-state.ts';
+import { onPeersConnected } from './sync/peers.ts';
+import { newSync } from './sync/state.ts';
+import { isSyncRequest, measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
+import { verifyCertificate } from './voting/certificates.ts';
+import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
+import {
+  enterView,
+  joinHigherRound,
+  maybeStartViewTimer,
+  newView,
+  onViewTimeout,
+  trigger,
+} from './voting/pacemaker.ts';
+import { onExecutionFailed } from './voting/replica.ts';
 
 /** A new state and its initial effects. */
 export interface StartResult {

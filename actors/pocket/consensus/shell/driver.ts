@@ -7,9 +7,9 @@ import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { Settings, State } from '../core/state.ts';
 import { begin, type StartResult, step } from '../core/step.ts';
-import { digestSettings, Journal } from '../journal.ts';
-import type { Reporter } from '../reporter.ts';
+import { digestSettings, Journal } from '../io/journal.ts';
 import type { ConsensusContext } from './context.ts';
+import type { Reporter } from './reporter.ts';
 
 /** Used while a remote signer is unreachable. This is safe: the signer still enforces its real record. */
 const EMPTY_RECORD: SafetyRecord = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };

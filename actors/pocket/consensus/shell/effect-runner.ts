@@ -1,16 +1,16 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
-import { submitEvidence } from '../accuse.ts';
-import { heightTraceId, type Peers, retryWhileWanted, sendRequest, toFailureInput } from '../asking.ts';
 import type { CoreRequest, Effect } from '../core/effect.ts';
 import type { Input, TimerName } from '../core/input.ts';
 import { getKnownBlock } from '../core/state.ts';
 import { isRequestPending } from '../core/step.ts';
-import type { Reporter } from '../reporter.ts';
-import type { SignerUpdates } from '../signer-news.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
 import type { EventPublisher } from './events.ts';
+import type { Reporter } from './reporter.ts';
+import { heightTraceId, type Peers, retryWhileWanted, sendRequest, toFailureInput } from './requests.ts';
+import type { SignerUpdates } from './signer-updates.ts';
+import { submitEvidence } from './submit-evidence.ts';
 
 /** The requests on the critical path of a block, with their `phase` label in the metrics. */
 const TIMED_PHASES: Partial<Record<CoreRequest['kind'], string>> = {

@@ -1,9 +1,9 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { CoreEvent } from '../core/effect.ts';
-import { HeightSpans } from '../height-spans.ts';
 import { STEP_SUBSCRIPTION_MS } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
+import { HeightSpans } from './height-spans.ts';
 
 /** Publishes the progress of the core as `view` and `step` events, and as spans if tracing is enabled. */
 export class EventPublisher {

@@ -1,10 +1,10 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { State } from '../core/state.ts';
-import { getSyncStatus, isSyncing } from '../core/sync.ts';
-import type { Reachability } from '../earshot.ts';
+import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
 import type { ConsensusState } from '../protocol.ts';
-import type { Reporter } from '../reporter.ts';
 import type { ConsensusContext } from './context.ts';
+import type { Reachability } from './reachability.ts';
+import type { Reporter } from './reporter.ts';
 
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;

@@ -1,11 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeConsensusMessage, verifyConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { votersAt } from '../core/certificates.ts';
-import { isStale } from '../core/inbox.ts';
-import { isRedundant } from '../core/relay.ts';
-import type { ReceivedMessage } from '../core/relay-state.ts';
+import { isRedundant } from '../core/messages/forwarding.ts';
+import type { ReceivedMessage } from '../core/messages/forwarding-state.ts';
+import { isStale } from '../core/messages/inbox.ts';
 import type { State } from '../core/state.ts';
+import { votersAt } from '../core/voting/certificates.ts';
 
 type Verdict =
   | { kind: 'valid'; message: ReceivedMessage }

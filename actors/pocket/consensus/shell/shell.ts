@@ -4,20 +4,20 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
 import { utilityProtocol } from '../../utility/protocol.ts';
-import { type Peers, retryWhileWanted } from '../asking.ts';
 import type { Input } from '../core/input.ts';
-import { getSyncStatus } from '../core/sync.ts';
-import { Reachability } from '../earshot.ts';
+import { getSyncStatus } from '../core/sync/sync.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { ConsensusState } from '../protocol.ts';
-import { Reporter } from '../reporter.ts';
-import { SignerUpdates } from '../signer-news.ts';
 import type { ConsensusContext } from './context.ts';
 import { Driver } from './driver.ts';
 import { EffectRunner } from './effect-runner.ts';
 import { EventPublisher } from './events.ts';
 import { HealthMonitor } from './health.ts';
 import { validateMessage } from './inbound.ts';
+import { Reachability } from './reachability.ts';
+import { Reporter } from './reporter.ts';
+import { type Peers, retryWhileWanted } from './requests.ts';
+import { SignerUpdates } from './signer-updates.ts';
 
 /** Starts the core and turns the actor's messages into its inputs. */
 export class Shell {

@@ -8,7 +8,7 @@ import { hotpokt } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
 import { begin, isRequestPending, step } from '../core/step.ts';
 import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
-import { forgeBlocks } from './planted.ts';
+import { forgeBlocks } from './forged-blocks.ts';
 import { TEST_SETTINGS } from './settings.ts';
 
 const UNSIGNED = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };

@@ -1,0 +1,79 @@
+import { STEP_DECIDE } from '../../../chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import type { Tip } from '../../../persistence/protocol.ts';
+import type { DecidedBlock } from '../effect.ts';
+import type { VerifiedQc } from '../rules.ts';
+import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, report, type State } from '../state.ts';
+import { adaptTimeout, enterHeight } from '../voting/pacemaker.ts';
+import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
+import { executedAfter, isBatchGrowing, resetExecutedAhead } from './execute-ahead.ts';
+
+/** Records a verified commit QC of the current height. A second one for a different block is a fork. */
+export function decide(s: State, certified: VerifiedQc) {
+  if (s.decided) return contradict(s, s.decided, certified.qc.blockHash);
+  s.decided = certified;
+  if (certified.qc.round === s.view.round) adaptTimeout(s);
+  cancelRequests(s, 'sign', 'propose');
+  cancelTimer(s, 'view');
+  cancelTimer(s, 'propose');
+  s.view.step = STEP_DECIDE;
+  report(s, { fact: 'step', step: STEP_DECIDE });
+}
+
+function contradict(s: State, decided: VerifiedQc, other: Uint8Array) {
+  if (equalBytes(decided.qc.blockHash, other)) return;
+  emit(s, {
+    kind: 'fatal',
+    code: 'CONSENSUS_FORK',
+    message: `Two different blocks are certified at height ${s.height}: more validators are faulty than the protocol tolerates. Stop the network and compare the chains.`,
+    data: { height: s.height, blockHash: toHex(decided.qc.blockHash), other: toHex(other) },
+  });
+}
+
+/** Advances the decided block towards its commit: obtains the body, executes it, then commits it. */
+export function commitDecided(s: State) {
+  if (!s.decided) return;
+  const found = getOrFetchBlock(s, s.decided.qc.blockHash);
+  if (!found || !ensureExecuted(s, found) || !canRequest(s, 'commit') || isBatchGrowing(s, found)) return;
+  const after = executedAfter(s, found.hash);
+  const { qc, bytes } = after.at(-1)?.certified ?? s.decided;
+  ask(s, { kind: 'commit', blockHash: qc.blockHash, commitQc: bytes, after });
+}
+
+/**
+ * Handles a completed commit and enters the next height.
+ * @param after later blocks that were committed together with the block of this height
+ * @param validators the validator set of the next height
+ */
+export function onCommitted(s: State, after: readonly DecidedBlock[], validators: Tip['validators']) {
+  const { decided } = s;
+  const found = decided && getKnownBlock(s, decided.qc.blockHash);
+  if (!decided || !found) return;
+  const synced = s.catchup !== null || !s.isValidator;
+  const blocks = [{ header: found.block.header, certified: decided }, ...after];
+  for (const { qc } of blocks.map(({ certified }) => certified)) {
+    const { height, round, blockHash } = qc;
+    report(s, { fact: 'committed', height, round, blockHash: toHex(blockHash), synced });
+  }
+  const { header, certified } = blocks.at(-1)!;
+  const { height, stateHash, timestamp_ms } = header;
+  const { qc, bytes: commitQc } = certified;
+  const voters = [...s.validators.list];
+  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators });
+}
+
+export function onCommitFailed(s: State, code: string) {
+  const found = s.decided && getKnownBlock(s, s.decided.qc.blockHash);
+  if (code === 'BLOCK_NOT_STAGED' && found) {
+    found.executed = false;
+    resetExecutedAhead(s);
+  } else if (code === 'COMMIT_CONFLICT' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
+  else s.paused.add('commit');
+}
+
+/** Handles the tip that was reread after persistence disagreed with the core. Persistence is authoritative. */
+export function onTipRead(s: State, tip: Tip) {
+  s.paused.add('commit').add('execute').add('propose');
+  if (s.decided && tip.height === s.height) contradict(s, s.decided, tip.blockHash);
+  if (tip.height !== s.tip.height || !equalBytes(tip.blockHash, s.tip.blockHash)) enterHeight(s, tip);
+}

@@ -1,0 +1,20 @@
+import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
+
+/** A received message. `via` is the forwarding peer, if it did not come directly from its author. */
+export interface ReceivedMessage extends ConsensusMessage {
+  readonly via?: Uint8Array;
+}
+
+/** The state of message forwarding. */
+export interface ForwardingState {
+  /** The hex addresses of the authors whose messages peers have asked this node to forward. */
+  wanted: ReadonlySet<string>;
+  /** When each message was processed, by signature, oldest first. */
+  readonly taken: Map<string, number>;
+  /** Forwarded messages by author. Reset at each tick and each view, because a busy validator has no ticks. */
+  readonly passed: Map<string, number>;
+}
+
+export function newForwardingState(): ForwardingState {
+  return { wanted: new Set(), taken: new Map(), passed: new Map() };
+}

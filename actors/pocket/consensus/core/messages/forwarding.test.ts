@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  type ConsensusMessage,
+  STEP_NEWROUND,
+  STEP_PRECOMMIT,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import {
+  block,
+  certificate,
+  certified,
+  Harness,
+  leader,
+  message,
+  NOW_MS,
+  next,
+  other,
+  prepare,
+  replica,
+  vote,
+} from '../../testing/four-validators.ts';
+import { recover, takeCheckpoint } from '../recovery.ts';
+import type { State } from '../state.ts';
+import { forwardMessage, isRedundant } from './forwarding.ts';
+import type { ReceivedMessage } from './forwarding-state.ts';
+import { isStale } from './inbox.ts';
+
+/** `other` brings what somebody else has said. */
+const brought = (said: ConsensusMessage): ReceivedMessage => ({ ...said, via: other! });
+
+function wantedBy(...authors: Uint8Array[]): Harness {
+  const node = new Harness(replica!);
+  node.input({ kind: 'wanted', addresses: authors });
+  return node;
+}
+
+test('what nobody wants is not passed on, and costs no memory', () => {
+  const node = wantedBy(next);
+  node.take(prepare(block()), vote(other!, STEP_PREPARE, block().hash));
+  assert.deepEqual(node.relayed, []);
+  assert.equal(node.state.relay.taken.size, 0);
+});
+
+test('what a peer wants is passed on once, whoever brings it, and again when it is said again', () => {
+  const node = wantedBy(leader);
+  const said = prepare(block());
+  node.take(said);
+  assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
+  assert.ok(isRedundant(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
+  assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resendMs), 'said again');
+});
+
+test('who is a round ahead still passes on that another is in the round before, but not what that one has left behind', () => {
+  const node = new Harness(replica!, { height: 1n, round: 2, step: STEP_NEWROUND });
+  const said = message({ step: STEP_NEWROUND, round: 1 });
+  assert.ok(isStale(node.state, said), 'nobody wants it');
+  node.input({ kind: 'wanted', addresses: [leader] });
+  assert.ok(!isStale(node.state, said));
+  node.take(said);
+  assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
+  assert.ok(isStale(node.state, message({ step: STEP_NEWROUND, round: 0 })));
+});
+
+test('a vote counts and a proposal is voted for when others bring them', () => {
+  const node = wantedBy();
+  node.take(brought(prepare(block())));
+  assert.equal(node.votes(STEP_PREPARE).length, 1);
+  assert.deepEqual(node.accused, []);
+});
+
+test('what a connected validator says itself is not taken from others', () => {
+  const node = wantedBy();
+  const said = brought(message({ step: STEP_NEWROUND }));
+  assert.ok(!isRedundant(node.state, said, NOW_MS));
+  node.input({ kind: 'peers', addresses: [leader] });
+  assert.ok(isRedundant(node.state, said, NOW_MS));
+});
+
+const ALTERED: Record<string, (said: ConsensusMessage) => ConsensusMessage> = {
+  'the body of the block': (said) => ({ ...said, block: block({}, [Uint8Array.of(1)]).bytes }),
+  'a block that is none': (said) => ({ ...said, block: Uint8Array.of(1) }),
+  'a proof where leaders take turns': (said) => ({ ...said, proof: new Uint8Array(80) }),
+};
+for (const [what, alter] of Object.entries(ALTERED)) {
+  test(`who changes ${what} on the way is blamed, not the author`, () => {
+    const node = wantedBy(leader);
+    const said = prepare(block());
+    node.take(brought(alter(said)));
+    assert.deepEqual(node.accused, [other]);
+    assert.deepEqual(node.relayed, []);
+    assert.equal(node.state.view.round, 0, 'the round goes on');
+    // The author's own words are taken as if nothing had happened.
+    node.take(said);
+    assert.equal(node.votes(STEP_PREPARE).length, 1);
+  });
+}
+
+test('a false timeout certificate is the fault of who brings it', () => {
+  const node = wantedBy();
+  const said = prepare(block({ proposerAddress: next }), 1);
+  const timeout = Uint8Array.from(said.timeout!);
+  timeout[timeout.length - 1]! ^= 1;
+  node.take(brought({ ...said, timeout }));
+  assert.deepEqual(node.accused, [other]);
+  assert.equal(node.state.view.round, 0);
+  assert.ok(!node.state.forgers.has(toHex(next)));
+  node.take(said);
+  assert.equal(node.state.view.round, 1);
+});
+
+test('the flood of one author does not become ours', () => {
+  const node = wantedBy(other!);
+  for (let round = 0; round < 200; round++) node.take(message({ from: other!, step: STEP_NEWROUND, round }));
+  const { length } = node.relayed;
+  assert.ok(length > 0 && length < 100, `${length} passed on`);
+  node.tick();
+  node.take(message({ from: other!, step: STEP_NEWROUND, round: 200 }));
+  assert.equal(node.relayed.length, length + 1);
+});
+
+test('a false body of a block that is known here is found out before it is passed on', () => {
+  const node = wantedBy(next);
+  const known = block();
+  node.take(prepare(known));
+  const again = prepare(known, 1, certificate(STEP_PREPARE, known.hash));
+  node.take(brought({ ...again, block: Uint8Array.of(1) }));
+  assert.deepEqual(node.accused, [other]);
+  assert.deepEqual(node.relayed, []);
+  node.take(again);
+  assert.equal(node.relayed.length, 1);
+});
+
+test('who has altered something cannot make the words of others count as heard', () => {
+  const node = wantedBy(leader);
+  const known = block();
+  const said = prepare(known);
+  node.take(brought({ ...said, block: Uint8Array.of(1) }), said);
+  const precommit = certified(STEP_PRECOMMIT, known.hash);
+  node.take(brought(precommit));
+  const copy = { ...precommit, via: next };
+  assert.ok(!isRedundant(node.state, copy, NOW_MS));
+  node.take(copy);
+  assert.equal(node.votes(STEP_PRECOMMIT).length, 1);
+});
+
+test('where leaders are drawn, a message that has lost its proof on the way is not taken', () => {
+  const { state } = wantedBy(leader);
+  const drawing: State = { ...state, settings: { ...state.settings, election: 'sortition' } };
+  const bare = brought(message({ step: STEP_NEWROUND }));
+  assert.equal(forwardMessage(drawing, bare), false);
+  assert.ok(!isRedundant(drawing, bare, NOW_MS));
+});
+
+test('an author who is never silent is passed on in each view', () => {
+  const node = wantedBy(other!);
+  for (let round = 0; round < 200; round++) {
+    node.take(
+      message({ from: other!, step: STEP_NEWROUND, round }),
+      message({ from: next, step: STEP_NEWROUND, round }),
+    );
+  }
+  assert.equal(node.relayed.length, 200);
+});
+
+test('a life that replays a journal passes on what the one before it did, and so knows the same blocks', () => {
+  const node = wantedBy(other!);
+  const { settings, rules, tip, nextNumber: number } = node.state;
+  const memory = structuredClone(takeCheckpoint(node.state));
+  const record = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
+  const { bytes, hash } = block({ proposerAddress: other! });
+  const said = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
+  const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: said } as const }];
+  node.take(said);
+  const start = { settings, rules, tip, record, manual: false, mempool: 0 };
+  const begun = recover(start, { memory, inputs }, NOW_MS);
+  assert.ok('state' in begun);
+  assert.deepEqual([...begun.state.blocks.keys()], [...node.state.blocks.keys()]);
+});

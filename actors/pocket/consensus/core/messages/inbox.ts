@@ -1,0 +1,151 @@
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  MESSAGE_VOTE,
+  STEP_DECIDE,
+  STEP_NEWROUND,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { drop, emit, isViewOpen, positionOf, report, type State } from '../state.ts';
+import { onLaterCertificate } from '../sync/catchup.ts';
+import { suspectAhead } from '../sync/peers.ts';
+import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
+import { applyProof, canLeadLater } from '../voting/election.ts';
+import { detectDoubleSign } from '../voting/evidence.ts';
+import { isCommitVote, recordCommitVote } from '../voting/late-votes.ts';
+import { receiveNewRound, receiveVote } from '../voting/leader.ts';
+import { enterView, recordRound } from '../voting/pacemaker.ts';
+import { receiveDecide, receiveProposal } from '../voting/replica.ts';
+import { forwardMessage, hasUnsignedParts, isWantedNewRound } from './forwarding.ts';
+import type { ReceivedMessage } from './forwarding-state.ts';
+
+/** The most messages with certificates or proofs that are verified per validator, per tick or view. */
+const MAX_PROOFS = 8;
+
+/** Handles a message from another validator. Future messages are buffered. Old ones are dropped and counted. */
+export function receive(s: State, message: ReceivedMessage) {
+  const sender = toHex(message.address);
+  if (sender === s.selfHex) return receiveOwn(s, message);
+  detectDoubleSign(s, message);
+  recordCommitVote(s, message);
+  if (!mayProve(s, sender, message)) return drop(s, s.forgers.has(sender) ? 'forger' : 'too_many_proofs');
+  // This follows the rate limit: a dropped message must not mark another peer's copy of it as already seen.
+  if (!forwardMessage(s, message)) return;
+  if (message.height < s.height) return receiveLate(s, message);
+  if (message.height > s.height) return receiveAhead(s, sender, message);
+  recordRound(s, sender, message.round);
+  if (isDecide(message)) return receiveDecide(s, message);
+  if (message.round < s.view.round) return drop(s, 'old_round');
+  followCertificate(s, message);
+  if (message.round === s.view.round && isViewOpen(s)) return dispatchMessage(s, message);
+  bufferMessage(s, sender, message);
+}
+
+/**
+ * Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to forge,
+ * and a valid certificate has any number of variants. An honest validator sends only a few per view.
+ */
+function mayProve(s: State, sender: string, { justify, proof, timeout, via }: ReceivedMessage): boolean {
+  if (!justify && !proof && !timeout) return true;
+  if (s.forgers.has(sender) || (via && s.forgers.has(toHex(via)))) return false;
+  // A forwarding peer has its own budget, so that it cannot use up the author's.
+  const shower = via ? `${sender} ${toHex(via)}` : sender;
+  const shown = (s.proofs.get(shower) ?? 0) + 1;
+  s.proofs.set(shower, shown);
+  return shown <= MAX_PROOFS;
+}
+
+/** A message signed with this node's key is either a replay or proof that another process has the key. */
+function receiveOwn(s: State, { type, height, round, step, signature }: ConsensusMessage) {
+  drop(s, 'own_key');
+  const said = height === s.height && round === s.view.round ? s.view.said.get(positionOf({ type, step })) : null;
+  if (said && !equalBytes(said.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
+}
+
+/** True for a message that would be dropped anyway, so that its signature need not be verified. */
+export function isStale(s: State, message: ConsensusMessage): boolean {
+  if (message.height === s.tip.height && isCommitVote(message)) return false;
+  if (message.height < s.height) return message.height !== s.lastDecide?.height;
+  return (
+    message.height === s.height && message.round < s.view.round && !isDecide(message) && !isWantedNewRound(s, message)
+  );
+}
+
+/** Dispatches a message of the current view, whether it is a peer's or this validator's own. */
+export function dispatchMessage(s: State, message: ReceivedMessage) {
+  applyProof(s, message);
+  if (message.type === MESSAGE_VOTE) receiveVote(s, message);
+  else if (message.step === STEP_NEWROUND) receiveNewRound(s, message);
+  else if (isDecide(message)) receiveDecide(s, message);
+  else receiveProposal(s, message);
+}
+
+function isDecide({ type, step }: ConsensusMessage): boolean {
+  return type === MESSAGE_PROPOSE && step === STEP_DECIDE;
+}
+
+/** Resends the last DECIDE to a validator that is still at the previous height. */
+function receiveLate(s: State, message: ReceivedMessage) {
+  const { lastDecide, reminded } = s;
+  if (isCommitVote(message)) return;
+  const sender = toHex(message.address);
+  // Only a directly connected sender gets a reply. Otherwise replayed old messages could flood all peers.
+  if (lastDecide?.height === message.height && !message.via && !reminded.has(sender)) {
+    // At most once per tick, because the reply can be a hundred times larger than the message.
+    reminded.add(sender);
+    emit(s, { kind: 'send', to: [message.address], message: lastDecide });
+  }
+  drop(s, 'old_height');
+}
+
+function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
+  if (message.height === s.height + 1n) bufferMessage(s, sender, message);
+  const certified = verifyJustifyQc(s, message);
+  if (certified) onLaterCertificate(s, certified, message.address);
+  else if (message.height > s.height + 1n) {
+    suspectAhead(s, message.address);
+    drop(s, 'ahead_unproven');
+  }
+}
+
+/** Buffers a future message. Only the newest per validator and position is kept, so at most 10 per validator. */
+function bufferMessage(s: State, sender: string, message: ReceivedMessage) {
+  const { height, round, step, type } = message;
+  if (type === MESSAGE_PROPOSE && step >= STEP_PREPARE) {
+    if (!canLeadLater(s, message)) return drop(s, 'not_leader');
+  }
+  const messages = s.buffer.get(sender) ?? new Map<number, ReceivedMessage>();
+  s.buffer.set(sender, messages);
+  const earlier = messages.get(positionOf(message));
+  const newer = !earlier || height > earlier.height || (height === earlier.height && round >= earlier.round);
+  if (newer) messages.set(positionOf(message), message);
+  if (earlier || !newer) drop(s, 'superseded');
+}
+
+/** Jumps to a later round if a QC or a timeout certificate proves that a quorum has entered it. */
+function followCertificate(s: State, message: ReceivedMessage) {
+  if (!isViewOpen(s) || message.round <= s.view.round) return;
+  if (message.timeout && isRoundJustified(s, message)) return enterView(s, message.round, 'jump');
+  const certified = verifyJustifyQc(s, message);
+  if (!certified || certified.qc.height !== s.height || certified.qc.round <= s.view.round) return;
+  enterView(s, certified.qc.round, 'jump');
+}
+
+/** Processes one buffered message of the current view. Returns false if there is none. */
+export function dispatchBuffered(s: State): boolean {
+  if (!isViewOpen(s)) return false;
+  for (const messages of s.buffer.values()) {
+    for (const [place, message] of messages) {
+      if (message.height > s.height) continue;
+      const current = message.height === s.height && (message.round === s.view.round || isDecide(message));
+      if (!current && message.height === s.height && message.round > s.view.round) continue;
+      messages.delete(place);
+      // The unsigned parts of the message could not be checked while the node was at an earlier height.
+      if (!current || (hasUnsignedParts(message) && !forwardMessage(s, message))) continue;
+      dispatchMessage(s, message);
+      return true;
+    }
+  }
+  return false;
+}

@@ -1,0 +1,109 @@
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  MESSAGE_VOTE,
+  STEP_DECIDE,
+  STEP_NEWROUND,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { otherValidators } from '../commit/blocks.ts';
+import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
+import { isCommitVote, sendCommitVote } from '../voting/late-votes.ts';
+import { nextProposal } from '../voting/leader.ts';
+import { proposalDueMs } from '../voting/pacemaker.ts';
+import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from '../voting/replica.ts';
+import { dispatchMessage } from './inbox.ts';
+
+/** A block of this size takes 0.1 s to send at 10 Mbit/s. */
+const LARGE_BLOCK_BYTES = 131_072;
+
+/** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
+export function signNextMessage(s: State) {
+  if (!canRequest(s, 'sign')) return;
+  const speech = nextUnsignedMessage(s);
+  if (!speech) return;
+  s.draft = speech.message;
+  const { type, height, round, step, blockHash } = speech.message;
+  ask(s, { kind: 'sign', request: { type, height, round, step, blockHash, justify: speech.justify } });
+}
+
+function nextUnsignedMessage(s: State): UnsignedMessage | null {
+  if (isViewOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
+  // While the decided block is being committed, the leader can still send DECIDE and a replica its late vote.
+  const isAnnouncing = s.isValidator && s.view.started && s.decided && !s.catchup;
+  return isAnnouncing ? (nextProposal(s) ?? nextLateVote(s)) : null;
+}
+
+/** Sends the signed message (a vote to the leader, anything else to all validators) and applies it locally. */
+export function onSigned(s: State, signature: Uint8Array) {
+  if (!s.draft) return;
+  const message = { ...s.draft, signature };
+  s.draft = null;
+  s.view.said.set(positionOf(message), message);
+  s.view.place = positionOf(message);
+  const { leader, leads } = s.view;
+  if (message.type === MESSAGE_PROPOSE) emit(s, { kind: 'broadcast', message });
+  else if (!leads) emit(s, { kind: 'send', to: [leader.address], message });
+  if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
+  if (isCommitVote(message)) sendCommitVote(s, message);
+  s.view.lead.silences = 0;
+  setTimer(s, 'tick', s.settings.resendMs);
+}
+
+/** The error of a signer that has stopped signing. It is retried at the next step, not at every tick. */
+const STOPPED_SIGNING = 'SIGNER_RECORD_STALE';
+
+/** If a safety rule forbids the message, the validator skips this step. Any other failure is retried. */
+export function onSignFailed(s: State, code: string) {
+  const { draft } = s;
+  s.draft = null;
+  if (!draft || !(code.startsWith('SIGN_') || code === STOPPED_SIGNING)) {
+    s.paused.add('sign');
+    return;
+  }
+  const { height, round, step } = draft;
+  s.view.said.set(positionOf(draft), null);
+  s.view.place = positionOf(draft);
+  report(s, { fact: 'refused', code, step, height, round });
+}
+
+/** Resends this validator's NEWROUND and its last proposal or vote. */
+export function resendMessages(s: State) {
+  const { view } = s;
+  if (!s.isValidator || !view.started || s.catchup || isQuietExpected(s)) return;
+  const newRound = view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
+  if (newRound && !s.decided) emit(s, { kind: 'broadcast', message: newRound });
+  if (view.leads) repeatProposal(s);
+  else repeatVote(s);
+}
+
+/** No messages are expected between blocks, so nothing is resent until the next block is overdue. */
+function isQuietExpected(s: State): boolean {
+  const { round, proposals } = s.view;
+  return round === 0 && proposals.size === 0 && s.nowMs < proposalDueMs(s) + s.settings.resendMs;
+}
+
+function repeatVote(s: State) {
+  const message = s.view.said.get(s.view.place);
+  if (message?.type === MESSAGE_VOTE) emit(s, { kind: 'send', to: [s.view.leader.address], message });
+}
+
+/** A proposal can carry a block, so it is resent only to validators whose vote is missing. */
+function repeatProposal(s: State) {
+  for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
+    const message = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step }));
+    if (!message) continue;
+    const votes = s.view.lead.votes.get(step) ?? [];
+    const silent = otherValidators(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));
+    if (silent.length === 0 || !isRepeatDue(s, message)) return;
+    return emit(s, { kind: 'send', to: silent.map(({ address }) => address), message });
+  }
+}
+
+/** A large block may still be in transit, so it is resent only after 1, 2, 4, 8, ... ticks. */
+function isRepeatDue(s: State, { block }: ConsensusMessage): boolean {
+  const { silences } = s.view.lead;
+  const isPowerOfTwo = (silences & (silences - 1)) === 0;
+  return isPowerOfTwo || !block || block.length < LARGE_BLOCK_BYTES;
+}

@@ -1,0 +1,90 @@
+import { STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { addBlock, preferSource } from '../commit/blocks.ts';
+import { decide } from '../commit/decide.ts';
+import type { VerifiedQc } from '../rules.ts';
+import { cancelRequests, cancelTimer, getKnownBlock, report, type State } from '../state.ts';
+import { provenHeight, verifyCertificate } from '../voting/certificates.ts';
+import type { FetchedBlock } from './state.ts';
+import { currentSetHash, discardPeerBlocks, markReliable, takeFromWindow } from './window.ts';
+
+/** How long fetching pauses after a certified block contradicts the local chain. The peer may well be right. */
+const HOLD_MS = 10_000;
+/** How long to wait for another fetched block before rejoining the rounds. */
+const SETTLE_MS = 1_000;
+
+/**
+ * Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such a proof
+ * suspends the rounds, so a lying peer cannot stop a validator from voting.
+ */
+export function onLaterCertificate(s: State, certified: VerifiedQc, from: Uint8Array) {
+  const target = provenHeight(certified);
+  if (target < s.height) return;
+  preferSource(s, from);
+  const { qc } = certified;
+  if (qc.step === STEP_COMMIT && qc.height === s.height) decide(s, certified);
+  if (target === s.height && s.decided) return;
+  startCatchup(s, target);
+}
+
+/** `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
+export function startCatchup(s: State, target: bigint) {
+  if (s.catchup) {
+    if (target > s.catchup.target) s.catchup.target = target;
+    return;
+  }
+  s.catchup = { target };
+  s.view.started = false;
+  cancelRequests(s, 'sign', 'propose');
+  cancelTimer(s, 'view');
+  cancelTimer(s, 'propose');
+  report(s, { fact: 'behind', height: s.height, target });
+}
+
+/** Resumes the rounds once every proven block is committed and no more are arriving. */
+export function endCatchup(s: State) {
+  if (!s.catchup || s.height <= s.catchup.target) return;
+  // Unverified blocks are only claims. They can delay the rounds only as long as the height keeps advancing.
+  if (s.nowMs - s.sync.enteredMs < SETTLE_MS && isMoreExpected(s)) return;
+  s.catchup = null;
+  report(s, { fact: 'caughtUp', height: s.tip.height });
+  s.view.started = !s.manual;
+}
+
+function isMoreExpected(s: State): boolean {
+  if (s.sync.window.size > 0) return true;
+  return [...s.sync.flights.values()].some(
+    ({ ask: question }) => question.kind === 'fetchBlocks' && question.height + BigInt(question.count) > s.height,
+  );
+}
+
+/** Decides the current height with a fetched block, if a valid one is available. */
+export function decideFetchedBlock(s: State) {
+  while (!(s.decided && getKnownBlock(s, s.decided.qc.blockHash))) {
+    const next = takeFromWindow(s);
+    if (!next) return;
+    const wrong = take(s, next);
+    if (wrong === null) break;
+    discardPeerBlocks(s, next.peer, wrong);
+  }
+}
+
+/** Returns the reason why the block or its certificate is invalid, or null. */
+function take(s: State, arrival: FetchedBlock): string | null {
+  const { header, hash, block, commitQc, peer } = arrival;
+  const ahead = arrival.certified && equalBytes(header.valSetHash, currentSetHash(s)) ? arrival.certified : null;
+  const certified = ahead ?? verifyCertificate(s, commitQc);
+  if (!certified) return 'qc_invalid';
+  markReliable(peer);
+  if (!equalBytes(header.parentHash, s.tip.blockHash)) {
+    const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
+    report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
+    s.sync.holdUntilMs = s.nowMs + HOLD_MS;
+    return null;
+  }
+  decide(s, certified);
+  addBlock(s, block, hash, arrival.ahead === 'executed');
+  const beyond = [...s.sync.window].reduce((top, [height, one]) => (one.certified && height > top ? height : top), 0n);
+  if (beyond > s.height) startCatchup(s, beyond);
+  return null;
+}

@@ -1,0 +1,214 @@
+import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { otherValidators } from '../commit/blocks.ts';
+import type { FetchOutcome, SyncPeerRequest } from '../effect.ts';
+import { ask, emit, report, type State } from '../state.ts';
+import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
+
+/** Concurrent requests per peer. With two, one response arrives while the next is being prepared. */
+const MAX_REQUESTS_PER_PEER = 2;
+/** Concurrent requests in total. The p2p actor allows eight. */
+const MAX_REQUESTS = 6;
+/** Concurrent metadata requests. */
+const MAX_METADATA_REQUESTS = 4;
+/** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
+const POLL_MS = 1_000;
+/** The poll interval of a voting validator, which learns of blocks through consensus. */
+const POLL_IN_ROUNDS_MS = 10_000;
+/** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
+const POLL_PAUSE_MS = 100;
+/** The timeout for a peer whose speed is unknown. */
+const FIRST_TIMEOUT_MS = 4_000;
+/** A request times out if the peer is this many times slower than its measured rate. */
+const TIMEOUT_FACTOR = 4;
+const MIN_TIMEOUT_MS = 1_000;
+const MAX_TIMEOUT_MS = 10_000;
+/** The backoff after a failure. It doubles with each consecutive failure. */
+const BACKOFF_MS: Record<Exclude<FetchOutcome, 'ok' | 'lie'>, { first: number; last: number }> = {
+  unreachable: { first: 500, last: 4_000 },
+  empty: { first: 1_000, last: 60_000 },
+  stalled: { first: 2_000, last: 60_000 },
+};
+/** The backoff after provably false data. It doubles with each further offence. */
+const PENALTY_BACKOFF_MS = 30_000;
+const MAX_PENALTY_BACKOFF_MS = 600_000;
+/** Each offence multiplies the peer's cost in `choosePeer` by this factor. */
+const LIE_FACTOR = 4;
+const MAX_EXPONENT = 6;
+
+/** Updates the peer table to hold the current validators and the connected peers. */
+export function refreshPeers(s: State) {
+  const { sync } = s;
+  if (sync.set === s.validators) return;
+  sync.set = s.validators;
+  const wanted = new Map(otherValidators(s).map(({ address }) => [toHex(address), address]));
+  for (const address of sync.connected) wanted.set(toHex(address), address);
+  wanted.delete(s.selfHex);
+  const before = new Map(sync.peers);
+  sync.peers.clear();
+  for (const [hex, address] of wanted) sync.peers.set(hex, before.get(hex) ?? newPeer(address, hex));
+}
+
+function newPeer(address: Uint8Array, hex: string): SyncPeer {
+  return {
+    address,
+    hex,
+    known: false,
+    min: 0n,
+    max: 0n,
+    snapshots: [],
+    askedMs: Number.NEGATIVE_INFINITY,
+    inFlight: 0,
+    rate: null,
+    failures: 0,
+    lies: 0,
+    letDowns: 0,
+    restUntilMs: 0,
+    delivered: false,
+  };
+}
+
+/** A newly connected peer is polled at once and its backoff is cleared, unless it has served false data. */
+export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
+  const { sync } = s;
+  const before = new Set(sync.connected.map(toHex));
+  sync.connected = addresses;
+  sync.set = null;
+  refreshPeers(s);
+  for (const address of addresses) {
+    const peer = sync.peers.get(toHex(address));
+    if (!peer || before.has(peer.hex) || peer.lies > 0) continue;
+    peer.restUntilMs = 0;
+    askSoon(s, peer);
+  }
+}
+
+function askSoon(s: State, peer: SyncPeer) {
+  peer.askedMs = Number.NEGATIVE_INFINITY;
+  s.sync.pollAtMs = 0;
+}
+
+/** Requests metadata from peers, starting with those polled least recently. */
+export function pollPeers(s: State) {
+  const { peers, flights } = s.sync;
+  if (s.nowMs < s.sync.pollAtMs) return;
+  s.sync.pollAtMs = s.nowMs + POLL_PAUSE_MS;
+  const intervalMs = s.isValidator && !s.catchup && s.sync.heard && !isSilent(s) ? POLL_IN_ROUNDS_MS : POLL_MS;
+  let free = MAX_METADATA_REQUESTS;
+  const waiting = new Set<SyncPeer>();
+  for (const { peer, ask } of flights.values()) {
+    if (ask.kind !== 'fetchMetadata') continue;
+    free--;
+    waiting.add(peer);
+  }
+  if (free <= 0) return;
+  const due = [...peers.values()].filter(
+    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= intervalMs,
+  );
+  due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
+  for (const peer of due.slice(0, free)) {
+    peer.askedMs = s.nowMs;
+    send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: FIRST_TIMEOUT_MS });
+  }
+}
+
+/** True if no height was decided for longer than a round should take. */
+export function isSilent(s: State): boolean {
+  const { timeoutMs, emptyBlockIntervalMs } = s.settings;
+  return s.nowMs - s.sync.enteredMs > 2 * timeoutMs + emptyBlockIntervalMs;
+}
+
+/** Polls this peer soon, because it referred to a height that cannot be verified yet. */
+export function suspectAhead(s: State, address: Uint8Array) {
+  const peer = s.sync.peers.get(toHex(address));
+  if (peer && s.nowMs - peer.askedMs >= POLL_MS) askSoon(s, peer);
+}
+
+export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
+  s.sync.heard = true;
+  peer.known = true;
+  peer.min = metadata.minHeight;
+  peer.max = metadata.maxHeight;
+  peer.snapshots = metadata.snapshots;
+}
+
+/** Picks the eligible peer with a free slot that should respond soonest. Ties go to the preferred source. */
+export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncPeer | null {
+  if (inFlight(s) >= MAX_REQUESTS) return null;
+  const list = [...s.sync.peers.values()];
+  const fastest = Math.max(...list.map(({ rate }) => rate ?? 0)) || 1;
+  let best: SyncPeer | null = null;
+  let bestCost = Number.POSITIVE_INFINITY;
+  for (let at = 0; at < list.length; at++) {
+    const peer = list[(at + s.source) % list.length]!;
+    if (!isAvailable(s, peer) || peer.inFlight >= MAX_REQUESTS_PER_PEER || !serves(peer)) continue;
+    // An unmeasured peer is assumed to be fast, so that it gets tried.
+    const lies = LIE_FACTOR ** Math.min(peer.lies, MAX_EXPONENT);
+    const cost = ((peer.inFlight + 1) * lies) / (peer.rate ?? fastest);
+    if (cost >= bestCost) continue;
+    best = peer;
+    bestCost = cost;
+  }
+  return best;
+}
+
+export function isAvailable(s: State, peer: SyncPeer): boolean {
+  return peer.restUntilMs <= s.nowMs;
+}
+
+/** The number of pending requests for blocks, headers, manifests and chunks. */
+function inFlight(s: State): number {
+  let count = 0;
+  for (const { ask } of s.sync.flights.values()) if (ask.kind !== 'fetchMetadata') count++;
+  return count;
+}
+
+export function send(s: State, peer: SyncPeer, question: SyncPeerRequest) {
+  const id = ask(s, question);
+  s.sync.flights.set(id, { peer, ask: question, sentMs: s.nowMs });
+  if (question.kind !== 'fetchMetadata') peer.inFlight++;
+}
+
+/** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
+export function timeoutFor(peer: SyncPeer, bytes: number): number {
+  if (peer.rate === null) return FIRST_TIMEOUT_MS;
+  const expectedMs = MIN_TIMEOUT_MS + (TIMEOUT_FACTOR * bytes) / peer.rate;
+  return Math.round(Math.min(MAX_TIMEOUT_MS, expectedMs));
+}
+
+/** Removes and returns a pending request, or undefined if it is no longer tracked. */
+export function completeRequest(s: State, id: number): PendingRequest | undefined {
+  const flight = s.sync.flights.get(id);
+  if (!flight) return undefined;
+  s.sync.flights.delete(id);
+  if (flight.ask.kind !== 'fetchMetadata') flight.peer.inFlight--;
+  return flight;
+}
+
+/** Updates the peer's rate from a response. */
+export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: number) {
+  const rate = bytes / Math.max(1, s.nowMs - sentMs);
+  peer.rate = smoothed(peer.rate, rate);
+}
+
+/** Backs off from a peer that sent no response or a useless one. */
+export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
+  const { first, last } = BACKOFF_MS[outcome];
+  const restMs = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
+  peer.failures++;
+  peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + restMs);
+  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: restMs });
+}
+
+/** Penalizes a peer that served provably false data, and discards its claims. */
+export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
+  const restMs = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
+  peer.lies++;
+  peer.known = false;
+  peer.max = 0n;
+  peer.snapshots = [];
+  peer.restUntilMs = s.nowMs + restMs;
+  report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
+  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: restMs });
+  emit(s, { kind: 'accuse', address: peer.address, reason });
+}

@@ -1,0 +1,324 @@
+import { sha256 } from '../../../../../wasm/hash.ts';
+import { blockHash } from '../../../chain/blocks/block.ts';
+import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { Tip } from '../../../persistence/protocol.ts';
+import type { RestoreRequest, SnapshotStage } from '../effect.ts';
+import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from '../state.ts';
+import { enterHeight } from '../voting/pacemaker.ts';
+import { anchorAtTip, nextProbe, verifyProbe } from './anchor.ts';
+import { startCatchup } from './catchup.ts';
+import { backOffPeer, choosePeer, isAvailable, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
+import type { Offer, PendingRequest, SnapshotSync, SyncPeer } from './state.ts';
+import { highestOffer } from './window.ts';
+
+/** The most chunks that persistence writes concurrently. */
+const STORING = 4;
+/** A peer is given up after this many consecutive failures, which take one or two minutes. */
+const GIVE_UP_FAILURES = 6;
+/** The delay after an abandoned snapshot. It doubles each time that all peers offering one have failed. */
+const RETRY_MS = 5_000;
+const MAX_RETRY_EXPONENT = 5;
+/** After this time, blocks are fetched in parallel, because a malicious peer may be trickling the snapshot. */
+const EXCLUSIVE_MS = 60_000;
+/** A snapshot with an unverified header is only a claim, so it delays block sync only briefly. */
+const UNVERIFIED_EXCLUSIVE_MS = 1_000;
+/** The assumed size of a chunk or manifest, if the real size is unknown. */
+const CHUNK_BYTES = 1_000_000;
+/** The assumed size of a header with its certificates. */
+const HEADER_BYTES = 4_000;
+
+/**
+ * Syncs from a snapshot if that is faster than fetching all blocks, or if no peer serves them any more. Nothing is
+ * trusted: certificates link the local tip to the snapshot's header, and the data must produce that header's state
+ * hash.
+ */
+export function syncSnapshot(s: State) {
+  s.sync.snapshot ??= begin(s);
+  const { snapshot } = s.sync;
+  if (!snapshot) return;
+  if (snapshot.stage !== 'closing' && isReached(s, snapshot.height)) return abandon(s, snapshot);
+  switch (snapshot.stage) {
+    case 'headers':
+      return askHeader(s, snapshot);
+    case 'manifests':
+      return askManifests(s, snapshot);
+    case 'opening':
+      return open(s, snapshot);
+    case 'chunks':
+      return askChunks(s, snapshot);
+    case 'closing':
+      return close(s);
+    default:
+  }
+}
+
+/** True while a snapshot is being fetched instead of the blocks up to it. */
+export function isSnapshotExclusive(s: State): boolean {
+  const { snapshot } = s.sync;
+  if (!snapshot) return false;
+  return s.nowMs - snapshot.begunMs < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
+}
+
+/** A snapshot is not needed for the block after the tip, which is fetched as a block. */
+function isReached(s: State, height: bigint): boolean {
+  return height <= s.tip.height + 1n;
+}
+
+function begin(s: State): SnapshotSync | null {
+  const height = worthwhile(s);
+  if (height === null) return null;
+  const snapshot: SnapshotSync = {
+    height,
+    begunMs: s.nowMs,
+    stage: 'headers',
+    anchor: anchorAtTip(s),
+    asked: new Set(),
+    offers: new Map(),
+    chosen: null,
+    missing: [],
+    storing: 0,
+  };
+  reportStage(s, snapshot);
+  return snapshot;
+}
+
+/** The height of the snapshot to fetch, or null if none is worthwhile. */
+function worthwhile(s: State): bigint | null {
+  const { snapshotThresholdBlocks } = s.settings;
+  const { height: tip } = s.tip;
+  if (s.decided || s.nowMs < s.sync.noSnapshotUntilMs) return null;
+  const best = bestOffer(s);
+  if (!best) return null;
+  const { height } = best;
+  const threshold = BigInt(snapshotThresholdBlocks);
+  const isFar = threshold > 0n && highestOffer(s) - tip > threshold && 2n * (height - tip) > threshold;
+  return isFar || !isServed(s, s.height) ? height : null;
+}
+
+/** The highest snapshot among the peers with the fewest abandoned ones, so that a false claim cannot block others. */
+function bestOffer(s: State): { height: bigint; letDowns: number } | null {
+  let best = null;
+  for (const peer of s.sync.peers.values()) {
+    if (!peer.known || !isAvailable(s, peer)) continue;
+    const { letDowns } = peer;
+    for (const height of peer.snapshots) {
+      if (isReached(s, height)) continue;
+      const isBetter = !best || letDowns < best.letDowns || (letDowns === best.letDowns && height > best.height);
+      if (isBetter) best = { height, letDowns };
+    }
+  }
+  return best;
+}
+
+/** True if an available peer serves the block of this height. */
+function isServed(s: State, height: bigint): boolean {
+  for (const peer of s.sync.peers.values()) {
+    if (peer.known && isAvailable(s, peer) && peer.min <= height && height <= peer.max) return true;
+  }
+  return false;
+}
+
+function askHeader(s: State, snapshot: SnapshotSync) {
+  if (isPending(s, 'fetchHeader')) return;
+  const height = nextProbe(snapshot.anchor, snapshot.height);
+  const has = (peer: SyncPeer) => peer.known && peer.min <= height && height <= peer.max && offers(peer, snapshot);
+  const peer = choosePeer(s, has);
+  if (!peer && ![...s.sync.peers.values()].some((one) => isAvailable(s, one) && has(one))) return abandon(s, snapshot);
+  if (!peer) return;
+  send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeoutMs: timeoutFor(peer, HEADER_BYTES) });
+}
+
+/** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
+export function onHeader(s: State, { peer, ask: question }: PendingRequest, headers: readonly SyncedHeader[]) {
+  const { snapshot } = s.sync;
+  if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
+  const [shown] = headers;
+  if (!shown) return backOffPeer(s, peer, 'empty');
+  verifyProbe(s, snapshot.anchor, question.height, shown, peer);
+  if (snapshot.anchor.trusted.header.height !== snapshot.height) return;
+  startCatchup(s, snapshot.height);
+  enter(s, snapshot, 'manifests');
+}
+
+/** Requests the manifest from every peer that offers the snapshot. Peers with the same manifest share its chunks. */
+function askManifests(s: State, snapshot: SnapshotSync) {
+  const isDue = (one: SyncPeer) => offers(one, snapshot) && !snapshot.asked.has(one);
+  for (let peer = choosePeer(s, isDue); peer; peer = choosePeer(s, isDue)) {
+    snapshot.asked.add(peer);
+    const { height } = snapshot;
+    const timeoutMs = timeoutFor(peer, CHUNK_BYTES);
+    send(s, peer, { kind: 'fetchManifest', from: peer.address, height, timeoutMs });
+  }
+  const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
+  if (isLeft || isPending(s, 'fetchManifest')) return;
+  const [best] = [...snapshot.offers.values()].sort((a, b) => b.peers.length - a.peers.length);
+  if (!best) return abandon(s, snapshot);
+  snapshot.chosen = best;
+  enter(s, snapshot, 'opening');
+}
+
+export function onManifest(s: State, { peer }: PendingRequest, bytes: Uint8Array | null) {
+  const { snapshot } = s.sync;
+  if (snapshot?.stage !== 'manifests') return;
+  if (!bytes) return withdraw(s, snapshot, peer);
+  const manifest = manifestOf(s, bytes);
+  const isOfHeader = manifest && equalBytes(blockHash(manifest.header), snapshot.anchor.trusted.hash);
+  if (!isOfHeader) return penalizePeer(s, peer, 'manifest_forged');
+  const key = toHex(sha256(bytes));
+  const offer: Offer = snapshot.offers.get(key) ?? { bytes, manifest, peers: [] };
+  offer.peers.push(peer);
+  snapshot.offers.set(key, offer);
+}
+
+/** Decodes a manifest and verifies its certificate, which becomes the tip's commit QC and is served to peers. */
+function manifestOf(s: State, bytes: Uint8Array): SnapshotManifest | null {
+  try {
+    const manifest = decodeSnapshotManifest(bytes);
+    s.rules.verifyQc(s.rules.decodeQc(manifest.commitQc), manifest.voters, s.settings.networkId);
+    return manifest;
+  } catch {
+    return null;
+  }
+}
+
+function open(s: State, { chosen }: SnapshotSync) {
+  if (chosen && canRequest(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
+}
+
+/** Chunks that persistence stored before a restart are not fetched again. */
+export function onRestoreBegun(s: State, missing: readonly number[]) {
+  const { snapshot } = s.sync;
+  if (snapshot?.stage !== 'opening' || !snapshot.chosen) return;
+  snapshot.missing.splice(0, snapshot.missing.length, ...missing);
+  enter(s, snapshot, 'chunks');
+}
+
+function askChunks(s: State, snapshot: SnapshotSync) {
+  const { missing, chosen } = snapshot;
+  while (missing.length > 0 && snapshot.storing < STORING && !s.paused.has('restoreChunk')) {
+    const peer = choosePeer(s, (one) => chosen?.peers.includes(one) === true && one.lies === 0);
+    if (!peer) break;
+    const index = missing.shift()!;
+    const { height } = snapshot;
+    const bytes = chosen?.manifest.chunks[index]?.bytes ?? CHUNK_BYTES;
+    const timeoutMs = timeoutFor(peer, bytes);
+    send(s, peer, { kind: 'fetchChunk', from: peer.address, height, index, timeoutMs });
+  }
+  if (isPending(s, 'fetchChunk') || snapshot.storing > 0) return;
+  if (missing.length === 0) enter(s, snapshot, 'closing');
+  else if (!chosen?.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
+}
+
+export function onChunk(s: State, flight: PendingRequest, chunk: Uint8Array | null) {
+  const { snapshot } = s.sync;
+  const { peer, ask: question } = flight;
+  if (snapshot?.stage !== 'chunks' || question.kind !== 'fetchChunk' || question.height !== snapshot.height) return;
+  const info = snapshot.chosen?.manifest.chunks[question.index];
+  if (chunk && info && isSnapshotChunk(info, chunk)) {
+    measureRate(s, flight, chunk.length);
+    peer.failures = 0;
+    snapshot.storing++;
+    ask(s, { kind: 'restoreChunk', index: question.index, chunk });
+    return;
+  }
+  snapshot.missing.push(question.index);
+  if (chunk) penalizePeer(s, peer, 'chunk_forged');
+  else withdraw(s, snapshot, peer);
+}
+
+export function onChunkStored(s: State) {
+  if (s.sync.snapshot) s.sync.snapshot.storing--;
+}
+
+/** Finishes the restore. No other ledger request may be pending while the state is replaced. */
+function close(s: State) {
+  if (
+    findPendingRequest(s, 'commit') ||
+    findPendingRequest(s, 'execute') ||
+    findPendingRequest(s, 'propose') ||
+    !canRequest(s, 'restoreEnd')
+  )
+    return;
+  ask(s, { kind: 'restoreEnd' });
+}
+
+/** The snapshot has replaced the local state. */
+export function onRestored(s: State, tip: Tip) {
+  const { snapshot } = s.sync;
+  if (!snapshot) return;
+  enter(s, snapshot, 'restored');
+  s.sync.snapshot = null;
+  enterHeight(s, tip);
+}
+
+/** Handles a restore request that persistence rejected or could not complete. */
+export function onRestoreFailed(s: State, question: RestoreRequest, code: string) {
+  const { snapshot } = s.sync;
+  if (!snapshot) return;
+  s.paused.add(question.kind);
+  if (question.kind === 'restoreChunk') {
+    snapshot.storing--;
+    snapshot.missing.push(question.index);
+    if (code === 'SNAPSHOT_NOT_BEGUN') openAgain(s, snapshot);
+    return;
+  }
+  // If the data does not produce the verified state hash, every peer that served this manifest has lied.
+  const isFalse = code === 'STATE_HASH_MISMATCH' || code === 'SNAPSHOT_INVALID';
+  if (isFalse) for (const peer of snapshot.chosen?.peers ?? []) penalizePeer(s, peer, 'snapshot_false');
+  abandon(s, snapshot);
+  // If only the response was lost, the restore may have succeeded.
+  if (canRequest(s, 'tip')) ask(s, { kind: 'tip' });
+}
+
+/** Persistence restarted. It still has the chunks but needs the manifest again. */
+function openAgain(s: State, snapshot: SnapshotSync) {
+  if (snapshot.stage !== 'chunks') return;
+  cancelRequests(s, 'restoreChunk');
+  snapshot.storing = 0;
+  enter(s, snapshot, 'opening');
+}
+
+/** Requeues the chunk of a failed request. */
+export function onSnapshotRequestFailed(s: State, { ask: question }: PendingRequest) {
+  const { snapshot } = s.sync;
+  if (question.kind === 'fetchChunk' && question.height === snapshot?.height) snapshot.missing.push(question.index);
+}
+
+/** The peer does not have the snapshot that it offered. */
+function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
+  peer.snapshots = peer.snapshots.filter((height) => height !== snapshot.height);
+  const at = snapshot.chosen?.peers.indexOf(peer) ?? -1;
+  if (at >= 0) snapshot.chosen?.peers.splice(at, 1);
+  backOffPeer(s, peer, 'empty');
+}
+
+/** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
+function abandon(s: State, snapshot: SnapshotSync) {
+  enter(s, snapshot, 'abandoned');
+  cancelRequests(s, 'restoreBegin', 'restoreChunk');
+  s.sync.snapshot = null;
+  for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
+  const exponent = Math.min(bestOffer(s)?.letDowns ?? 0, MAX_RETRY_EXPONENT);
+  s.sync.noSnapshotUntilMs = s.nowMs + RETRY_MS * 2 ** exponent;
+}
+
+function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {
+  snapshot.stage = stage;
+  reportStage(s, snapshot);
+}
+
+function reportStage(s: State, { stage, height, chosen, missing }: SnapshotSync) {
+  const chunks = chosen?.manifest.chunks.length ?? 0;
+  report(s, { fact: 'snapshot', stage, height, chunks, missing: missing.length });
+}
+
+function offers(peer: SyncPeer, { height }: SnapshotSync): boolean {
+  return peer.snapshots.includes(height);
+}
+
+function isPending(s: State, kind: PendingRequest['ask']['kind']): boolean {
+  for (const { ask: question } of s.sync.flights.values()) if (question.kind === kind) return true;
+  return false;
+}

@@ -1,0 +1,159 @@
+import type { Header } from '../../../chain/blocks/block.ts';
+import type { TrustedHeader } from '../../../chain/blocks/light-client.ts';
+import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
+import type { SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { SnapshotStage, SyncPeerRequest, SyncPhase } from '../effect.ts';
+import type { VerifiedQc } from '../rules.ts';
+
+/** A peer to sync from: what it claims to have, and how reliable it has been. */
+export interface SyncPeer {
+  readonly address: Uint8Array;
+  readonly hex: string;
+  /** True once it has sent its metadata. */
+  known: boolean;
+  /** The range of block heights that it claims to serve. */
+  min: bigint;
+  max: bigint;
+  /** The heights of the snapshots that it claims to have. */
+  snapshots: readonly bigint[];
+  /** When its metadata was last requested. */
+  askedMs: number;
+  /** Pending requests, excluding those for metadata. */
+  inFlight: number;
+  /** Smoothed throughput in bytes per millisecond, or null before the first measurement. */
+  rate: number | null;
+  /** Consecutive failures. */
+  failures: number;
+  lies: number;
+  /** The number of snapshots that it offered and that were abandoned. */
+  letDowns: number;
+  /** The end of its backoff. It gets no requests before then. */
+  restUntilMs: number;
+  /** True once it has served a block with a valid certificate. */
+  delivered: boolean;
+}
+
+/** A pending request to a peer. */
+export interface PendingRequest {
+  readonly peer: SyncPeer;
+  readonly ask: SyncPeerRequest;
+  readonly sentMs: number;
+}
+
+/** A fetched block that is waiting for its height to be reached. */
+export interface FetchedBlock {
+  readonly block: Uint8Array;
+  readonly commitQc: Uint8Array;
+  readonly header: Header;
+  readonly hash: Uint8Array;
+  readonly peer: SyncPeer;
+  /** Its certificate, if that could be verified early against the set that `header.valSetHash` names. */
+  readonly certified: VerifiedQc | null;
+  /** The result of executing it early, on top of its staged parent. */
+  ahead: 'waiting' | 'executed' | 'failed';
+}
+
+/** The progress of verifying a later header, starting from the local tip. */
+export interface Anchor {
+  trusted: TrustedHeader;
+  /** The validator set that the trusted header names for the next height. */
+  validators: ValidatorSet;
+  /** A height above the trusted one at which, according to this peer, the validator set is different. */
+  changed: { readonly height: bigint; readonly peer: SyncPeer } | null;
+}
+
+/** One manifest of a snapshot and the peers that serve it. Peers can offer conflicting manifests for one height. */
+export interface Offer {
+  readonly bytes: Uint8Array;
+  readonly manifest: SnapshotManifest;
+  readonly peers: SyncPeer[];
+}
+
+export interface SnapshotSync {
+  readonly height: bigint;
+  readonly begunMs: number;
+  stage: SnapshotStage;
+  readonly anchor: Anchor;
+  /** The peers that were asked for their manifest. */
+  readonly asked: Set<SyncPeer>;
+  /** Keyed by manifest hash. */
+  readonly offers: Map<string, Offer>;
+  chosen: Offer | null;
+  /** The indexes of the chunks still to be fetched. */
+  readonly missing: number[];
+  /** The number of chunks that persistence is writing. */
+  storing: number;
+}
+
+/** The rate at which blocks are committed while catching up. */
+interface Progress {
+  sinceMs: number;
+  blocks: number;
+  /** Blocks per second, smoothed. */
+  rate: number;
+  reportedMs: number;
+}
+
+export interface Sync {
+  phase: SyncPhase;
+  readonly peers: Map<string, SyncPeer>;
+  /** The validator set from which `peers` was built. */
+  set: ValidatorSet | null;
+  /** Connected peers with an authenticated address. */
+  connected: readonly Uint8Array[];
+  /** Pending requests by id. */
+  readonly flights: Map<number, PendingRequest>;
+  /** Fetched blocks, from the current height upwards. */
+  readonly window: Map<bigint, FetchedBlock>;
+  windowBytes: number;
+  /** The smoothed block size, or null before the first block. */
+  blockBytes: number | null;
+  /** The earliest time of the next metadata poll. */
+  pollAtMs: number;
+  /** True once any peer has reported its height. */
+  heard: boolean;
+  /** The height that was entered last. `enteredMs` is when. */
+  height: bigint;
+  enteredMs: number;
+  /** The hash of the current validator set, computed on first use. */
+  setHash: { readonly set: ValidatorSet; readonly hash: Uint8Array } | null;
+  /** No blocks are fetched before this time, because the last one contradicted the local chain. */
+  holdUntilMs: number;
+  /** When the last block arrived. */
+  arrivedMs: number;
+  snapshot: SnapshotSync | null;
+  /** After an abandoned snapshot, no new one is started before this time. */
+  noSnapshotUntilMs: number;
+  readonly progress: Progress;
+}
+
+/** The weight of the newest sample. */
+const SMOOTHING = 0.3;
+
+/** An exponential moving average that starts at the first sample. */
+export function smoothed(before: number | null, sample: number): number {
+  return before === null ? sample : before + SMOOTHING * (sample - before);
+}
+
+export function newSync(height: bigint, nowMs: number): Sync {
+  return {
+    phase: 'unsynced',
+    peers: new Map(),
+    set: null,
+    connected: [],
+    flights: new Map(),
+    window: new Map(),
+    windowBytes: 0,
+    blockBytes: null,
+    pollAtMs: 0,
+    heard: false,
+    height,
+    enteredMs: nowMs,
+    setHash: null,
+    holdUntilMs: 0,
+    arrivedMs: 0,
+    snapshot: null,
+    noSnapshotUntilMs: 0,
+    progress: { sinceMs: nowMs, blocks: 0, rate: 0, reportedMs: nowMs },
+  };
+}

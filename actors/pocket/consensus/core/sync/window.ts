@@ -1,0 +1,218 @@
+import { blockHash, decodeBlock, type Header } from '../../../chain/blocks/block.ts';
+import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
+import { decodeQc, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
+import { validatorSetHash } from '../../../chain/consensus/validators.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
+import type { VerifiedQc } from '../rules.ts';
+import { getKnownBlock, report, type State } from '../state.ts';
+import {
+  backOffPeer,
+  choosePeer,
+  isAvailable,
+  isSilent,
+  measureRate,
+  penalizePeer,
+  send,
+  timeoutFor,
+} from './peers.ts';
+import { type FetchedBlock, type PendingRequest, type SyncPeer, smoothed } from './state.ts';
+
+/** The most blocks fetched ahead of execution, which is one or two seconds of work. */
+const WINDOW_BLOCKS = 128;
+/** The size limit of the window, including requested blocks: eight full blocks of 4 MB. */
+const WINDOW_BYTES = 32_000_000;
+/** The most blocks per request. Peers do not serve more. */
+const MAX_ASKED = 64;
+/** The number of blocks in the first request, while the block size is unknown. */
+const FIRST_ASKED = 16;
+/** The target response size: small enough to spread over peers and to retry, large enough to be efficient. */
+const ANSWER_BYTES = 1_000_000;
+
+/** Requests the blocks that are missing from the window, as separate ranges from different peers. */
+export function fetchBlocks(s: State) {
+  if (s.sync.holdUntilMs > s.nowMs) return;
+  for (;;) {
+    const top = highestOffer(s);
+    if (top < s.height || !mayFetch(s, top)) return;
+    const from = firstGap(s);
+    if (from === null || from > top) return;
+    const peer = choosePeer(s, (one) => serves(s, one, from));
+    if (!peer) return;
+    const count = rangeLength(s, from, peer.known ? peer.max : top);
+    if (count === 0) return;
+    const timeoutMs = timeoutFor(peer, count * (s.sync.blockBytes ?? 0));
+    send(s, peer, { kind: 'fetchBlocks', from: peer.address, height: from, count, timeoutMs });
+  }
+}
+
+/** The highest height that is proven to be decided, or that a peer claims to serve. */
+export function highestOffer(s: State): bigint {
+  let top = s.catchup?.target ?? 0n;
+  for (const peer of s.sync.peers.values()) if (isAvailable(s, peer) && peer.max > top) top = peer.max;
+  return top;
+}
+
+/**
+ * A peer's claim does not suspend the rounds, but it justifies a request. A voting validator skips the request if it is
+ * about to decide that block itself.
+ */
+function mayFetch(s: State, top: bigint): boolean {
+  return s.catchup !== null || !s.isValidator || top > s.height || isSilent(s);
+}
+
+function serves(s: State, peer: SyncPeer, height: bigint): boolean {
+  if (peer.known) return height >= peer.min && height <= peer.max;
+  return peer.lies === 0 && s.catchup !== null && height <= s.catchup.target;
+}
+
+/** The first height in the window that is neither fetched nor requested. */
+function firstGap(s: State): bigint | null {
+  const { window } = s.sync;
+  const first = s.decided && getKnownBlock(s, s.decided.qc.blockHash) ? s.height + 1n : s.height;
+  const end = s.height + BigInt(WINDOW_BLOCKS);
+  for (let height = first; height < end; height++) {
+    if (!window.has(height) && !isAskedFor(s, height)) return height;
+  }
+  return null;
+}
+
+function isAskedFor(s: State, height: bigint): boolean {
+  for (const { ask } of s.sync.flights.values()) {
+    if (ask.kind === 'fetchBlocks' && height >= ask.height && height < ask.height + BigInt(ask.count)) return true;
+  }
+  return false;
+}
+
+/** How many blocks to request from `from`, limited by the gap, the window and the target response size. */
+function rangeLength(s: State, from: bigint, last: bigint): number {
+  const { window, windowBytes, blockBytes, flights } = s.sync;
+  const size = blockBytes ?? ANSWER_BYTES / FIRST_ASKED;
+  let asked = 0;
+  for (const { ask } of flights.values()) if (ask.kind === 'fetchBlocks') asked += ask.count;
+  const room = Math.floor((WINDOW_BYTES - windowBytes) / size) - asked;
+  // The block of the current height is always requested, whatever its size.
+  const least = from === s.height ? 1 : 0;
+  const most = Math.min(MAX_ASKED, Math.max(1, Math.floor(ANSWER_BYTES / size)));
+  const limit = Math.min(most, Math.max(least, room));
+  const end = s.height + BigInt(WINDOW_BLOCKS);
+  let count = 0;
+  while (count < limit) {
+    const height = from + BigInt(count);
+    if (height > last || height >= end || window.has(height) || isAskedFor(s, height)) break;
+    count++;
+  }
+  // The window advances one block at a time. Near its far end, wait until a request of a useful size fits.
+  const isFar = from > s.height + BigInt(WINDOW_BLOCKS / 2);
+  const isLast = from + BigInt(count) > last;
+  return isFar && !isLast && count < most / 2 ? 0 : count;
+}
+
+/** Adds the blocks of a response to the window. Stops at the first block that is provably invalid. */
+export function onBlocks(s: State, flight: PendingRequest, blocks: readonly SyncedBlock[]) {
+  const { peer, ask } = flight;
+  if (ask.kind !== 'fetchBlocks') return;
+  if (blocks.length === 0) return served(s, peer, ask.height);
+  const bytes = blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, 0);
+  measureRate(s, flight, bytes);
+  s.sync.arrivedMs = s.nowMs;
+  const each = bytes / blocks.length;
+  s.sync.blockBytes = smoothed(s.sync.blockBytes, each);
+  for (const [index, one] of blocks.slice(0, ask.count).entries()) {
+    const height = ask.height + BigInt(index);
+    if (height < s.height || s.sync.window.has(height)) continue;
+    const arrival = examine(s, peer, height, one);
+    if (typeof arrival === 'string') return discardPeerBlocks(s, peer, arrival);
+    keep(s, height, arrival);
+  }
+  report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
+}
+
+/** The peer did not serve a block that it claimed to have, so its claimed range is reduced. */
+function served(s: State, peer: SyncPeer, height: bigint) {
+  report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
+  if (peer.max >= height) peer.max = height - 1n;
+  backOffPeer(s, peer, 'empty');
+}
+
+function keep(s: State, height: bigint, arrival: FetchedBlock) {
+  s.sync.window.set(height, arrival);
+  s.sync.windowBytes += arrival.block.length;
+  if (arrival.certified) markReliable(arrival.peer);
+}
+
+/** Records that the peer has served a valid certificate. */
+export function markReliable(peer: SyncPeer) {
+  peer.delivered = true;
+  peer.failures = 0;
+}
+
+/** Validates a fetched block. Returns its window entry, or the reason why it is invalid. */
+function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): FetchedBlock | string {
+  if (block.length > s.settings.maxBlockBytes) return 'block_too_large';
+  const header = headerOf(block);
+  if (!header) return 'block_malformed';
+  if (header.height !== height || header.networkId !== s.settings.networkId) return 'wrong_block';
+  const hash = blockHash(header);
+  const certified = certifyAhead(s, header, hash, commitQc);
+  if (typeof certified === 'string') return certified;
+  return { block, commitQc, header, hash, peer, certified, ahead: 'waiting' };
+}
+
+function headerOf(block: Uint8Array): Header | null {
+  try {
+    return decodeBlock(block).header;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Verifies a certificate early, while other blocks are executing. Returns null if the block has a different validator
+ * set and must wait for its height, or a reason if the certificate is invalid.
+ */
+function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint8Array): VerifiedQc | string | null {
+  try {
+    const qc = decodeQc(commitQc);
+    if (qc.step !== STEP_COMMIT || qc.height !== header.height || !equalBytes(qc.blockHash, hash)) return 'qc_foreign';
+    if (!equalBytes(header.valSetHash, currentSetHash(s))) return null;
+    s.rules.verifyQc(qc, s.validators, s.settings.networkId);
+    return { qc, bytes: commitQc };
+  } catch {
+    return 'qc_invalid';
+  }
+}
+
+/** The hash of the current validator set. */
+export function currentSetHash(s: State): Uint8Array {
+  if (s.sync.setHash?.set !== s.validators) {
+    s.sync.setHash = { set: s.validators, hash: validatorSetHash(s.validators) };
+  }
+  return s.sync.setHash.hash;
+}
+
+/** Removes and returns the block of the current height, and drops all lower ones. */
+export function takeFromWindow(s: State): FetchedBlock | undefined {
+  const { sync } = s;
+  for (const [height, { block }] of sync.window) {
+    if (height >= s.height) continue;
+    sync.window.delete(height);
+    sync.windowBytes -= block.length;
+  }
+  const next = sync.window.get(s.height);
+  if (next) {
+    sync.window.delete(s.height);
+    sync.windowBytes -= next.block.length;
+  }
+  return next;
+}
+
+/** Penalizes a peer that served false data. Its other blocks are discarded and fetched from other peers. */
+export function discardPeerBlocks(s: State, peer: SyncPeer, reason: string) {
+  const { sync } = s;
+  for (const [height, arrival] of sync.window) {
+    if (arrival.peer !== peer) continue;
+    sync.window.delete(height);
+    sync.windowBytes -= arrival.block.length;
+  }
+  penalizePeer(s, peer, reason);
+}

@@ -1,0 +1,101 @@
+import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
+import {
+  betterCandidate,
+  type Candidate,
+  candidateValue,
+  candidateWeight,
+  EXPECTED_CANDIDATES,
+  electionInput,
+  weightedRoundRobin,
+} from '../../../chain/consensus/sortition.ts';
+import { leaderOf, type Validator, type ValidatorSet } from '../../../chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import type { LeaderElection } from '../../../chain/state/genesis.ts';
+import { ask, canRequest, drop, report, type State } from '../state.ts';
+
+/**
+ * Leader election (section 2.3 of the Pocket consensus specification). The genesis file selects the method.
+ *
+ * With round robin, the leader is known in advance. With sortition, each validator computes a VRF and sends the proof
+ * with its NEWROUND. The best known candidate leads, until the validator accepts a proposal and keeps its sender as
+ * leader. Validators can know different candidates, so a round can have two leaders. That wastes the round, as an
+ * offline leader does, but never affects safety.
+ */
+
+/** How long a sortition leader waits for better candidates after a quorum has entered the view. */
+const CANDIDATES_WAIT_MS = 50;
+
+/** The leader of a view before any sortition candidate is known. */
+export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigint, round: number): Validator {
+  if (way === 'round_robin') return leaderOf(set, height, round);
+  const entries = set.list.map((validator) => ({ ...validator, stake: validator.power }));
+  const { address } = weightedRoundRobin(entries, height, round);
+  return set.byAddress(toHex(address))!;
+}
+
+/**
+ * True if the sender leads the later view that its proposal is for. With sortition, this cannot be known in advance.
+ */
+export function canLeadLater(s: State, { height, round, address }: ConsensusMessage): boolean {
+  if (s.settings.election === 'sortition') return false;
+  return equalBytes(leaderOf(s.validators, height, round).address, address);
+}
+
+/** True if this validator has its VRF proof for the view, or needs none. Otherwise requests the proof. */
+export function ensureElectionProof(s: State): boolean {
+  if (s.settings.election === 'round_robin' || s.view.proof) return true;
+  if (canRequest(s, 'prove')) ask(s, { kind: 'prove', ...drawOf(s) });
+  return false;
+}
+
+/** True if the VRF proof in a message of this height is its author's. With round robin, no proof is valid. */
+export function isProofValid(s: State, { round, address, proof }: ConsensusMessage): boolean {
+  const validator = s.validators.byAddress(toHex(address));
+  if (s.settings.election === 'round_robin' || !proof || !validator) return false;
+  return s.rules.draw(validator, inputOf(s, round), proof) !== null;
+}
+
+/** Processes the VRF proof in a NEWROUND or PREPARE of this view, once per validator. */
+export function applyProof(s: State, { address, proof }: ConsensusMessage) {
+  const { view, validators } = s;
+  const sender = toHex(address);
+  const validator = validators.byAddress(sender);
+  if (s.settings.election === 'round_robin' || !proof || !validator || view.drawn.has(sender)) return;
+  const output = s.rules.draw(validator, inputOf(s, view.round), proof);
+  if (!output) return drop(s, 'proof_invalid');
+  const weight = candidateWeight(output, validator.power, validators.totalPower, EXPECTED_CANDIDATES);
+  view.drawn.set(sender, weight > 0 ? { address, value: candidateValue(output, weight) } : null);
+  elect(s);
+}
+
+/** Fixes the leader of the view after its proposal is accepted. */
+export function bindLeader(s: State) {
+  s.view.bound = true;
+}
+
+/** How many more milliseconds the leader waits for better candidates. */
+export function candidatesWaitMs(s: State): number {
+  const { view, settings, validators, nowMs } = s;
+  if (settings.election === 'round_robin' || view.newRounds.length >= validators.list.length) return 0;
+  return Math.max(0, (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs);
+}
+
+function elect(s: State) {
+  const { view } = s;
+  if (view.bound) return;
+  const candidates = [...view.drawn.values()].filter((one): one is Candidate => one !== null);
+  if (candidates.length === 0) return;
+  const best = candidates.reduce((a, b) => betterCandidate(a, b));
+  if (equalBytes(best.address, view.leader.address)) return;
+  view.leader = s.validators.byAddress(toHex(best.address))!;
+  view.leads = toHex(best.address) === s.selfHex;
+  report(s, { fact: 'elected', height: s.height, round: view.round, leader: toHex(best.address) });
+}
+
+function inputOf(s: State, round: number): Uint8Array {
+  return electionInput({ networkId: s.settings.networkId, ...drawOf(s), round });
+}
+
+function drawOf(s: State): { height: bigint; round: number; parentHash: Uint8Array } {
+  return { height: s.height, round: s.view.round, parentHash: s.tip.blockHash };
+}

@@ -1,0 +1,140 @@
+import { sha256 } from '../../../../../wasm/hash.ts';
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  STEP_COMMIT,
+  STEP_DECIDE,
+  STEP_PRECOMMIT,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
+import { encodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { addOwnBlock, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
+import { decide } from '../commit/decide.ts';
+import type { VerifiedQc } from '../rules.ts';
+import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from '../state.ts';
+import { buildCertificate, isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
+import { candidatesWaitMs } from './election.ts';
+import { buildFullCommitQc, isCommitVote } from './late-votes.ts';
+import { proposalDueMs } from './pacemaker.ts';
+import { draftMessage, type UnsignedMessage } from './replica.ts';
+
+/** Records a NEWROUND. Every validator broadcasts one, and the leader needs a quorum of them. */
+export function receiveNewRound(s: State, message: ConsensusMessage) {
+  const justify = verifyJustifyQc(s, message);
+  const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;
+  const opens = justify ? isTipCommitQc(s, justify) : !message.justify && s.tip.height === 0n;
+  if (!prepareQc && !opens) return drop(s, 'newround_justify');
+  const { address, signature } = message;
+  // Round 0 has no timeout certificate, so the hash is not needed there.
+  const justifyHash = message.justify && message.round > 0 ? sha256(message.justify) : new Uint8Array();
+  s.view.newRounds = s.rules.collect(s.view.newRounds, { address, justifyHash, signature, prepareQc });
+}
+
+export function receiveVote(s: State, message: ConsensusMessage) {
+  const { view } = s;
+  const { step, blockHash, address, signature } = message;
+  // COMMIT votes also go to the leader of the next height. Those have already been recorded.
+  if (!view.leads) return isCommitVote(message) ? undefined : drop(s, 'not_for_us');
+  const proposal = view.proposals.get(step);
+  if (!proposal || !blockHash || !equalBytes(proposal.blockHash, blockHash)) return drop(s, 'vote_other_block');
+  if (view.lead.certificates.has(step)) return drop(s, 'vote_late');
+  const votes = s.rules.collect(view.lead.votes.get(step) ?? [], { address, signature });
+  view.lead.votes.set(step, votes);
+  if (!s.rules.isQuorum(s.validators, votes)) return;
+  const certified = buildCertificate(s, { height: s.height, round: view.round, step, blockHash, signatures: votes });
+  view.lead.certificates.set(step, certified);
+  if (step === STEP_COMMIT) decide(s, certified);
+}
+
+/** Advances the leader towards a proposal: waits for a quorum, then takes the prepared block or builds a new one. */
+export function advanceLeader(s: State) {
+  const { lead } = s.view;
+  if (!s.view.leads || lead.block) return;
+  lead.plan ??= plan(s);
+  if (!lead.plan) return;
+  lead.quorumMs ??= s.nowMs;
+  const waitMs = candidatesWaitMs(s);
+  if (waitMs > 0) waitUntil(s, s.nowMs + waitMs);
+  else if (lead.plan.kind === 'again') lead.block = getOrFetchBlock(s, lead.plan.prepareQc.qc.blockHash);
+  else proposeWhenDue(s);
+}
+
+function waitUntil(s: State, dueMs: number) {
+  const { lead } = s.view;
+  if (lead.dueMs !== dueMs) setTimer(s, 'propose', dueMs - s.nowMs);
+  lead.dueMs = dueMs;
+}
+
+function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
+  const { newRounds } = s.view;
+  if (!s.rules.isQuorum(s.validators, newRounds)) return null;
+  const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
+  if (s.prepareQc) reported.push(s.prepareQc);
+  const prepareQc = s.rules.highest(reported);
+  if (!prepareQc) return { kind: 'fresh' };
+  const reporter = newRounds.find((one) => one.prepareQc === prepareQc);
+  if (reporter) preferSource(s, reporter.address);
+  return { kind: 'again', prepareQc };
+}
+
+function proposeWhenDue(s: State) {
+  const { settings, tip } = s;
+  if (!canRequest(s, 'propose')) return;
+  const dueMs = proposalDueMs(s);
+  if (s.nowMs < dueMs) return waitUntil(s, dueMs);
+  const nextMs = tip.timestamp_ms + 1n;
+  const presentMs = BigInt(Math.floor(wallClockMs(s)));
+  ask(s, {
+    kind: 'propose',
+    parent: tip.blockHash,
+    height: s.height,
+    timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
+    proposer: settings.self,
+    quorumCertificate: buildFullCommitQc(s) ?? new Uint8Array(),
+  });
+}
+
+export function onBlockBuilt(s: State, block: Uint8Array) {
+  s.view.lead.block = addOwnBlock(s, block);
+  if (s.view.lead.block) return;
+  s.paused.add('propose');
+  report(s, {
+    fact: 'failed',
+    ask: 'propose',
+    code: 'BLOCK_MALFORMED',
+    message: 'the ledger returned a malformed block',
+  });
+}
+
+/** The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
+export function nextProposal(s: State): UnsignedMessage | null {
+  const { view } = s;
+  if (!view.leads) return null;
+  for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
+    const certified = view.lead.certificates.get(step - 1);
+    if (!certified) continue;
+    if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.place) return null;
+    const { bytes: justify, qc } = certified;
+    return { message: draftMessage(s, MESSAGE_PROPOSE, step, { blockHash: qc.blockHash, justify }), justify };
+  }
+  return firstProposal(s);
+}
+
+function firstProposal(s: State): UnsignedMessage | null {
+  const { lead, place } = s.view;
+  if (!lead.block || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= place) return null;
+  const { hash: blockHash, bytes: block } = lead.block;
+  const parentQc = lead.block.block.header.quorumCertificate;
+  const justify = lead.plan?.kind === 'again' ? lead.plan.prepareQc.bytes : parentQc.length > 0 ? parentQc : null;
+  const parts = { blockHash, block, justify, timeout: timeoutCertificate(s) };
+  return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
+}
+
+/** Proves to validators in earlier rounds that a quorum has entered this one. */
+function timeoutCertificate(s: State): Uint8Array | null {
+  const { round, newRounds } = s.view;
+  if (round === 0) return null;
+  const entries = newRounds.map(({ address, justifyHash, signature }) => ({ address, justifyHash, signature }));
+  return encodeTimeoutCertificate({ height: s.height, round, entries });
+}

@@ -1,0 +1,213 @@
+import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
+import { isAboveFaultThreshold, nextValidatorSet } from '../../../chain/consensus/validators.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Tip } from '../../../persistence/protocol.ts';
+import type { ViewCause } from '../effect.ts';
+import {
+  cancelHeightRequests,
+  cancelRequests,
+  cancelTimer,
+  positionOf,
+  report,
+  type State,
+  setTimer,
+  type View,
+} from '../state.ts';
+import { firstLeader } from './election.ts';
+import { pruneStatements } from './evidence.ts';
+import { pruneCommitVotes } from './late-votes.ts';
+
+/** Each round is 50% longer than the one before. */
+const TIMEOUT_GROWTH = 1.5;
+/** A round is given this multiple of the time that recent deciding rounds took. */
+const PACE_ROOM = 2;
+/** The timeout stops growing after this many rounds. Every possible cap is reached long before. */
+const MAX_EXPONENT = 40;
+
+/** Creates the initial state of a view. */
+export function newView(
+  place: Pick<State, 'settings' | 'validators' | 'selfHex' | 'height' | 'nowMs'>,
+  round: number,
+): View {
+  const { settings, validators, selfHex, height, nowMs } = place;
+  const leader = firstLeader(settings.election, validators, height, round);
+  return {
+    round,
+    leader,
+    leads: toHex(leader.address) === selfHex,
+    bound: false,
+    proof: null,
+    drawn: new Map(),
+    enteredMs: nowMs,
+    started: false,
+    timed: false,
+    step: STEP_NEWROUND,
+    rejected: false,
+    newRounds: [],
+    proposals: new Map(),
+    said: new Map(),
+    place: 0,
+    lead: {
+      plan: null,
+      quorumMs: null,
+      dueMs: null,
+      block: null,
+      votes: new Map(),
+      certificates: new Map(),
+      silences: 0,
+    },
+  };
+}
+
+/** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
+export function enterView(s: State, round: number, cause: ViewCause) {
+  s.view = newView(s, round);
+  s.rounds.set(s.selfHex, round);
+  s.proofs.clear();
+  s.relay.passed.clear();
+  cancelRequests(s, 'sign', 'prove', 'propose');
+  cancelTimer(s, 'view');
+  cancelTimer(s, 'propose');
+  report(s, { fact: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
+  report(s, { fact: 'step', step: STEP_NEWROUND });
+  s.view.started = true;
+}
+
+/** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
+export function enterHeight(s: State, tip: Tip) {
+  s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
+  s.tip = tip;
+  s.height = tip.height + 1n;
+  s.voters = nextValidatorSet(s.validators, tip.voters);
+  s.validators = nextValidatorSet(s.voters, tip.validators);
+  s.isValidator = s.validators.byAddress(s.selfHex) !== undefined;
+  s.prepareQc = null;
+  s.lockedQc = null;
+  s.decided = null;
+  s.search = null;
+  s.blocks.clear();
+  s.forgers.clear();
+  cancelHeightRequests(s);
+  pruneCommitVotes(s);
+  pruneStatements(s);
+  countRounds(s);
+  enterView(s, 0, 'height');
+  s.view.started = !s.manual && s.catchup === null;
+}
+
+/** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */
+function countRounds(s: State) {
+  s.rounds.clear();
+  for (const [sender, messages] of s.buffer) {
+    if (!s.validators.byAddress(sender)) {
+      s.buffer.delete(sender);
+      continue;
+    }
+    for (const [place, message] of messages) {
+      if (message.height < s.height) messages.delete(place);
+      else if (message.height === s.height) recordRound(s, sender, message.round);
+    }
+  }
+}
+
+export function recordRound(s: State, sender: string, round: number) {
+  if (round >= (s.rounds.get(sender) ?? 0)) s.rounds.set(sender, round);
+}
+
+/**
+ * Jumps to the highest round that f + 1 other validators have reached. In manual mode, also starts the current view
+ * once f + 1 others have started it.
+ */
+export function joinHigherRound(s: State) {
+  // This runs after every input, so the common case (nobody is ahead) must be cheap.
+  if (s.view.started && !isAnyoneAhead(s)) return;
+  const reached = roundOfOthers(s);
+  if (reached === null) return;
+  if (reached > s.view.round) enterView(s, reached, 'jump');
+  else if (reached === s.view.round && !s.view.started) s.view.started = true;
+}
+
+function isAnyoneAhead(s: State): boolean {
+  for (const round of s.rounds.values()) if (round > s.view.round) return true;
+  return false;
+}
+
+/** The highest round reached by more voting power than can be faulty, or null if too few validators have reported. */
+function roundOfOthers(s: State): number | null {
+  const others = [...s.rounds].filter(([sender]) => sender !== s.selfHex).sort(([, a], [, b]) => b - a);
+  let power = 0n;
+  for (const [sender, round] of others) {
+    power += s.validators.byAddress(sender)?.power ?? 0n;
+    if (isAboveFaultThreshold(s.validators, power)) return round;
+  }
+  return null;
+}
+
+/**
+ * Starts the view timer once a quorum has entered the view or its leader has proposed. This stops a validator from
+ * running ahead alone, so all validators eventually share a round for a full timeout. If the signer refused a message
+ * of this view, such as the NEWROUND, the timer starts at once.
+ */
+export function maybeStartViewTimer(s: State) {
+  const { view } = s;
+  if (view.timed) return;
+  const here = s.validators.list.filter(({ address }) => (s.rounds.get(toHex(address)) ?? -1) >= view.round);
+  const quorum = s.rules.isQuorum(s.validators, here);
+  if (!quorum && view.proposals.size === 0 && ![...view.said.values()].includes(null)) return;
+  view.timed = true;
+  setTimer(s, 'view', viewTimeoutMs(s));
+}
+
+/** The remaining wait for the block interval, plus the duration of the round. */
+function viewTimeoutMs(s: State): number {
+  return Math.max(0, proposalTimeMs(s, s.settings.emptyBlockIntervalMs) - s.nowMs) + roundTimeMs(s);
+}
+
+function roundTimeMs(s: State): number {
+  const { timeoutMs, timeoutCapMs } = s.settings;
+  const grownMs = Math.max(timeoutMs, s.paceMs) * TIMEOUT_GROWTH ** Math.min(s.view.round, MAX_EXPONENT);
+  return Math.round(Math.min(grownMs, Math.max(timeoutCapMs, timeoutMs)));
+}
+
+/**
+ * Adapts the round duration after a decision. If the last two heights were both slow, the next one gets more time.
+ * Otherwise overloaded machines would run through the too-short rounds at every height, which adds more load. One slow
+ * height is not enough: it may just have waited for a validator that was offline.
+ */
+export function adaptTimeout(s: State) {
+  const timer = s.timers.get('view');
+  if (!timer) return;
+  const tookMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
+  s.paceMs = PACE_ROOM * Math.min(tookMs, s.lastTookMs);
+  s.lastTookMs = tookMs;
+}
+
+/**
+ * When the leader proposes a new block: one interval after the parent. A parent timestamp in the future does not extend
+ * the wait beyond the interval.
+ */
+function proposalTimeMs(s: State, intervalMs: number): number {
+  return Math.min(Number(s.tip.timestamp_ms) + s.setBackMs, s.view.enteredMs) + intervalMs;
+}
+
+/** When the next block is due. The interval depends on whether the mempool is empty. */
+export function proposalDueMs(s: State): number {
+  const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
+  return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
+}
+
+export function onViewTimeout(s: State) {
+  const { round } = s.view;
+  report(s, { fact: 'timeout', height: s.height, round, timeout_ms: viewTimeoutMs(s) });
+  enterView(s, round + 1, 'timeout');
+}
+
+/**
+ * Manual mode: starts the next view. The first trigger on a chain starts round 0. As in earlier Pocket clients, every
+ * later trigger abandons the current round, whether or not it has started, and enters the next one.
+ */
+export function trigger(s: State) {
+  if (s.catchup || s.decided) return;
+  if (!s.view.started && s.tip.height === 0n && s.view.round === 0) s.view.started = true;
+  else enterView(s, s.view.round + 1, 'trigger');
+}

@@ -1,0 +1,162 @@
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  MESSAGE_VOTE,
+  STEP_COMMIT,
+  STEP_DECIDE,
+  STEP_NEWROUND,
+  STEP_PRECOMMIT,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { addBlock, ensureExecuted, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
+import { decide } from '../commit/decide.ts';
+import type { VerifiedQc } from '../rules.ts';
+import { drop, emit, type Proposal, positionOf, report, type State } from '../state.ts';
+import { verifyJustifyQc } from './certificates.ts';
+import { bindLeader, ensureElectionProof } from './election.ts';
+import { enterView } from './pacemaker.ts';
+import { validatePrepare } from './proposal.ts';
+
+/** A message waiting to be signed, with the QC that the signer requires for it. */
+export interface UnsignedMessage {
+  readonly message: ConsensusMessage;
+  readonly justify: Uint8Array | null;
+}
+
+/** Handles a PREPARE, PRECOMMIT or COMMIT proposal of the current view. */
+export function receiveProposal(s: State, message: ConsensusMessage) {
+  const { view } = s;
+  if (!equalBytes(message.address, view.leader.address)) return drop(s, 'not_leader');
+  const earlier = view.proposals.get(message.step);
+  if (earlier) return receiveAgain(s, message, earlier);
+  if (message.step === STEP_PREPARE) receivePrepare(s, message);
+  else receiveCertified(s, message);
+}
+
+/** A repeated proposal means that the leader is missing votes, so this validator resends its own. */
+function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
+  const { view } = s;
+  if (!message.blockHash || !equalBytes(earlier.blockHash, message.blockHash)) return drop(s, 'second_proposal');
+  const vote = view.said.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
+  if (vote && !view.leads) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
+  drop(s, 'repeated');
+}
+
+function receivePrepare(s: State, message: ConsensusMessage) {
+  if (s.view.step > STEP_PREPARE) {
+    // A later step has already arrived, so only the block body is still useful.
+    if (message.block && message.blockHash) addBlock(s, message.block, message.blockHash, false);
+    return;
+  }
+  const judged = validatePrepare(s, message);
+  if (typeof judged === 'string') return reject(s, judged);
+  accept(s, message.step, judged);
+}
+
+function receiveCertified(s: State, message: ConsensusMessage) {
+  const { blockHash } = message;
+  const certified = certificateFor(s, message);
+  if (!certified || !blockHash) return reject(s, 'qc_invalid');
+  if (message.step === STEP_PRECOMMIT) s.prepareQc = certified;
+  else s.lockedQc = certified;
+  preferSource(s, message.address);
+  accept(s, message.step, { blockHash, justify: certified });
+}
+
+/** The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
+function certificateFor(s: State, message: ConsensusMessage): VerifiedQc | null {
+  const { blockHash, height, round, step } = message;
+  const certified = blockHash && verifyJustifyQc(s, message);
+  if (!certified) return null;
+  const { qc } = certified;
+  const fits = qc.step === step - 1 && qc.height === height && qc.round === round;
+  return fits && equalBytes(qc.blockHash, blockHash) ? certified : null;
+}
+
+/** Handles a DECIDE. The commit QC is proof in itself, so it is accepted from any sender and for any round. */
+export function receiveDecide(s: State, message: ConsensusMessage) {
+  const certified = certificateFor(s, message);
+  if (!certified) return drop(s, 'qc_invalid');
+  preferSource(s, message.address);
+  decide(s, certified);
+}
+
+function accept(s: State, step: number, proposal: Proposal) {
+  s.view.proposals.set(step, proposal);
+  bindLeader(s);
+  if (step <= s.view.step) return;
+  s.view.step = step;
+  report(s, { fact: 'step', step });
+}
+
+/** An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
+function reject(s: State, reason: string) {
+  const { view, height } = s;
+  report(s, { fact: 'rejected', reason, leader: toHex(view.leader.address), height, round: view.round });
+  enterView(s, view.round + 1, 'invalid');
+}
+
+/** The next vote to sign. Returns null, and requests what is missing, until the block is executed and staged. */
+export function nextVote(s: State): UnsignedMessage | null {
+  const { view } = s;
+  for (const step of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
+    const proposal = view.proposals.get(step);
+    if (!proposal) continue;
+    if (positionOf({ type: MESSAGE_VOTE, step }) <= view.place) return null;
+    const found = getOrFetchBlock(s, proposal.blockHash);
+    if (!found || !ensureExecuted(s, found)) return null;
+    const { blockHash, justify } = proposal;
+    return { message: draftMessage(s, MESSAGE_VOTE, step, { blockHash }), justify: justify?.bytes ?? null };
+  }
+  return null;
+}
+
+/** A COMMIT vote signed after the decision. It proves that this validator did not miss the block. */
+export function nextLateVote(s: State): UnsignedMessage | null {
+  const proposal = s.view.proposals.get(STEP_COMMIT);
+  const isDecided = s.decided?.qc.round === s.view.round && proposal !== undefined;
+  return isDecided ? nextVote(s) : null;
+}
+
+/** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
+export function nextNewRound(s: State): UnsignedMessage | null {
+  if (s.view.place >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }) || !ensureElectionProof(s))
+    return null;
+  const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
+  return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };
+}
+
+export function draftMessage(
+  s: State,
+  type: number,
+  step: number,
+  parts: { blockHash?: Uint8Array; block?: Uint8Array; justify?: Uint8Array | null; timeout?: Uint8Array | null },
+): ConsensusMessage {
+  return {
+    type,
+    height: s.height,
+    round: s.view.round,
+    step,
+    blockHash: parts.blockHash ?? null,
+    block: parts.block ?? null,
+    justify: parts.justify ?? null,
+    timeout: parts.timeout ?? null,
+    proof: step <= STEP_PREPARE && type === MESSAGE_PROPOSE ? s.view.proof : null,
+    address: s.settings.self,
+    signature: new Uint8Array(),
+    networkId: s.settings.networkId,
+  };
+}
+
+/** Handles a block that failed to execute. If a quorum has certified it, this node is at fault, not the leader. */
+export function onExecutionFailed(s: State, blockHash: Uint8Array, message: string) {
+  const proposal = s.view.proposals.get(STEP_PREPARE);
+  const agreed = s.decided ?? s.prepareQc;
+  if (agreed && equalBytes(agreed.qc.blockHash, blockHash)) {
+    s.paused.add('execute');
+    report(s, { fact: 'undecidable', blockHash: toHex(blockHash), code: 'BLOCK_INVALID', message });
+  } else if (proposal && equalBytes(proposal.blockHash, blockHash) && s.view.step < STEP_DECIDE) {
+    reject(s, 'block_invalid');
+  }
+}

@@ -1,0 +1,49 @@
+import type { Clock } from '../../../../runtime/clock.ts';
+import type { Tracer } from '../../../../runtime/tracing/span.ts';
+import type { CoreEvent } from '../core/effect.ts';
+import { PHASES } from './reporter.ts';
+import { heightTraceId } from './requests.ts';
+
+/** Records a span for each height and each of its steps, from the first view to the commit. */
+export class HeightSpans {
+  readonly #tracer: Tracer;
+  readonly #clock: Clock;
+  readonly #networkId: string;
+  #height = -1n;
+  #sinceNs = 0n;
+  #step = { name: '', sinceNs: 0n };
+
+  constructor(tracer: Tracer, clock: Clock, networkId: string) {
+    this.#tracer = tracer;
+    this.#clock = clock;
+    this.#networkId = networkId;
+  }
+
+  record(fact: CoreEvent): void {
+    const nowNs = this.#clock.monotonicNs();
+    if (fact.fact === 'view' && fact.height !== this.#height) {
+      this.#height = fact.height;
+      this.#sinceNs = nowNs;
+      this.#step = { name: '', sinceNs: nowNs };
+    }
+    if (fact.fact === 'step') {
+      this.#noteStep();
+      this.#step = { name: PHASES[fact.step]!, sinceNs: nowNs };
+    }
+    if (fact.fact === 'committed' && fact.height === this.#height) {
+      this.#noteStep();
+      const about = { height: Number(fact.height), round: fact.round, block: fact.blockHash };
+      this.#tracer.note({ trace: this.#trace, name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });
+      this.#step = { name: '', sinceNs: nowNs };
+    }
+  }
+
+  get #trace(): string {
+    return heightTraceId(this.#networkId, this.#height);
+  }
+
+  #noteStep(): void {
+    const { name, sinceNs } = this.#step;
+    if (name !== '') this.#tracer.note({ trace: this.#trace, name, sinceNs });
+  }
+}

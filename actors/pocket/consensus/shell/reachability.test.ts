@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { validatorSet } from '../../chain/consensus/validators.ts';
+import { member } from '../testing/chain.ts';
+import { Reachability } from './reachability.ts';
+
+/** One of five validators, connected with two others: one too few. */
+function withTwoPeers() {
+  const clock = new VirtualClock();
+  const earshot = new Reachability(clock, 1_000);
+  earshot.connected = [member(2).address, member(3).address];
+  const validators = validatorSet([1, 2, 3, 4, 5].map(member));
+  const hasQuorumAt = (nowMs: number) => {
+    clock.moveTo(nowMs);
+    return earshot.hasQuorum(validators, member(1).address);
+  };
+  return { earshot, hasQuorumAt };
+}
+
+test('a validator that is heard through others counts until it has been silent for long', () => {
+  const { earshot, hasQuorumAt } = withTwoPeers();
+  assert.equal(hasQuorumAt(0), false);
+  earshot.onForwardedMessage(member(4).address);
+  assert.equal(hasQuorumAt(10_000), true);
+  assert.equal(hasQuorumAt(10_001), false);
+});
+
+test('a node that has just become a validator misses the others only when they had time to be heard', () => {
+  const { earshot, hasQuorumAt } = withTwoPeers();
+  earshot.markFullNode();
+  assert.equal(hasQuorumAt(10_000), true);
+  assert.equal(hasQuorumAt(10_001), false);
+});

@@ -1,0 +1,49 @@
+import type { Clock } from '../../../../runtime/clock.ts';
+import { isQuorumOf, type ValidatorSet } from '../../chain/consensus/validators.ts';
+import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+
+/** A live validator sends at least one message per height, and two per second while the height is undecided. */
+const SILENT_HEIGHTS = 3n;
+const SILENT_NS = 10_000_000_000n;
+
+/** Tracks which validators are reachable, either directly or through forwarded messages. */
+export class Reachability {
+  /** The addresses of the peers with a two-way connection. */
+  connected: readonly Uint8Array[] = [];
+  readonly #clock: Clock;
+  readonly #silentNs: bigint;
+  /** When the last forwarded message arrived, by author. */
+  readonly #heardNs = new Map<string, bigint>();
+  /** When this node was last seen outside the validator set. */
+  #followedNs: bigint | null = null;
+
+  constructor(clock: Clock, blockIntervalMs: number) {
+    this.#clock = clock;
+    const heightsNs = SILENT_HEIGHTS * BigInt(blockIntervalMs) * 1_000_000n;
+    this.#silentNs = heightsNs > SILENT_NS ? heightsNs : SILENT_NS;
+  }
+
+  /** Records a verified message that another peer forwarded. */
+  onForwardedMessage(author: Uint8Array): void {
+    this.#heardNs.set(toHex(author), this.#clock.monotonicNs());
+  }
+
+  /**
+   * Records that this node is a full node. Validators do not dial it, so they get a grace period when it joins them.
+   */
+  markFullNode(): void {
+    this.#followedNs = this.#clock.monotonicNs();
+  }
+
+  /** True if a quorum is reachable. Peers outside the validator set do not count. */
+  hasQuorum(validators: ValidatorSet, self: Uint8Array): boolean {
+    const sinceNs = this.#clock.monotonicNs() - this.#silentNs;
+    if (this.#followedNs !== null && this.#followedNs >= sinceNs) return true;
+    for (const [author, atNs] of this.#heardNs) if (atNs < sinceNs) this.#heardNs.delete(author);
+    const here = [self, ...this.connected, ...[...this.#heardNs.keys()].map(fromHex)];
+    return isQuorumOf(
+      validators,
+      here.map((address) => ({ address })),
+    );
+  }
+}

@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { consensusMetrics } from '../metrics.ts';
+import type { SyncStatus } from '../protocol.ts';
+import { Reporter } from './reporter.ts';
+
+test('a signer that has stopped signing is an error when it begins and once a minute, not twice for each signature', async () => {
+  const lines: { level: number; code: string }[] = [];
+  const clock = new VirtualClock();
+  const metrics = consensusMetrics(new Registry());
+  const log = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });
+  const reporter = new Reporter(metrics, log, clock);
+  const refuse = (code: string) => {
+    reporter.recordSignerError(new CodedError(code, 'Nothing is signed.'));
+    reporter.report({ fact: 'failed', ask: 'sign', code, message: 'Nothing is signed.' });
+    reporter.report({ fact: 'refused', code, step: 1, height: 5n, round: 0 });
+  };
+  for (let second = 0; second < 120; second++) {
+    refuse('SIGNER_RECORD_STALE');
+    clock.moveTo(clock.now() + 1_000);
+  }
+  assert.deepEqual(
+    lines.map(({ level, code }) => [level, code]),
+    Array(2).fill([pino.levels.values.error, 'SIGNER_RECORD_STALE']),
+  );
+  assert.equal((await metrics.refusals.get()).values[0]?.value, 120);
+  lines.length = 0;
+  refuse('SIGN_LOCKED');
+  assert.deepEqual(
+    lines.map(({ level }) => level),
+    Array(2).fill(pino.levels.values.warn),
+    'any other refusal is told as it was',
+  );
+});
+
+test('no block for a minute, or for ten intervals of blocks where these are longer, is a standstill', () => {
+  const { reporter, clock } = reporting();
+  clock.moveTo(60_000);
+  assert.equal(reporter.stalledSeconds(1_000), 0);
+  clock.moveTo(61_500);
+  assert.equal(reporter.stalledSeconds(1_000), 61);
+  assert.equal(reporter.stalledSeconds(60_000), 0);
+  reporter.report({ fact: 'committed', height: 1n, round: 0, blockHash: '', synced: false });
+  assert.equal(reporter.stalledSeconds(1_000), 0);
+});
+
+test('a request that fails again and again is told once a minute', () => {
+  const { reporter, clock, said } = reporting();
+  for (let tick = 0; tick < 240; tick++) {
+    reporter.report({ fact: 'failed', ask: 'commit', code: '53100', message: 'no space left' });
+    clock.moveTo(clock.now() + 500);
+  }
+  reporter.report({ fact: 'failed', ask: 'execute', code: '53100', message: 'no space left' });
+  assert.deepEqual(said, Array(3).fill('request failed'));
+});
+
+test('the log says what a validator waits for, and that nothing comes', () => {
+  const { reporter, clock, said } = reporting();
+  for (const has of [false, false, true, true, false]) reporter.quorum(has, { peers: 1, validators: 4 });
+  reporter.reportStall(1_000);
+  clock.moveTo(61_500);
+  reporter.reportStall(1_000);
+  const waiting = 'waiting for validators: more than two thirds must be online to produce blocks';
+  const standstill = 'no new block for 61 s: run `potoroo status` to find the cause';
+  assert.deepEqual(said, [waiting, 'enough validators are online: block production resumes', waiting, standstill]);
+});
+
+test('a node without a peer for a minute is alone, counted from when it lost the last one', () => {
+  const { reporter, clock } = reporting();
+  clock.moveTo(61_500);
+  assert.equal(reporter.aloneSeconds, 61);
+  reporter.setPeerCount(2);
+  assert.equal(reporter.aloneSeconds, 0);
+  clock.moveTo(200_000);
+  reporter.setPeerCount(0);
+  clock.moveTo(260_000);
+  reporter.setPeerCount(0);
+  assert.equal(reporter.aloneSeconds, 0);
+  clock.moveTo(262_000);
+  assert.equal(reporter.aloneSeconds, 62);
+});
+
+test('the target and the rate of syncing are those of the moment, whatever was reported last', async () => {
+  const registry = new Registry();
+  const status = { state: 'synced', target: 7n, rate_blocks_per_s: 0.5, eta_s: 0, peers: 1, snapshot: null } as const;
+  let now: SyncStatus | null = null;
+  consensusMetrics(registry, () => now);
+  now = status;
+  assert.match(await registry.metrics(), /^potoroo_consensus_sync_target_height 7$/m);
+  now = { ...status, target: 9n };
+  assert.match(await registry.metrics(), /^potoroo_consensus_sync_target_height 9$/m);
+  assert.match(await registry.metrics(), /^potoroo_consensus_sync_blocks_per_second 0.5$/m);
+});
+
+test('peers without number do not make figures without number', async () => {
+  const { reporter } = reporting();
+  for (let peer = 0; peer < 1_000; peer++) {
+    reporter.report({ fact: 'fetched', address: `${peer}`, blocks: 2, outcome: 'ok' });
+  }
+  const { values } = await reporter.metrics.syncBlocks.get();
+  assert.equal(values.length, 101);
+  assert.equal(values.find(({ labels }) => labels.peer === '7')?.value, 2);
+  assert.equal(values.find(({ labels }) => labels.peer === 'other')?.value, 2 * 900);
+  assert.equal((await reporter.metrics.syncRequests.get()).values.length, 101);
+});
+
+function reporting() {
+  const registry = new Registry();
+  const said: string[] = [];
+  const log = pino({}, { write: (line) => void said.push(JSON.parse(line).msg) });
+  const clock = new VirtualClock();
+  const reporter = new Reporter(consensusMetrics(registry), log, clock);
+  const gauge = async (name: string) =>
+    (await registry.getSingleMetric(`potoroo_consensus_${name}`)!.get()).values[0]!.value;
+  return { reporter, said, gauge, clock };
+}
+
+test('a signer that is away or refuses for good is said once, and until it signs', async () => {
+  for (const code of ['SIGNER_UNREACHABLE', 'SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR']) {
+    const { reporter, said, gauge } = reporting();
+    assert.equal(await gauge('signs'), 1);
+    reporter.recordSignerError(new CodedError(code, 'at height 1'));
+    reporter.recordSignerError(new CodedError(code, 'at height 2'));
+    assert.equal(reporter.refusal, `${code}: at height 2`);
+    assert.equal(await gauge('signs'), 0);
+    reporter.report({ fact: 'phase', from: 'unsynced', to: 'pacemaker', height: 1n, target: 1n });
+    reporter.clearSignerError();
+    assert.equal(reporter.refusal, '');
+    assert.equal(await gauge('signs'), 1);
+    assert.deepEqual(said, [
+      'this validator cannot sign: at height 1',
+      'synced with the network, but the signer cannot sign',
+      'signer is responding again',
+    ]);
+  }
+});
+
+test('a safety rule that forbids one message, or an actor that restarts, is no refusal to sign', async () => {
+  const { reporter, said, gauge } = reporting();
+  for (const code of ['SIGN_BEHIND', 'SIGN_CONFLICT', 'SIGN_LOCKED', 'ACTOR_RESTARTED'])
+    reporter.recordSignerError(new CodedError(code, 'of a moment'));
+  assert.equal(reporter.refusal, '');
+  assert.equal(await gauge('signs'), 1);
+  assert.deepEqual(said, []);
+});

@@ -1,0 +1,282 @@
+import type { Logger } from 'pino';
+import { RateLimiter } from '../../../../net/rate.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { CoreEvent, SyncPhase } from '../core/effect.ts';
+import type { ConsensusMetrics } from '../metrics.ts';
+
+/** The names of the steps in metrics and traces, by step number. */
+export const PHASES = ['', 'newround', 'prepare', 'precommit', 'commit', 'decide'];
+
+const SYNC_PHASES: readonly SyncPhase[] = ['unsynced', 'sync_mode', 'pacemaker', 'synced'];
+const PHASE_TEXTS: Readonly<Record<SyncPhase, string>> = {
+  unsynced: 'not synced: no peer serves the missing blocks',
+  sync_mode: 'behind the network: syncing',
+  pacemaker: 'synced with the network: voting',
+  synced: 'synced with the network: following the chain',
+};
+
+/** The chain counts as stalled after this long without a block. A failed round takes only seconds. */
+const MIN_STALL_S = 60;
+const STALL_BLOCKS = 10;
+/** The node counts as isolated after this long without a peer. A restart of either side takes only seconds. */
+const ISOLATION_S = 60;
+
+/** A persistent failure is logged when it first occurs, and then once a minute. */
+const REMINDERS = { perSecond: 1 / 60, burst: 1 };
+/** The most distinct failures that the log rate limiter tracks. */
+const MAX_REMINDERS = 32;
+
+/** The most peers with their own metric label. Anyone can connect with a new key, and labels are never removed. */
+const MAX_COUNTED_PEERS = 100;
+const OTHER_PEERS = 'other';
+
+/** True for a signer error that affects later messages too. The other codes are safety rules working as intended. */
+function isPersistent(code: string): boolean {
+  return code === 'SIGN_BELOW_FLOOR' || code.startsWith('SIGNER_');
+}
+
+/** Turns the events of the core into metrics and log lines. */
+export class Reporter {
+  readonly metrics: ConsensusMetrics;
+  readonly #log: Logger;
+  readonly #clock: Clock;
+  readonly #reminders = new RateLimiter(REMINDERS, MAX_REMINDERS);
+  readonly #countedPeers = new Set<string>();
+  #phase: { step: number; sinceNs: bigint } | null = null;
+  /** When the last block was committed, or when this actor started. */
+  #blockNs: bigint;
+  /** When the last peer disconnected, or when this actor started. Null while a peer is connected. */
+  #aloneNs: bigint | null;
+  /** Whether a quorum is reachable. Null before the first check. */
+  #reportQuorum: boolean | null = null;
+  /** Why the signer cannot sign, or null if it can. */
+  #refusal: ErrorRecord | null = null;
+
+  constructor(metrics: ConsensusMetrics, log: Logger, clock: Clock) {
+    this.metrics = metrics;
+    this.#log = log;
+    this.#clock = clock;
+    this.#blockNs = clock.monotonicNs();
+    this.#aloneNs = this.#blockNs;
+    metrics.signs.set(1);
+  }
+
+  /** Why the signer cannot sign, as text for the operator. Empty if it can. */
+  get refusal(): string {
+    return this.#refusal ? `${this.#refusal.code}: ${this.#refusal.message}` : '';
+  }
+
+  /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
+  stalledSeconds(intervalMs: number): number {
+    const passedSeconds = this.#secondsSince(this.#blockNs);
+    const patienceSeconds = Math.max(MIN_STALL_S, (STALL_BLOCKS * intervalMs) / 1_000);
+    return passedSeconds > patienceSeconds ? Math.floor(passedSeconds) : 0;
+  }
+
+  /** Seconds without a peer if the node is isolated, otherwise 0. */
+  get aloneSeconds(): number {
+    const passedSeconds = this.#aloneNs === null ? 0 : this.#secondsSince(this.#aloneNs);
+    return passedSeconds > ISOLATION_S ? Math.floor(passedSeconds) : 0;
+  }
+
+  /** @param peers the number of peers with a two-way connection */
+  setPeerCount(peers: number) {
+    if (peers > 0) this.#aloneNs = null;
+    else this.#aloneNs ??= this.#clock.monotonicNs();
+  }
+
+  /** Logs when the quorum is lost and when it is restored. */
+  quorum(has: boolean, facts: { peers: number; validators: number }) {
+    if (has === this.#reportQuorum) return;
+    const text = 'waiting for validators: more than two thirds must be online to produce blocks';
+    if (has) this.#goesOn();
+    else if (this.#reportQuorum === null) this.#log.info(facts, text);
+    else this.#log.warn(facts, text);
+    this.#reportQuorum = has;
+  }
+
+  /** A quorum is reachable, directly or through forwarding. A block decided by vote also proves that. */
+  #goesOn() {
+    if (this.#reportQuorum === false) this.#log.info('enough validators are online: block production resumes');
+    this.#reportQuorum = true;
+  }
+
+  /** Logs a warning if the chain is stalled. `interval_ms` is the longest block interval. */
+  reportStall(intervalMs: number) {
+    const stalledSeconds = this.stalledSeconds(intervalMs);
+    if (stalledSeconds === 0) return;
+    const facts = { seconds: stalledSeconds, peers: this.#aloneNs === null, quorum: this.#reportQuorum === true };
+    this.#log.warn(facts, `no new block for ${stalledSeconds} s: run \`potoroo status\` to find the cause`);
+  }
+
+  /** Clears the signer error after a signature or a reconnect. The next request shows whether it really signs. */
+  clearSignerError() {
+    if (!this.#refusal) return;
+    this.#refusal = null;
+    this.metrics.signs.set(1);
+    this.#log.info('signer is responding again');
+  }
+
+  /** Records a failed signer request, if later requests will fail in the same way. */
+  recordSignerError(failure: ErrorRecord) {
+    const { code, message } = failure;
+    if (!isPersistent(code)) return;
+    const isReminder = this.#refusal?.code === code;
+    this.#refusal = failure;
+    this.metrics.signs.set(0);
+    const mayRemind = this.#mayRemind(code);
+    if (isReminder && !mayRemind) return;
+    this.#log.error({ code }, `this validator cannot sign: ${message}`);
+  }
+
+  /** Passes a response through, and records a failure that shows that the signer cannot sign. */
+  watchSigner<T>(response: Promise<T>): Promise<T> {
+    return response.catch((error: unknown) => {
+      this.recordSignerError(toErrorRecord(error));
+      throw error;
+    });
+  }
+
+  report(fact: CoreEvent) {
+    const { metrics } = this;
+    switch (fact.fact) {
+      case 'view':
+        return this.#view(fact);
+      case 'elected':
+        return this.#log.debug(fact, 'leader changed to a better candidate');
+      case 'step':
+        return this.#step(fact.step);
+      case 'committed':
+        this.#blockNs = this.#clock.monotonicNs();
+        if (!fact.synced) this.#goesOn();
+        metrics.blocks.inc({ how: fact.synced ? 'sync' : 'vote' });
+        return this.#log.debug(fact, 'block decided and committed');
+      case 'drop':
+        return metrics.dropped.inc({ reason: fact.reason });
+      case 'timeout':
+        metrics.timeouts.inc();
+        return this.#log.info(fact, 'view timed out');
+      case 'behind':
+        return this.#log.debug(fact, 'node is missing decided blocks');
+      case 'caughtUp':
+        return this.#log.debug(fact, 'node has all decided blocks');
+      case 'phase':
+      case 'progress':
+      case 'fetched':
+      case 'snapshot':
+        return this.#sync(fact);
+      default:
+        return this.#trouble(fact);
+    }
+  }
+
+  /** Records the duration of one phase of a block. */
+  observePhase(phase: string, sinceNs: bigint) {
+    this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(sinceNs));
+  }
+
+  #view(fact: Extract<CoreEvent, { fact: 'view' }>) {
+    this.metrics.height.set(Number(fact.height));
+    this.metrics.round.set(fact.round);
+    this.metrics.views.inc({ cause: fact.cause });
+    // The duration of a phase in a failed round would only measure the timeout.
+    if (fact.cause !== 'height') this.#phase = null;
+    this.#log.debug(fact, 'view entered');
+  }
+
+  #step(step: number) {
+    const name = this.#phase && PHASES[this.#phase.step];
+    if (this.#phase && name) this.observePhase(name, this.#phase.sinceNs);
+    this.#phase = { step, sinceNs: this.#clock.monotonicNs() };
+    this.metrics.step.set(step);
+  }
+
+  #sync(fact: Extract<CoreEvent, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
+    const { metrics } = this;
+    if (fact.fact === 'phase') {
+      for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === fact.to ? 1 : 0);
+      metrics.syncing.set(fact.to === 'sync_mode' ? 1 : 0);
+      if (fact.to === 'pacemaker' && this.#refusal)
+        this.#log.warn({ ...fact, signer: this.refusal }, 'synced with the network, but the signer cannot sign');
+      else this.#log.info(fact, PHASE_TEXTS[fact.to]);
+    } else if (fact.fact === 'progress') {
+      const left = fact.eta_s === null ? 'remaining time unknown' : `${fact.eta_s} s remaining`;
+      this.#log.info(fact, `syncing: ${fact.height} of ${fact.target}, ${fact.rate_blocks_per_s} blocks/s, ${left}`);
+    } else if (fact.fact === 'fetched') {
+      const peer = this.#counted(fact.address);
+      metrics.syncRequests.inc({ peer, outcome: fact.outcome });
+      metrics.syncBlocks.inc({ peer }, fact.blocks);
+    } else {
+      metrics.snapshots.inc({ stage: fact.stage });
+      this.#log.info(fact, `snapshot of height ${fact.height}: ${fact.stage}`);
+    }
+  }
+
+  /** The metric label of a peer. Only the first MAX_COUNTED_PEERS peers get their own. */
+  #counted(address: string): string {
+    if (this.#countedPeers.size < MAX_COUNTED_PEERS) this.#countedPeers.add(address);
+    return this.#countedPeers.has(address) ? address : OTHER_PEERS;
+  }
+
+  #trouble(
+    fact: Extract<
+      CoreEvent,
+      {
+        fact:
+          | 'rejected'
+          | 'equivocation'
+          | 'ownKey'
+          | 'refused'
+          | 'failed'
+          | 'undecidable'
+          | 'badPeer'
+          | 'recordBehind';
+      }
+    >,
+  ) {
+    const { metrics } = this;
+    if (fact.fact === 'rejected') {
+      metrics.rejected.inc({ reason: fact.reason });
+      this.#log.warn(fact, 'proposal rejected');
+    } else if (fact.fact === 'equivocation') {
+      metrics.equivocations.inc();
+      this.#log.warn(fact, 'a validator double-signed: submitting the evidence');
+    } else if (fact.fact === 'ownKey') {
+      metrics.ownKey.inc();
+      this.#log.error(
+        fact,
+        "another process is signing with this validator's key: stop one of the two before the stake is slashed",
+      );
+    } else if (fact.fact === 'refused') {
+      metrics.refusals.inc({ code: fact.code });
+      // A persistent error was already logged by `recordSignerError`.
+      if (!isPersistent(fact.code)) this.#log.warn(fact, 'signer refused a message: this validator skips the step');
+    } else if (fact.fact === 'badPeer') {
+      metrics.badPeers.inc({ reason: fact.reason });
+      this.#log.warn(fact, 'peer did not serve the data it advertised: backing off');
+    } else if (fact.fact === 'recordBehind') {
+      metrics.staleRecords.inc();
+      this.#log.error(
+        fact,
+        "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
+      );
+    } else if (fact.fact === 'undecidable') {
+      this.#log.error(fact, 'cannot execute a block that the network has certified: the state of this node is wrong');
+    } else {
+      metrics.failures.inc({ ask: fact.ask, code: fact.code });
+      // The request is retried twice a second. Logging each failure could fill the disk.
+      if (!isPersistent(fact.code) && this.#mayRemind(`${fact.ask} ${fact.code}`))
+        this.#log.warn(fact, 'request failed');
+    }
+  }
+
+  /** Limits a repeated failure to one log line per minute. */
+  #mayRemind(what: string): boolean {
+    return this.#reminders.take(what, 1, this.#clock.now());
+  }
+
+  #secondsSince(sinceNs: bigint): number {
+    return Number(this.#clock.monotonicNs() - sinceNs) / 1e9;
+  }
+}

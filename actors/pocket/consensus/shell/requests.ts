@@ -1,0 +1,169 @@
+import type { Peer } from '../../../../runtime/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { sha256 } from '../../../../wasm/hash.ts';
+import type { SignerProtocol } from '../../../host/signer/protocol.ts';
+import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/blocks/sync.ts';
+import type { Validator } from '../../chain/consensus/validators.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { P2pProtocol } from '../../p2p/protocol.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { UtilityProtocol } from '../../utility/protocol.ts';
+import type { CoreRequest, PeerRequest, RestoreRequest } from '../core/effect.ts';
+import type { Input } from '../core/input.ts';
+
+export interface Peers {
+  readonly signer: Peer<SignerProtocol>;
+  readonly persistence: Peer<PersistenceProtocol>;
+  readonly utility: Peer<UtilityProtocol>;
+  readonly p2p: Peer<P2pProtocol>;
+}
+
+/**
+ * Temporary failures: an actor is restarting or overloaded, or the remote signer is unreachable. All requests here are
+ * safe to retry.
+ */
+const TRANSIENT_CODES: ReadonlySet<string> = new Set([
+  'ACTOR_RESTARTED',
+  'MAILBOX_FULL',
+  'DEADLINE_EXCEEDED',
+  'SIGNER_UNREACHABLE',
+]);
+/** Also covers database outages, for requests that the core does not retry itself. */
+export const UNAVAILABLE_CODES: ReadonlySet<string> = new Set([
+  ...TRANSIENT_CODES,
+  'DATABASE_UNREACHABLE',
+  'DATABASE_REFUSED',
+  'SNAPSHOT_RESTORING',
+]);
+/** A restarted actor responds after about 40 ms. */
+const FIRST_DELAY_MS = 25;
+const LAST_DELAY_MS = 1_000;
+
+/**
+ * Retries a request with exponential backoff. Returns null once the response is no longer wanted, and throws on a
+ * permanent failure.
+ * @param passing the error codes to retry
+ */
+export async function retryWhileWanted<T>(
+  clock: Clock,
+  isWanted: () => boolean,
+  once: () => Promise<T>,
+  passing = TRANSIENT_CODES,
+): Promise<T | null> {
+  for (let delayMs = FIRST_DELAY_MS; isWanted(); delayMs = Math.min(2 * delayMs, LAST_DELAY_MS)) {
+    try {
+      return await once();
+    } catch (error) {
+      if (!passing.has(toErrorRecord(error).code)) throw error;
+    }
+    await new Promise<void>((resolve) => clock.after(delayMs, resolve));
+  }
+  return null;
+}
+
+/**
+ * The trace id of one height. It is the same on every node, so their logs and spans can be correlated.
+ * @returns a W3C trace id, 32 hex digits
+ */
+export function heightTraceId(networkId: string, height: bigint): string {
+  return toHex(sha256(new TextEncoder().encode(`${networkId}/${height}`))).slice(0, 32);
+}
+
+/** Sends one request of the core to the responsible actor, and returns the response as an input. */
+export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, trace: string): Promise<Input> {
+  switch (ask.kind) {
+    case 'sign': {
+      const { signature } = await peers.signer.ask('sign', ask.request, { trace });
+      return { kind: 'signed', id, signature };
+    }
+    case 'prove': {
+      const { kind, ...place } = ask;
+      const { proof } = await peers.signer.ask(kind, place, { trace });
+      return { kind: 'proved', id, proof };
+    }
+    case 'propose': {
+      const { kind, ...question } = ask;
+      const { block } = await peers.utility.ask(kind, question, { trace });
+      return { kind: 'proposed', id, block };
+    }
+    case 'execute':
+      await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
+      return { kind: 'executed', id };
+    case 'commit':
+      return { kind: 'committed', id, validators: await commit(peers, ask, trace) };
+    case 'load': {
+      const { block } = await peers.persistence.ask('block', { blockHash: ask.blockHash });
+      return { kind: 'block', id, block };
+    }
+    case 'tip':
+      return { kind: 'tip', id, tip: await peers.persistence.ask('tip', {}) };
+    case 'restoreBegin':
+    case 'restoreChunk':
+    case 'restoreEnd':
+      return restore(peers, id, ask);
+    default:
+      return fetchFrom(peers, id, ask);
+  }
+}
+
+/** Writes the parts of a snapshot to the database. */
+async function restore({ persistence }: Peers, id: number, ask: RestoreRequest): Promise<Input> {
+  if (ask.kind === 'restoreBegin') {
+    const { missing } = await persistence.ask('restoreBegin', { manifest: ask.manifest });
+    return { kind: 'missing', id, missing };
+  }
+  if (ask.kind === 'restoreEnd') return { kind: 'tip', id, tip: await persistence.ask('restoreEnd', {}) };
+  await persistence.ask('restoreChunk', { index: ask.index, chunk: ask.chunk });
+  return { kind: 'stored', id };
+}
+
+/** @returns the validator set of the next height */
+async function commit(
+  peers: Peers,
+  ask: Extract<CoreRequest, { kind: 'commit' }>,
+  trace: string,
+): Promise<Validator[]> {
+  const { blockHash, commitQc } = ask;
+  const { validators } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
+  return validators;
+}
+
+/** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */
+const BLOCK_TIMEOUT_MS = 10_000;
+
+/** A failure is never retried here, because the core asks another peer instead. */
+async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
+  try {
+    const request = requestOf(ask);
+    const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
+    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
+    const answer = decodeSyncResponse(response);
+    if (answer.kind === request.kind) return { ...answer, id };
+    return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };
+  } catch (error) {
+    return toFailureInput(id, error);
+  }
+}
+
+function requestOf(ask: PeerRequest): SyncRequest {
+  switch (ask.kind) {
+    case 'fetchBlock':
+      return { kind: 'block', blockHash: ask.blockHash };
+    case 'fetchBlocks':
+      return { kind: 'blocks', from: ask.height, count: ask.count };
+    case 'fetchMetadata':
+      return { kind: 'metadata' };
+    case 'fetchHeader':
+      return { kind: 'headers', from: ask.height, count: 1 };
+    case 'fetchManifest':
+      return { kind: 'manifest', height: ask.height };
+    case 'fetchChunk':
+      return { kind: 'chunk', height: ask.height, index: ask.index };
+  }
+}
+
+export function toFailureInput(id: number, error: unknown): Input {
+  const { code, message } = toErrorRecord(error);
+  return { kind: 'failed', id, code, message };
+}

@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pino } from 'pino';
+import type { Peer } from '../../../../runtime/actor.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import type { SignerProtocol } from '../../../host/signer/protocol.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { testHeader } from '../../chain/testing.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import { SignerUpdates } from './signer-updates.ts';
+
+interface Body {
+  qc: Uint8Array;
+  from: bigint;
+  count: number;
+}
+type Answers = Record<string, (body: Body) => unknown>;
+
+/** Of a height, as far as the stand-ins look at it. */
+function certificate(height: number): Uint8Array {
+  const qc = new Uint8Array(4);
+  new DataView(qc.buffer).setUint32(0, height);
+  return qc;
+}
+
+/** A peer that is away while `fails` names a code. */
+function standIn(answers: Answers) {
+  const peer = {
+    fails: '',
+    asked: 0,
+    ask: async (question: string, body: Body) => {
+      peer.asked++;
+      if (peer.fails !== '') throw new CodedError(peer.fails, 'away');
+      return answers[question]!(body);
+    },
+  };
+  return peer;
+}
+
+function told() {
+  const clock = new VirtualClock();
+  const shown: number[] = [];
+  const signer = standIn({
+    voters: () => ({ from: 1n }),
+    witness: ({ qc }) => {
+      shown.push(new DataView(qc.buffer, qc.byteOffset).getUint32(0));
+      return { ok: true };
+    },
+  });
+  const persistence = standIn({
+    changes: () => ({ headers: [], next: null }),
+    headers: ({ from, count }) => ({
+      headers: Array.from({ length: count }, (_, index) => {
+        // A header has the certificate of the block before it.
+        const height = from + BigInt(index);
+        const quorumCertificate = certificate(Number(height) - 1);
+        return { header: encodeHeader({ ...testHeader(), height, quorumCertificate }) };
+      }),
+    }),
+  });
+  const news = new SignerUpdates({
+    signer: signer as unknown as Peer<SignerProtocol>,
+    persistence: persistence as unknown as Peer<PersistenceProtocol>,
+    clock,
+    log: pino({ level: 'silent' }),
+    isWanted: () => true,
+  });
+  const pass = async (durationMs: number): Promise<void> => {
+    const end = clock.now() + durationMs;
+    do {
+      await new Promise((resolve) => setImmediate(resolve));
+    } while ((clock.next() ?? end) < end && clock.step());
+    clock.moveTo(end);
+  };
+  return { news, signer, persistence, shown, pass };
+}
+
+test('certificates wait for a signer that is away in a bounded number, the newest, and are shown in their order', async () => {
+  const { news, signer, shown, pass } = told();
+  signer.fails = 'SIGNER_UNREACHABLE';
+  for (let height = 1; height <= 1_000; height++) {
+    news.witness(certificate(height));
+  }
+  await pass(10_000);
+  assert.ok(signer.asked < 30, `one is asked for at a time, not ${signer.asked} asks in ten seconds`);
+  signer.fails = '';
+  await pass(2_000);
+  assert.deepEqual(
+    shown,
+    [1, ...Array.from({ length: 64 }, (_, index) => 937 + index)],
+    'the one that was being shown, and the newest',
+  );
+});
+
+test('a start shows the certificates with which the chain ends, newest first', async () => {
+  const { news, persistence, shown, pass } = told();
+  persistence.fails = 'DATABASE_UNREACHABLE';
+  void news.lookBack({ height: 40n, commitQc: certificate(40) });
+  await pass(5_000);
+  assert.deepEqual(shown, [40]);
+  persistence.fails = '';
+  await pass(2_000);
+  assert.deepEqual(
+    shown,
+    Array.from({ length: 17 }, (_, index) => 40 - index),
+  );
+  shown.length = 0;
+  await news.lookBack({ height: 3n, commitQc: certificate(3) });
+  await news.lookBack({ height: 0n, commitQc: null });
+  assert.deepEqual(shown, [3, 2, 1]);
+});
+
+test('a fresh record that could not look at the certificate of the tip does not take from an older one where the chain is', async () => {
+  const { news, signer, shown } = told();
+  signer.fails = 'QC_UNKNOWN_SIGNER';
+  await news.lookBack({ height: 40n, commitQc: certificate(40) });
+  signer.fails = '';
+  assert.deepEqual([signer.asked, shown], [1, []]);
+});
+
+test('changes of the validators wait for a database that is away, and are read once for all who wait', async () => {
+  const { news, signer, persistence, pass } = told();
+  persistence.fails = 'DATABASE_UNREACHABLE';
+  const first = news.follow();
+  await pass(5_000);
+  const others = Array.from({ length: 100 }, () => news.follow());
+  persistence.fails = '';
+  const before = persistence.asked;
+  await pass(2_000);
+  await Promise.all([first, ...others]);
+  assert.equal(persistence.asked - before, 2);
+  assert.equal(signer.asked, 2);
+});

@@ -1,0 +1,177 @@
+import type { Logger } from 'pino';
+import type { Peer } from '../../../../runtime/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { ShownHeader, SignerProtocol } from '../../../host/signer/protocol.ts';
+import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
+import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
+import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
+
+/**
+ * The most certificates queued for a signer that is unreachable or slower than block sync. The oldest are dropped: any
+ * vote in them is below everything that is signed by then.
+ */
+const MAX_WAITING = 64;
+/**
+ * How many blocks below the tip are searched at startup for votes by this key. A commit QC omits the slowest third of
+ * the validators, but the copy in the next header includes late votes and rarely omits one validator this often.
+ */
+const LOOKBACK_BLOCKS = 16n;
+/** A reachable signer applies a validator set change within milliseconds. */
+const FOLLOW_TIMEOUT_MS = 1_000;
+/** A node that was restored from a snapshot does not have the earlier validator set changes. */
+const UNFOLLOWED =
+  'the signer cannot verify a validator set change and will refuse certificates of the new set. Copy record.voters from its previous home directory next to its record, or resync this node while the signer is connected';
+
+export interface SignerUpdatesOptions {
+  readonly signer: Peer<SignerProtocol>;
+  readonly persistence: Peer<PersistenceProtocol>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  isWanted(): boolean;
+}
+
+/**
+ * Keeps the signer informed about the chain. Headers that change the validator set let it verify the certificates of
+ * the new set. Commit QCs let it detect that another process is signing with its key.
+ */
+export class SignerUpdates {
+  readonly #parts: SignerUpdatesOptions;
+  /** The end of the queue of validator set changes. Each change is verified against the one before it. */
+  #last: Promise<void> = Promise.resolve();
+  /** A queued `follow` that has not started yet. It will send every change that exists by then. */
+  #toFollow: Promise<void> | null = null;
+  readonly #certificates: Uint8Array[] = [];
+  #isWitnessing = false;
+  #refuses = false;
+
+  constructor(parts: SignerUpdatesOptions) {
+    this.#parts = parts;
+  }
+
+  /** Sends every validator set change that the signer has not seen yet. */
+  follow(): Promise<void> {
+    this.#toFollow ??= this.#inTurn(async () => {
+      this.#toFollow = null;
+      const { signer, persistence } = this.#parts;
+      let from = (await this.#ask(() => signer.ask('voters', {})))?.from;
+      while (from !== undefined) {
+        const at = from;
+        const page = await this.#ask(() => persistence.ask('changes', { from: at }));
+        for (const { header, commitQc, validators } of page?.headers ?? []) {
+          await this.#show({ header, commitQc, validators: [...decodeValidatorSet(validators).list] });
+        }
+        from = page?.next ?? undefined;
+      }
+    });
+    return this.#toFollow;
+  }
+
+  /** Like `follow`, but does not wait for an unreachable signer: it refuses what it cannot verify, and the core retries. */
+  async followBriefly(): Promise<void> {
+    const { clock } = this.#parts;
+    await Promise.race([this.follow(), new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve))]);
+  }
+
+  /** Reports committed blocks. The signer must know the next validator set before it is asked to sign at that height. */
+  async onCommitted(headers: readonly Header[], commitQc: Uint8Array): Promise<void> {
+    // A header carries its parent's certificate, including the late votes.
+    for (const { quorumCertificate } of headers) if (quorumCertificate.length > 0) this.witness(quorumCertificate);
+    this.witness(commitQc);
+    const hasChange = headers.some(({ valSetHash, nextValSetHash }) => !equalBytes(valSetHash, nextValSetHash));
+    if (hasChange) await this.followBriefly();
+  }
+
+  /** Sends a validator set change that this node verified during snapshot sync. */
+  show(shown: ShownHeader): Promise<void> {
+    return this.#inTurn(() => this.#show(shown));
+  }
+
+  /** Queues the commit QC of a block for the signer. */
+  witness(qc: Uint8Array): void {
+    this.#certificates.push(qc);
+    if (this.#certificates.length > MAX_WAITING) this.#certificates.shift();
+    if (!this.#isWitnessing) void this.#witnessAll();
+  }
+
+  /**
+   * Sends the most recent commit QCs, newest first. A new record takes the chain height from the first one, so the
+   * others are skipped if the signer did not process the tip's.
+   */
+  async lookBack({ height, commitQc }: { height: bigint; commitQc: Uint8Array | null }): Promise<void> {
+    if (commitQc === null || !(await this.#witness(commitQc))) return;
+    for (const qc of (await this.#before(height)).reverse()) await this.#witness(qc);
+  }
+
+  /** The commit QCs of the blocks before a height, taken from the headers that follow them, in ascending order. */
+  async #before(height: bigint): Promise<Uint8Array[]> {
+    const { persistence, log } = this.#parts;
+    const first = height > LOOKBACK_BLOCKS ? height - LOOKBACK_BLOCKS : 1n;
+    const range = { from: first + 1n, count: Number(height - first) };
+    try {
+      const page = await this.#ask(() => persistence.ask('headers', range));
+      return (page?.headers ?? []).map(({ header }) => decodeHeader(header).quorumCertificate);
+    } catch (error) {
+      log.warn({ error: toErrorRecord(error) }, 'cannot load recent certificates for the signer');
+      return [];
+    }
+  }
+
+  async #witnessAll(): Promise<void> {
+    this.#isWitnessing = true;
+    for (let qc = this.#certificates.shift(); qc; qc = this.#certificates.shift()) await this.#witness(qc);
+    this.#isWitnessing = false;
+  }
+
+  /** Sends a message of this validator that is missing from the signer's record. */
+  async recognize(message: ConsensusMessage): Promise<void> {
+    const { type, height, round, step, blockHash, justify, signature } = message;
+    const said = { type, height, round, step, blockHash, justify, signature };
+    await this.#judged(() => this.#parts.signer.ask('recognize', said));
+  }
+
+  #witness(qc: Uint8Array): Promise<boolean> {
+    return this.#judged(() => this.#parts.signer.ask('witness', { qc }));
+  }
+
+  /** @returns false if the signer did not process the request */
+  async #judged(show: () => Promise<{ ok: boolean }>): Promise<boolean> {
+    try {
+      const answer = await this.#ask(show);
+      if (answer?.ok === false) this.#noteRefusal();
+      return answer !== null;
+    } catch (error) {
+      const { log } = this.#parts;
+      log.warn({ error: toErrorRecord(error) }, 'signer failed to check a signature made with its key');
+      return false;
+    }
+  }
+
+  #noteRefusal(): void {
+    if (!this.#refuses) {
+      this.#parts.log.error('signer has stopped signing: see its log and run `potoroo signer status`');
+    }
+    this.#refuses = true;
+  }
+
+  async #show({ header, commitQc, validators }: ShownHeader): Promise<void> {
+    const { signer } = this.#parts;
+    const voters = validators.map(({ address, publicKey, power }) => ({ address, publicKey, power }));
+    await this.#ask(() => signer.ask('trust', { header, commitQc, validators: voters }));
+  }
+
+  /** Runs tasks in order. A permanent failure is logged, and the signer then refuses certificates of the new set. */
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    this.#last = this.#last.then(work).catch((error: unknown) => {
+      this.#parts.log.error({ error: toErrorRecord(error) }, UNFOLLOWED);
+    });
+    return this.#last;
+  }
+
+  #ask<T>(once: () => Promise<T>): Promise<T | null> {
+    return retryWhileWanted(this.#parts.clock, () => this.#parts.isWanted(), once, UNAVAILABLE_CODES);
+  }
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pino } from 'pino';
+import type { Peer } from '../../../../runtime/actor.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
+import { decodeTransaction } from '../../chain/transactions/transaction.ts';
+import { testGenesis } from '../../persistence/testing/harness.ts';
+import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { submitEvidence } from './submit-evidence.ts';
+
+const genesis = parseGenesis(testGenesis());
+const statement = (block: number): Statement => ({
+  ...{ type: MESSAGE_VOTE, height: 7n, round: 0, step: STEP_COMMIT, justifyHash: new Uint8Array() },
+  blockHash: new Uint8Array(32).fill(block),
+  signature: new Uint8Array(64),
+});
+const evidence: Evidence = { first: statement(1), second: statement(2), address: new Uint8Array(20) };
+
+/** Accuses before a ledger that refuses with these codes, one after the other. @returns what it was asked, at last with success */
+async function asked(codes: string[], heights = 1_000): Promise<number> {
+  const clock = new VirtualClock();
+  let asks = 0;
+  const ask = async (_type: string, { transactions }: { transactions: Uint8Array[] }) => {
+    assert.equal(decodeTransaction(transactions[0]!).message.type, 'utility.MessageDoubleSign');
+    const code = codes[asks++];
+    if (code !== undefined) throw new CodedError(code, 'not now');
+    return { results: [{ code: 0, hash: '', message: '' }] };
+  };
+  const utility = { ask } as unknown as Peer<UtilityProtocol>;
+  let ended = false;
+  const court = { genesis, utility, clock, log: pino({ level: 'silent' }), isWanted: () => asks < heights };
+  const done = submitEvidence(evidence, court).then(() => {
+    ended = true;
+  });
+  while (!ended) {
+    await new Promise((resolve) => setImmediate(resolve));
+    clock.step();
+  }
+  await done;
+  return asks;
+}
+
+test('evidence is handed over again while the ledger is busy or away, and as long as it counts', async () => {
+  assert.equal(await asked([]), 1);
+  assert.equal(await asked(['ACTOR_RESTARTED', 'INTAKE_FULL', 'JOURNAL_FULL', 'DATABASE_UNREACHABLE']), 5);
+  assert.equal(await asked(Array(20).fill('INTAKE_FULL'), 3), 3);
+  assert.equal(await asked(['SUBMIT_TOO_MANY']), 1, 'what does not pass is not repeated');
+});

@@ -1,0 +1,40 @@
+import type { Logger } from 'pino';
+import type { Peer } from '../../../../runtime/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { Genesis } from '../../chain/state/genesis.ts';
+import type { Evidence } from '../../chain/transactions/evidence.ts';
+import { evidenceTransaction } from '../../chain/transactions/transaction.ts';
+import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
+
+export interface EvidenceContext {
+  readonly genesis: Genesis;
+  readonly utility: Peer<UtilityProtocol>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** @param until the last height at which the evidence can be committed */
+  isWanted(until: bigint): boolean;
+}
+
+/** The core reports an offender only once per height, so a busy ledger or a database outage must be retried. */
+const RETRYABLE_CODES = new Set([...UNAVAILABLE_CODES, 'INTAKE_FULL', 'JOURNAL_FULL']);
+
+/** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
+export async function submitEvidence(evidence: Evidence, court: EvidenceContext): Promise<void> {
+  const { genesis, utility, clock, log } = court;
+  const maxAgeBlocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
+  const { height, round, step } = evidence.first;
+  const facts = { validator: toHex(evidence.address), height, round, step };
+  const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
+  try {
+    const isWanted = () => court.isWanted(height + maxAgeBlocks);
+    const submit = () => utility.ask('submit', { transactions: [transaction] });
+    const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);
+    const result = answer?.results[0];
+    if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'submitted double-sign evidence');
+  } catch (error) {
+    log.error({ ...facts, error: toErrorRecord(error) }, 'failed to submit double-sign evidence');
+  }
+}
