@@ -3,7 +3,7 @@ import { findRequestProblem } from '../../actors/pocket/chain/relays/http-policy
 import { countComputeUnits } from '../../actors/pocket/chain/relays/price.ts';
 import { encodeHttpRequest, type HttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
-import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/sender.ts';
+import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/batch-sender.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../config/keystore.ts';
 import { parseAddressRule } from '../../http/ip-address.ts';

@@ -7,13 +7,13 @@ import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
 import { openResources } from '../../../runtime/opening.ts';
 import type { GatewayStart } from './config.ts';
 import { Clients } from './core/clients.ts';
-import { RequestHandler } from './front.ts';
-import { BatchSender } from './io/sender.ts';
-import { SessionCache } from './io/sessions.ts';
+import { BatchSender } from './io/batch-sender.ts';
+import { SessionCache } from './io/session-cache.ts';
 import { TargetPolicy } from './io/target-policy.ts';
 import { gatewayMetrics } from './metrics.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
 import { Relayer } from './relayer.ts';
+import { RequestHandler } from './request-handler.ts';
 
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ stop(): Promise<void> }> {

@@ -9,11 +9,11 @@ import type { Random } from '../../../runtime/random.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../chain/relays/relay.ts';
-import { classifyRequest, findResponseFault } from './core/calls.ts';
-import { ServicerBackoff } from './core/standing.ts';
+import { ServicerBackoff } from './core/backoff.ts';
+import { classifyRequest, findResponseFault } from './core/json-rpc.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
-import type { BatchSender, Route } from './io/sender.ts';
-import type { SessionCache } from './io/sessions.ts';
+import type { BatchSender, Route } from './io/batch-sender.ts';
+import type { SessionCache } from './io/session-cache.ts';
 import type { GatewayMetrics } from './metrics.ts';
 
 /** Attempts per request. Each goes to a servicer with a different owner. */

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { ApplicationConfig } from '../config.ts';
 import { GATEWAY_ERRORS } from '../errors.ts';
-import { TokenBucket } from './rate.ts';
+import { TokenBucket } from './token-bucket.ts';
 
 interface Client {
   /** 40 hex digits. */

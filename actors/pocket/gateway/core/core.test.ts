@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { classifyRequest, findResponseFault } from './calls.ts';
+import { ServicerBackoff } from './backoff.ts';
 import { Clients } from './clients.ts';
-import { ServicerBackoff } from './standing.ts';
+import { classifyRequest, findResponseFault } from './json-rpc.ts';
 
 const request = (method: string, body: unknown = '') => ({
   ...{ method, path: '/', headers: [] },
