@@ -13,8 +13,8 @@ import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from 
 import { Claimer } from './claimer.ts';
 import type { Earning } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
-import { RelayLogStore } from './logs.ts';
 import { minerMetrics } from './metrics.ts';
+import { RelayLogStore } from './relay-log-store.ts';
 
 const BALANCE = 1_000_000n;
 const [validator, app, staked, understaked] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];

@@ -11,9 +11,9 @@ import { signTransaction } from '../chain/transactions/transaction.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
 import { ClaimTrie } from './io/claim-trie.ts';
-import type { PendingClaim, RelayLogStore } from './logs.ts';
 import type { MinerMetrics } from './metrics.ts';
 import type { RelayLogId } from './protocol.ts';
+import type { PendingClaim, RelayLogStore } from './relay-log-store.ts';
 
 export interface ClaimerParts {
   readonly api: ChainApi;

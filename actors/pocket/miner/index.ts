@@ -11,9 +11,9 @@ import type { MinerStart } from './config.ts';
 import { isSettled, withSettled } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
 import { EarningsFile } from './io/earnings-file.ts';
-import { RelayLogStore } from './logs.ts';
 import { minerMetrics } from './metrics.ts';
 import { type MinerProtocol, minerProtocol, type RelayLogId, type ServedRelays } from './protocol.ts';
+import { RelayLogStore } from './relay-log-store.ts';
 
 /** The interval between syncs. A power failure loses at most this much of the logs. */
 const SYNC_MS = 1_000;
