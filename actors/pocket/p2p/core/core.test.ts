@@ -6,12 +6,12 @@ import { hasCode } from '../../../../runtime/errors.ts';
 import { findAddressProblem } from './address.ts';
 import { BATCH_BYTES, BATCH_DELAY_MS, Batcher, batchLimits } from './batcher.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';
+import { MessageReassembler } from './fragmentation.ts';
 import { FRAME_MESSAGES, FRAME_PART } from './frame-kinds.ts';
 import { decodeHello, decodeVerdict, encodeHello, encodeVerdict, P2P_VERSION } from './handshake.ts';
 import { decodeList, encodeList } from './list.ts';
-import { MessageReassembler } from './message-parts.ts';
-import { FRAME_FILL_BYTES, SendQueue } from './outbox.ts';
 import { PeerScores } from './score.ts';
+import { FRAME_FILL_BYTES, SendQueue } from './send-queue.ts';
 
 const LIMITS = { maxItems: 1_000, maxItemBytes: 100_000 };
 const item = fc.uint8Array({ minLength: 1, maxLength: 300 });

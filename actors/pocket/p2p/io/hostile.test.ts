@@ -15,7 +15,7 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { decodeVerdict, encodeHello, type Hello, P2P_VERSION, type Verdict } from '../core/handshake.ts';
 import { encodeList } from '../core/list.ts';
-import { CONSENSUS_PROTOCOL } from './consensus/outbound-link.ts';
+import { CONSENSUS_PROTOCOL } from './consensus/outbound-stream.ts';
 import { gossipTopic } from './gossip/gossip.ts';
 import { SYNC_PROTOCOL } from './sync/client.ts';
 import {

@@ -10,7 +10,7 @@ import { listenError } from '../../../../net/listen-error.ts';
 import { createMuxer } from '../../../../net/muxer.ts';
 import type { P2pConfig } from '../config.ts';
 import { dialableFrom } from '../core/reach.ts';
-import { MAX_PENDING } from './connections/gate.ts';
+import { MAX_PENDING } from './connections/gater.ts';
 
 export type Host = Libp2p<{ identify: Identify; pubsub: GossipSub }>;
 

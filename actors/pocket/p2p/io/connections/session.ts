@@ -3,7 +3,7 @@ import type { Connection } from '@libp2p/interface';
 import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
 import type { PeerInfo } from '../../protocol.ts';
 import type { InboundStream } from '../consensus/inbound-stream.ts';
-import type { OutboundStream } from '../consensus/outbound-link.ts';
+import type { OutboundStream } from '../consensus/outbound-stream.ts';
 
 export interface OpenConnection extends KnownConnection {
   readonly connection: Connection;

@@ -5,6 +5,7 @@ import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { MessageReassembler } from '../../core/fragmentation.ts';
 import {
   FRAME_FORWARD_REQUEST,
   FRAME_HELLO,
@@ -14,9 +15,8 @@ import {
 } from '../../core/frame-kinds.ts';
 import { encodeVerdict, type HelloResult, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
 import { decodeList } from '../../core/list.ts';
-import { MessageReassembler } from '../../core/message-parts.ts';
-import { MAX_FRAME_MESSAGES } from '../../core/outbox.ts';
 import type { Violation } from '../../core/score.ts';
+import { MAX_FRAME_MESSAGES } from '../../core/send-queue.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_MS = 10_000;

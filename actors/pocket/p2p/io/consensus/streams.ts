@@ -9,17 +9,17 @@ import { equalBytes, fromHex } from '../../../chain/encoding/hex.ts';
 import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { Genesis } from '../../../chain/state/genesis.ts';
 import { encodeHello, type HelloResult, P2P_VERSION, type Verdict, validateHello } from '../../core/handshake.ts';
-import { isLarge } from '../../core/outbox.ts';
 import type { Violation } from '../../core/score.ts';
+import { isLarge } from '../../core/send-queue.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { ViolationTracker } from '../offences.ts';
-import type { CertificateManager } from './certificates.ts';
+import type { ViolationTracker } from '../violations.ts';
+import type { CertificateManager } from './certificate-manager.ts';
+import { Forwarding } from './forwarding.ts';
 import { InboundStream } from './inbound-stream.ts';
-import { OutboundStream } from './outbound-link.ts';
-import { Forwarding } from './relays.ts';
-import type { ValidatorTracker } from './validator-watch.ts';
+import { OutboundStream } from './outbound-stream.ts';
+import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
 const MAX_ADDRESSES = 1_000;

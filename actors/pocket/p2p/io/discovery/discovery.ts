@@ -12,13 +12,13 @@ import { type KnownPeer, MET_BEFORE_START_MS, PeerBook } from '../../core/peer-b
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
-import type { CertificateManager } from '../consensus/certificates.ts';
-import type { ValidatorTracker } from '../consensus/validator-watch.ts';
+import type { CertificateManager } from '../consensus/certificate-manager.ts';
+import type { ValidatorTracker } from '../consensus/validator-tracker.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { ViolationTracker } from '../offences.ts';
-import { MAX_SHARED_PEERS, MAX_WANTED, requestPeers, type SharedPeer, servePeers } from './exchange.ts';
+import type { ViolationTracker } from '../violations.ts';
 import { openEntry } from './peer-entry.ts';
+import { MAX_SHARED_PEERS, MAX_WANTED, requestPeers, type SharedPeer, servePeers } from './peer-exchange.ts';
 import { PeerFile } from './peer-file.ts';
 
 /** Interval of the check for missing peers. */

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/blocks/sync.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
-import { decodeSyncReply } from '../../core/sync-answer.ts';
+import { decodeSyncReply } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 export const SYNC_PROTOCOL = '/potoroo/sync/1.0.0';

@@ -17,7 +17,7 @@ import {
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import type { Violation } from '../../core/score.ts';
-import { encodeSyncReply, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
+import { encodeSyncReply, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
 /** A syncing peer requests 64 blocks at a time and cannot execute them faster than this. */

@@ -22,8 +22,8 @@ import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_HELLO, FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
-import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-answer.ts';
-import { CONSENSUS_PROTOCOL } from '../consensus/outbound-link.ts';
+import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
+import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
 import {
   addressOfValidator,
   seedOf,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectForwarders } from './ways.ts';
+import { selectForwarders } from './forwarders.ts';
 
 const near = { wants: new Set<string>() };
 const far = { wants: new Set(['leader']) };

@@ -6,10 +6,10 @@ import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { findAddressProblem } from '../../core/address.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import type { ViolationTracker } from '../offences.ts';
+import type { ViolationTracker } from '../violations.ts';
+import { prunePeerStore } from './prune-peer-store.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
-import { prunePeerStore } from './strangers.ts';
 
 /** A connection is closed if its handshake is not complete in this time. Longer than a signer restart. */
 const ADMISSION_TIMEOUT_MS = 20_000;

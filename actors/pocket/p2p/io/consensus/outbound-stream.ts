@@ -8,8 +8,8 @@ import type { Random } from '../../../../../runtime/random.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
 import { encodeList } from '../../core/list.ts';
-import { SendQueue, type SendQueueLimits } from '../../core/outbox.ts';
 import type { Violation } from '../../core/score.ts';
+import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
 import { PATIENCE_MS } from '../libp2p-host.ts';
 
 export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.1.0';

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
 import { stranger } from '../../../../../test/support/stranger.ts';
 import { until } from '../testing.ts';
-import { prunePeerStore } from './strangers.ts';
+import { prunePeerStore } from './prune-peer-store.ts';
 
 it('forgets who came and went, and whom it could not reach; not who is connected', async () => {
   const own = await stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] });

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { isLarge } from '../../core/outbox.ts';
-import { selectForwarders } from '../../core/ways.ts';
+import { selectForwarders } from '../../core/forwarders.ts';
+import { isLarge } from '../../core/send-queue.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
-import type { CertificateManager } from './certificates.ts';
-import type { ValidatorTracker } from './validator-watch.ts';
+import type { CertificateManager } from './certificate-manager.ts';
+import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** Debounce delay: peers connect and disconnect in bursts. */
 const SETTLE_MS = 100;

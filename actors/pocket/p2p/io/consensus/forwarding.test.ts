@@ -4,7 +4,7 @@ import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Session } from '../connections/session.ts';
 import { addressOfValidator } from '../testing.ts';
-import { Forwarding, type ForwardingOptions } from './relays.ts';
+import { Forwarding, type ForwardingOptions } from './forwarding.ts';
 
 test('a peer that changes its wishes all the time, and wants strangers, costs consensus next to nothing', () => {
   const clock = new VirtualClock(0);
