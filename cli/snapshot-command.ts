@@ -58,7 +58,7 @@ function createCommand(): Command {
       const wanted = BigInt(parseHeightArgument(height));
       const [{ withChain }, { createSnapshot }] = await Promise.all([
         import('./chain/home-chain.ts'),
-        import('../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'),
+        import('../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
       ]);
       await withChain({ ...place, mayRun: true }, async ({ database, genesis }) => {
         const { manifest } = await createSnapshot(database, out, { height: wanted, genesis });
@@ -92,7 +92,7 @@ With --json, an invalid snapshot prints {"verified":false,"code":...,"message":.
       try {
         const trust = await resolveTrust(flags);
         const { SnapshotDirectory, verifyState } = await import(
-          '../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'
+          '../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'
         );
         const snapshot = await SnapshotDirectory.open(folder);
         requireTrusted(snapshot.manifest, trust, flags);
@@ -127,7 +127,7 @@ Examples:
     .action(async (folder: string, { json, trustedHeader, trustedHash, ...place }: RestoreFlags) => {
       const [{ withChain }, { restoreFrom, SnapshotDirectory }] = await Promise.all([
         import('./chain/home-chain.ts'),
-        import('../actors/pocket/persistence/io/snapshots/snapshot-folder.ts'),
+        import('../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
       ]);
       const snapshot = await SnapshotDirectory.open(folder);
       await withChain({ ...place, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {

@@ -3,11 +3,11 @@ import type { PersistenceStart } from './config.ts';
 import { Committer } from './handlers/commit.ts';
 import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';
 import { addToJournal, removeFromJournal } from './handlers/journal.ts';
+import { prove } from './handlers/prove.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
 import { getRelayState, getSession, getValidators, readState } from './handlers/state.ts';
 import { persistenceProtocol } from './protocol.ts';
-import { prove } from './proving.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
 /**

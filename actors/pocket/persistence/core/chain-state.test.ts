@@ -5,9 +5,9 @@ import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blo
 import type { Actor } from '../../chain/state/actor.ts';
 import { testValidators } from '../../chain/testing.ts';
 import { ChainState } from './chain-state.ts';
+import { ReplayWindow } from './replay-window.ts';
 import { StateTries } from './tries.ts';
 import { Validators } from './validators.ts';
-import { ReplayWindow } from './window.ts';
 
 const none = new Uint8Array();
 const validators = Validators.of({ weight: 'validator', limit: 4 }, testValidators(1));

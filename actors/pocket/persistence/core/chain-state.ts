@@ -12,10 +12,10 @@ import { buildRelayLayer } from './relays/layer.ts';
 import { RelayState } from './relays/relay-state.ts';
 import { RelayView } from './relays/relay-view.ts';
 import { valueRows } from './relays/value-rows.ts';
+import { isInWindow, type ReplayWindow, type WindowEntry, windowEntries } from './replay-window.ts';
 import { type StagedBlock, StagingTree } from './staging.ts';
 import type { StateTries, TreeChanges } from './tries.ts';
 import type { Validators } from './validators.ts';
-import { isInWindow, type ReplayWindow, type WindowEntry, windowEntries } from './window.ts';
 
 /** The last committed block. */
 export interface TipState extends CommittedState {

@@ -10,7 +10,7 @@ import type { AccountRow } from '../protocol.ts';
 import { actorTree, type ParamRow } from './entries.ts';
 import { indexEntry } from './index-entry.ts';
 import { type ValueRow, valueRow } from './relays/value-rows.ts';
-import { isInWindow, type WindowEntry } from './window.ts';
+import { isInWindow, type WindowEntry } from './replay-window.ts';
 
 /** A transaction of the replay window without the block that it was in. */
 export interface ReplayWindowRow extends WindowEntry {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import type { Sql } from './client.ts';
 import type { Transaction } from './database.ts';
+import type { Sql } from './pool.ts';
 
 /** What a column of a COPY holds; JSON is given as its text, and null in a row is SQL null. */
 type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';

@@ -2,10 +2,10 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { ChainState } from '../core/chain-state.ts';
-import type { Sql } from './client.ts';
 import type { Database } from './database.ts';
 import type { Journal } from './journal.ts';
 import { requireServerSettings } from './migrate.ts';
+import type { Sql } from './pool.ts';
 import { insertProposal } from './proposals.ts';
 import { type BlockId, chainMissing, requireStoredChain } from './stored-tip.ts';
 

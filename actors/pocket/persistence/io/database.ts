@@ -3,8 +3,8 @@ import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { withoutPassword } from '../../../../runtime/secrets.ts';
 import { LostConnection } from '../../../../sql/errors.ts';
 import { searchPath } from '../../../../sql/session.ts';
-import { type ChainPool, createPool, type Sql } from './client.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
+import { type ChainPool, createPool, type Sql } from './pool.ts';
 
 /** Gives the connection of a transaction, for one statement; throws if it is no longer the one that began it. */
 export type Transaction = () => Sql;

@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { byteaArray } from './bytea.ts';
-import type { Sql } from './client.ts';
 import type { Database } from './database.ts';
+import type { Sql } from './pool.ts';
 
 /** Far above any mempool: reached only if nobody forgets. */
 export const MAX_JOURNAL = 200_000;

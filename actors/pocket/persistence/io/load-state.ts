@@ -8,12 +8,12 @@ import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries
 import { findDifferingTrees } from '../core/header.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
+import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from '../core/replay-window.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
-import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from '../core/window.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
-import type { Sql } from './client.ts';
 import type { Transaction } from './database.ts';
+import type { Sql } from './pool.ts';
 import { decodeTermsJson } from './terms.ts';
 
 /** Rows read at once: bounds the memory of a rebuild. */

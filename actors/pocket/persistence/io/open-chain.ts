@@ -8,9 +8,9 @@ import { ChainState } from '../core/chain-state.ts';
 import { genesisActors, genesisBlock } from '../core/genesis.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { validatorRules } from '../core/validators.ts';
-import type { Sql } from './client.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
+import type { Sql } from './pool.ts';
 import { decodeExecutionResult, deleteProposals, type ProposalRow, readProposals } from './proposals.ts';
 import { writeGenesis } from './write-block.ts';
 

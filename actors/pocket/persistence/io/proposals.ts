@@ -4,7 +4,7 @@ import { indexEntry } from '../core/index-entry.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { byteaArray } from './bytea.ts';
-import type { Sql } from './client.ts';
+import type { Sql } from './pool.ts';
 
 /** What executing a block gave. */
 export interface ExecutionResult {

@@ -5,8 +5,8 @@ import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ValidatorRules } from '../core/validators.ts';
 import type { AccountRow, StoredBlock, StoredHeader } from '../protocol.ts';
 import { byteaArray } from './bytea.ts';
-import type { Sql } from './client.ts';
 import { readValidators } from './load-state.ts';
+import type { Sql } from './pool.ts';
 
 /** Blocks of one answer, whatever the asker wants: bounds memory. */
 const MAX_BLOCKS = 256;

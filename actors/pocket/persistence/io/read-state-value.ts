@@ -2,8 +2,8 @@ import { encodeAccount } from '../../chain/state/account.ts';
 import { encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
-import type { Sql } from './client.ts';
 import { type ActorRow, decodeActorRow } from './load-state.ts';
+import type { Sql } from './pool.ts';
 import { readBalances } from './read-chain.ts';
 
 /**

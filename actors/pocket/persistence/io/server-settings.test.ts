@@ -11,8 +11,8 @@ import { hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { address, advance, connect, silent, startActor, type TestServer, testServer } from '../testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../testing/hostile-settings.ts';
-import type { Sql } from './client.ts';
 import { Database } from './database.ts';
+import type { Sql } from './pool.ts';
 
 /** As whom the server runs where root runs the node. */
 const UNPRIVILEGED = 65_534;

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import type { Sql } from './client.ts';
+import type { Sql } from './pool.ts';
 
 export interface BlockId {
   readonly height: bigint;

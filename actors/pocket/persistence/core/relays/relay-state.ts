@@ -2,7 +2,7 @@ import { LruMap } from '../../../../../wasm/lru.ts';
 import { type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
-import { HeightIndex } from './agenda.ts';
+import { HeightIndex } from './height-index.ts';
 import type { RelayLayer } from './layer.ts';
 
 /** Sessions whose lines are remembered: those that claims can be about, of a network with short ones. */

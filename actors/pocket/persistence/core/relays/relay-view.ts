@@ -13,7 +13,7 @@ import {
 import { type Claim, type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type { ActorKey, RelayRequest, RelayStateReply, Session, SessionRequest } from '../../protocol.ts';
-import type { HeightIndex } from './agenda.ts';
+import type { HeightIndex } from './height-index.ts';
 import { actorMapKey, type RelayLayer } from './layer.ts';
 import type { Lines, RelayState } from './relay-state.ts';
 

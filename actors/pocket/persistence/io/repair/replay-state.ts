@@ -1,6 +1,6 @@
+import { ReplayWindow, type WindowEntry, windowEntries } from '../../core/replay-window.ts';
 import type { IndexRow } from '../../core/stored-block.ts';
 import { StateTries, type TreeChanges } from '../../core/tries.ts';
-import { ReplayWindow, type WindowEntry, windowEntries } from '../../core/window.ts';
 import type { Transaction } from '../database.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
 import { HeightRows } from './height-rows.ts';

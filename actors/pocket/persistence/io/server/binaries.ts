@@ -16,7 +16,7 @@ import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { MIN_POSTGRES_VERSION } from '../../../../../sql/session.ts';
-import { prepareStateDirectory } from './place.ts';
+import { prepareStateDirectory } from './location.ts';
 import type { Identity } from './program.ts';
 
 /** PostgreSQL binaries that the server's user can run. */

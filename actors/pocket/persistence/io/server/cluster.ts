@@ -3,11 +3,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../../runtime/file-lock.ts';
-import { removeDirectories } from './foreign-files.ts';
-import { ensurePrivateDirectory, prepareStateDirectory } from './place.ts';
+import { ensurePrivateDirectory, prepareStateDirectory } from './location.ts';
 import { runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';
 import { withUserName } from './unnamed-user.ts';
+import { removeDirectories } from './untrusted-files.ts';
 
 export const DATABASE_USER = 'potoroo';
 export const DATABASE_NAME = 'potoroo';

@@ -2,8 +2,8 @@ import { constants, fchmodSync, fstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import type { Binaries } from './binaries.ts';
-import { readSmallFile, withHandle } from './foreign-files.ts';
 import type { Identity } from './program.ts';
+import { readSmallFile, withHandle } from './untrusted-files.ts';
 
 /** PostgreSQL refuses a data directory that its group can write to or that others can access. */
 const FORBIDDEN_MODE_BITS = 0o027;

@@ -14,7 +14,7 @@ import {
   recordLocation,
   removeLocation,
   type ServerLocation,
-} from './place.ts';
+} from './location.ts';
 import type { Identity } from './program.ts';
 import { launch, type ServerContext, shutDown, stopOrphanedServer } from './server.ts';
 

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Binaries } from './binaries.ts';
-import { readSmallFile, withHandle } from './foreign-files.ts';
-import type { ServerLocation } from './place.ts';
+import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';
 import { isServerOn, isSocketListening } from './server-process.ts';
 import { measureSharedMemory, serverSettings } from './settings.ts';
+import { readSmallFile, withHandle } from './untrusted-files.ts';
 
 /** A start replays at most max_wal_size of log after a crash; a slow disk needs seconds for it. */
 const START_TIMEOUT_MS = 60_000;

@@ -13,8 +13,8 @@ import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts
 import type { loadState } from '../load-state.ts';
 import { readExtent, readHashAt } from '../read-chain.ts';
 import { IncomingSnapshot } from './snapshot-incoming.ts';
-import { SnapshotScheduler } from './snapshot-maker.ts';
 import { requireBelow, restoreSnapshot } from './snapshot-restore.ts';
+import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 /** A snapshot that proved to be one of these is of no use any more. */

@@ -3,8 +3,8 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
-import { writeSnapshot } from './snapshot-make.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
+import { writeSnapshot } from './snapshot-write.ts';
 
 /** Between two slices of work the thread is free for at least this, and for as long as the slice took. */
 const MIN_PAUSE_MS = 2;

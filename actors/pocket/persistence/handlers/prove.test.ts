@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { hasCode } from '../../../runtime/errors.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../chain/state/actor.ts';
-import { parseGenesis } from '../chain/state/parse-genesis.ts';
-import { parseStateProof } from '../chain/state/parse-state-proof.ts';
-import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/state-proof.ts';
-import { stateProofJson } from '../chain/state/state-proof-json.ts';
-import type { ProvableTree, StateValue } from '../chain/state/state-values.ts';
-import type { ProofParts } from './protocol.ts';
+import { hasCode } from '../../../../runtime/errors.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../chain/state/actor.ts';
+import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { parseStateProof } from '../../chain/state/parse-state-proof.ts';
+import { type Proven, trustGenesis, verifyStateProof } from '../../chain/state/state-proof.ts';
+import { stateProofJson } from '../../chain/state/state-proof-json.ts';
+import type { ProvableTree, StateValue } from '../../chain/state/state-values.ts';
+import type { ProofParts } from '../protocol.ts';
 import {
   address,
   connect,
@@ -19,7 +19,7 @@ import {
   testGenesis,
   testServer,
   VALIDATOR,
-} from './testing/harness.ts';
+} from '../testing/harness.ts';
 
 const coded = (code: string, data?: object) => (error: Error & { data?: object }) => {
   if (data !== undefined) assert.deepEqual(error.data, data);

@@ -17,8 +17,8 @@ import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../../../runtime/whole-file.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
-import { readSmallFile, removeDirectories, withHandle } from './foreign-files.ts';
 import type { Identity } from './program.ts';
+import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';
 
 /** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
 export interface ServerLocation {

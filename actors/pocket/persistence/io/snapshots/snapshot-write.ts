@@ -14,9 +14,9 @@ import type { ParamRow } from '../../core/entries.ts';
 import { ChunkCutter } from '../../core/snapshot-chunks.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
-import type { Sql } from '../client.ts';
 import type { Transaction } from '../database.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
+import type { Sql } from '../pool.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows in one slice of work: some 10 ms of the thread, which a vote may have to wait for. */
@@ -116,7 +116,7 @@ function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
     order by name collate "C"`;
 }
 
-/** The replay window of a height (core/window.ts): what was committed up to it, and may not be committed again. */
+/** The replay window of a height (core/replay-window.ts): what was committed up to it, and may not be committed again. */
 function windowAt(sql: Sql, { height, windowBlocks }: SnapshotRequest): AsyncIterable<{ bytes: Uint8Array }[]> {
   const from = height - BigInt(windowBlocks);
   return sql<{ bytes: Uint8Array }[]>`

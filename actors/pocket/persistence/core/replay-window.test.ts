@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from './replay-window.ts';
 import { StateTries } from './tries.ts';
-import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from './window.ts';
 
 /** For each block: how far ahead its transactions are valid; null for unbound ones. */
 const chains = fc.array(fc.array(fc.option(fc.integer({ min: 0, max: 6 })), { maxLength: 4 }), { maxLength: 15 });

@@ -18,9 +18,9 @@ import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import { readExtent } from '../read-chain.ts';
 import { syncDirectory } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
-import { writeSnapshot } from './snapshot-make.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
+import { writeSnapshot } from './snapshot-write.ts';
 
 /** A snapshot that people carry: a folder as those in `snapshots/` of a home. */
 export class SnapshotDirectory implements SnapshotSource {

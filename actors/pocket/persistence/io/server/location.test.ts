@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './place.ts';
+import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-place-')));

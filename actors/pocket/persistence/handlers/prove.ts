@@ -1,13 +1,13 @@
-import { CodedError } from '../../../runtime/errors.ts';
-import { sha256 } from '../../../wasm/hash.ts';
-import { encodeHeader } from '../chain/blocks/block.ts';
-import { equalBytes, toHex } from '../chain/encoding/hex.ts';
-import { encodeTrieProof } from '../chain/state/state-proof.ts';
-import { trieKeyOf } from '../chain/state/state-values.ts';
-import type { ChainState } from './core/chain-state.ts';
-import type { Database } from './io/database.ts';
-import { readStateValue } from './io/read-state-value.ts';
-import type { ProofParts, ProofRequest } from './protocol.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { sha256 } from '../../../../wasm/hash.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { encodeTrieProof } from '../../chain/state/state-proof.ts';
+import { trieKeyOf } from '../../chain/state/state-values.ts';
+import type { ChainState } from '../core/chain-state.ts';
+import type { Database } from '../io/database.ts';
+import { readStateValue } from '../io/read-state-value.ts';
+import type { ProofParts, ProofRequest } from '../protocol.ts';
 
 /**
  * A value of a recent committed state, or its absence, with the way to the root of its trie.
