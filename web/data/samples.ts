@@ -1,4 +1,4 @@
-import type { HistorySample } from '../../actors/pocket/rpc/core/node-answers.ts';
+import type { HistorySample } from '../../actors/pocket/rpc/core/node-responses.ts';
 import type { NodeEvent } from './answers.ts';
 
 export type Sample = HistorySample;

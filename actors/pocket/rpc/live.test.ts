@@ -22,7 +22,7 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { historyResponse } from './core/node-answers.ts';
+import { historyResponse } from './core/node-responses.ts';
 import { call, healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape

@@ -13,7 +13,7 @@ import { replayKey, signTransaction } from '../chain/transactions/transaction.ts
 import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../persistence/io/server/embedded.ts';
 import type { RpcConfig } from './config.ts';
-import * as answers from './core/answers.ts';
+import * as answers from './core/responses.ts';
 import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 const SILENT = pino({ level: 'silent' });

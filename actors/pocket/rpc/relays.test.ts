@@ -7,7 +7,7 @@ import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../utility/test-support/fixtures.ts';
 import { claimOf, serve } from '../utility/test-support/relays.ts';
-import * as answers from './core/answers.ts';
+import * as answers from './core/responses.ts';
 import { healthyPeers, startNode, type TestNode } from './test-node.ts';
 
 const STAKE = 15_000_000_000n;

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { cached } from './cached.ts';
-import { Limiter } from './gate.ts';
 import { toJson } from './json.ts';
+import { Limiter } from './limiter.ts';
 import { paginate } from './paging.ts';
 
 test('JSON is that of JSON.stringify for everything without a bigint', () => {

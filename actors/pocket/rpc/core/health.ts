@@ -1,6 +1,6 @@
 import type { ActorHealth } from '../../../../runtime/main-protocol.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
-import type { HealthResponse } from './answers.ts';
+import type { HealthResponse } from './responses.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
 /** Actors that the node needs to follow the chain and to serve queries. */

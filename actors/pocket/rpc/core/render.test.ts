@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
-import { txResponse } from './answers.ts';
 import { renderIndexed } from './render.ts';
+import { txResponse } from './responses.ts';
 
 const bytesOf = (length: number, byte: number) => new Uint8Array(length).fill(byte);
 const hex = (length: number, byte: string) => byte.repeat(length);

@@ -6,7 +6,13 @@ import type { ClaimId } from '../../chain/state/claim.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { feeParam, type Message, type MessageEditStake, type MessageStake } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import type { BlockResponse, MessageResponse, QuorumCertResponse, TransactionResponse, TxResponse } from './answers.ts';
+import type {
+  BlockResponse,
+  MessageResponse,
+  QuorumCertResponse,
+  TransactionResponse,
+  TxResponse,
+} from './responses.ts';
 
 /** Names of the steps as V1 prints them, by number. */
 const STEPS = ['UNKNOWN', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'] as const;

@@ -1,7 +1,7 @@
 import type { Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { BlockLineResponse } from './answers.ts';
+import type { BlockLineResponse } from './responses.ts';
 
 /**
  * Who signed a block, and who missed it. A node commits with the first quorum that it sees, so its own certificate omits late

@@ -1,4 +1,4 @@
-import type { ClaimResponse } from '../core/answers.ts';
+import type { ClaimResponse } from '../core/responses.ts';
 import type { Database, Sql } from './database.ts';
 
 /** Selects open claims. A party that is left out matches all. */

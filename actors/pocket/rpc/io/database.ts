@@ -3,7 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../sql/errors.ts';
 import { Pool } from '../../../../sql/pool.ts';
-import { Limiter } from '../core/gate.ts';
+import { Limiter } from '../core/limiter.ts';
 import type { RpcMetrics } from '../metrics.ts';
 
 export type Sql = postgres.Sql<{ bigint: bigint }>;

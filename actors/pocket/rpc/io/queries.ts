@@ -2,16 +2,16 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
-import type { ActorResponse, HashesResponse } from '../core/answers.ts';
 import type { LatestBlock } from '../core/health.ts';
 import type { BlockEvent, ValidatorStake } from '../core/live/events.ts';
 import type { PaceBlock } from '../core/live/pace.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
+import type { ActorResponse, HashesResponse } from '../core/responses.ts';
 import { claimQueries } from './claim-queries.ts';
 import type { Database, Sql } from './database.ts';
 
 /**
- * The SQL statements of this actor, but for those of history.ts and claim-queries.ts. They name only the views and functions that persistence
+ * The SQL statements of this actor, but for those of history-queries.ts and claim-queries.ts. They name only the views and functions that persistence
  * declares stable in its README; the search path is its schema.
  */
 

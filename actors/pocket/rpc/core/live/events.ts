@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { consensusStateResponse, healthResponse, hex, integer } from '../answers.ts';
-import { actorStats } from '../node-answers.ts';
+import { actorStats } from '../node-responses.ts';
+import { consensusStateResponse, healthResponse, hex, integer } from '../responses.ts';
 
 /** What can be subscribed to. */
 export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;

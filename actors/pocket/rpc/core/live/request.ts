@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { hexField, queryHeight } from '../requests.ts';
 import { EVENTS, type EventName } from './events.ts';
-import type { TransactionFilter } from './wish.ts';
+import type { TransactionFilter } from './subscription.ts';
 
 const events = z
   .string()

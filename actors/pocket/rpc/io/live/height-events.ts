@@ -3,7 +3,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../core/live/events.ts';
-import { matchesFilter, type Subscription } from '../../core/live/wish.ts';
+import { matchesFilter, type Subscription } from '../../core/live/subscription.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
 

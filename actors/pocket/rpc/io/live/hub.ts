@@ -5,14 +5,14 @@ import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { ActorEvent } from '../../../../../runtime/main-protocol.ts';
 import type { ConsensusProtocol } from '../../../consensus/protocol.ts';
 import type { EventName, LiveEvent } from '../../core/live/events.ts';
-import type { Subscription } from '../../core/live/wish.ts';
+import type { Subscription } from '../../core/live/subscription.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { RpcMetrics } from '../../metrics.ts';
 import type { NodeState } from '../node-state.ts';
 import type { Queries } from '../queries.ts';
 import { Feed } from './feed.ts';
-import type { NodeStats } from './figures.ts';
 import { encodeEvent, type Transport } from './frames.ts';
+import type { NodeStats } from './node-stats.ts';
 import { type Connection, Subscriber } from './subscriber.ts';
 
 /** Interval of liveness checks and `node` events. */

@@ -2,9 +2,9 @@ import type { Peer } from '../../../../../runtime/actor.ts';
 import type { P2pProtocol } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
-import type { HistorySample } from '../../core/node-answers.ts';
+import type { HistorySample } from '../../core/node-responses.ts';
 import { HEALTH_TIMEOUT_MS } from '../node-state.ts';
-import { type NodeStats, type NodeStatsParts, orNull } from './figures.ts';
+import { type NodeStats, type NodeStatsParts, orNull } from './node-stats.ts';
 
 /** Threads report their CPU time at this interval. */
 const SAMPLE_INTERVAL_MS = 2_000;

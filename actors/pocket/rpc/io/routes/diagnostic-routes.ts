@@ -1,23 +1,23 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type * as z from 'zod';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { crashReportSchema, readRecord, readRecords } from '../../../../runtime/records.ts';
-import type { RpcConfig } from '../config.ts';
-import { errorResponse } from '../core/answers.ts';
-import { cached } from '../core/cached.ts';
-import { checkHost, checkOrigin } from '../core/live/visitors.ts';
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/records.ts';
+import type { RpcConfig } from '../../config.ts';
+import { cached } from '../../core/cached.ts';
+import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
 import {
   type CrashesResponse,
   crashesResponse,
   crashResponse,
   historyResponse,
   nodeActorsResponse,
-} from '../core/node-answers.ts';
-import { redactText, redactValue } from '../core/redact.ts';
-import { RPC_ERRORS } from '../errors.ts';
-import type { NodeStats } from './live/figures.ts';
-import type { Recorder } from './live/recorder.ts';
+} from '../../core/node-responses.ts';
+import { redactText, redactValue } from '../../core/redact.ts';
+import { errorResponse } from '../../core/responses.ts';
+import { RPC_ERRORS } from '../../errors.ts';
+import type { NodeStats } from '../live/node-stats.ts';
+import type { Recorder } from '../live/recorder.ts';
 
 /** Report files are read at most once per second. */
 const CACHE_MS = 1_000;

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
-import type { Peer } from '../../../../runtime/actor.ts';
-import { buildCommit } from '../../../../runtime/build-commit.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { P2pProtocol, PeerInfo } from '../../p2p/protocol.ts';
-import { consensusStateResponse, errorResponse, healthResponse, peersResponse } from '../core/answers.ts';
-import { cached } from '../core/cached.ts';
-import type { NodeState } from './node-state.ts';
+import type { Peer } from '../../../../../runtime/actor.ts';
+import { buildCommit } from '../../../../../runtime/build-commit.ts';
+import type { Clock } from '../../../../../runtime/clock.ts';
+import type { P2pProtocol, PeerInfo } from '../../../p2p/protocol.ts';
+import { cached } from '../../core/cached.ts';
+import { consensusStateResponse, errorResponse, healthResponse, peersResponse } from '../../core/responses.ts';
+import type { NodeState } from '../node-state.ts';
 
 /** How long a response is cached. */
 const PEERS_CACHE_MS = 250;

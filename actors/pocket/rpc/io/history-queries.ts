@@ -1,7 +1,7 @@
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { BalanceResponse, BlockLineResponse } from '../core/answers.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
+import type { BalanceResponse, BlockLineResponse } from '../core/responses.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database } from './database.ts';
 import { type TransactionRow, toIndexedTransaction, transactionColumns } from './queries.ts';

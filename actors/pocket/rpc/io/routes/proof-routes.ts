@@ -1,22 +1,22 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../runtime/actor.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import { claimKey } from '../../chain/state/claim.ts';
-import { sessionKey } from '../../chain/state/session-start.ts';
-import { type StateProofJson, stateProofJson } from '../../chain/state/state-proof-json.ts';
-import { stateProofJsonSchema } from '../../chain/state/state-proof-schema.ts';
-import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
-import type { PersistenceProtocol, ProofRequest } from '../../persistence/protocol.ts';
-import { errorResponse } from '../core/answers.ts';
-import { Limiter } from '../core/gate.ts';
+import type { Peer } from '../../../../../runtime/actor.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
+import { claimKey } from '../../../chain/state/claim.ts';
+import { sessionKey } from '../../../chain/state/session-start.ts';
+import { type StateProofJson, stateProofJson } from '../../../chain/state/state-proof-json.ts';
+import { stateProofJsonSchema } from '../../../chain/state/state-proof-schema.ts';
+import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
+import type { PersistenceProtocol, ProofRequest } from '../../../persistence/protocol.ts';
+import { Limiter } from '../../core/limiter.ts';
 import {
   actorHeightRequest,
   addressHeightRequest,
   claimHeightRequest,
   paramHeightRequest,
   sessionHeightRequest,
-} from '../core/requests.ts';
+} from '../../core/requests.ts';
+import { errorResponse } from '../../core/responses.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 

@@ -1,16 +1,16 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../runtime/actor.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { Tracer } from '../../../../runtime/tracing/span.ts';
-import { transactionTrace } from '../../chain/transactions/trace.ts';
-import type { SubmitResult, UtilityProtocol } from '../../utility/protocol.ts';
-import { errorResponse, submitBatchResponse, submitResponse } from '../core/answers.ts';
-import { Limiter } from '../core/gate.ts';
-import { broadcastBatchRequest, broadcastRequest } from '../core/requests.ts';
-import { RPC_ERRORS } from '../errors.ts';
-import type { RpcMetrics } from '../metrics.ts';
+import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { Tracer } from '../../../../../runtime/tracing/span.ts';
+import { transactionTrace } from '../../../chain/transactions/trace.ts';
+import type { SubmitResult, UtilityProtocol } from '../../../utility/protocol.ts';
+import { Limiter } from '../../core/limiter.ts';
+import { broadcastBatchRequest, broadcastRequest } from '../../core/requests.ts';
+import { errorResponse, submitBatchResponse, submitResponse } from '../../core/responses.ts';
+import { RPC_ERRORS } from '../../errors.ts';
+import type { RpcMetrics } from '../../metrics.ts';
 
 interface ClientParts {
   readonly utility: Peer<UtilityProtocol>;

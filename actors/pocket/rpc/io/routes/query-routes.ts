@@ -1,7 +1,19 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../runtime/actor.ts';
-import type { UtilityProtocol } from '../../utility/protocol.ts';
+import type { Peer } from '../../../../../runtime/actor.ts';
+import type { UtilityProtocol } from '../../../utility/protocol.ts';
+import { paginate } from '../../core/paging.ts';
+import { renderBlock, renderIndexed, renderTransaction, upokt } from '../../core/render.ts';
+import {
+  addressHeightRequest,
+  blockRequest,
+  hashesQuery,
+  hashRequest,
+  heightPageRequest,
+  heightRequest,
+  pageRequest,
+  paramHeightRequest,
+} from '../../core/requests.ts';
 import {
   accountResponse,
   balanceResponse,
@@ -16,20 +28,8 @@ import {
   supportedChainsResponse,
   txResponse,
   unconfirmedTxsResponse,
-} from '../core/answers.ts';
-import { paginate } from '../core/paging.ts';
-import { renderBlock, renderIndexed, renderTransaction, upokt } from '../core/render.ts';
-import {
-  addressHeightRequest,
-  blockRequest,
-  hashesQuery,
-  hashRequest,
-  heightPageRequest,
-  heightRequest,
-  pageRequest,
-  paramHeightRequest,
-} from '../core/requests.ts';
-import type { Queries } from './queries.ts';
+} from '../../core/responses.ts';
+import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 

@@ -1,19 +1,19 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../runtime/actor.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES, type Actor } from '../../chain/state/actor.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { Peer } from '../../../../../runtime/actor.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
+import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
+import { paginate } from '../../core/paging.ts';
+import { claimsRequest, sessionRequest } from '../../core/requests.ts';
 import {
   type ActorResponse,
   claimsResponse,
   errorResponse,
   type SessionResponse,
   sessionResponse,
-} from '../core/answers.ts';
-import { paginate } from '../core/paging.ts';
-import { claimsRequest, sessionRequest } from '../core/requests.ts';
-import type { Queries } from './queries.ts';
+} from '../../core/responses.ts';
+import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 

@@ -1,12 +1,12 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import { accountTxsResponse, balancesResponse, blocksResponse, errorResponse } from '../core/answers.ts';
-import { paginate } from '../core/paging.ts';
-import { renderIndexed } from '../core/render.ts';
-import { blocksRequest, historyRequest, latestRequest } from '../core/requests.ts';
-import type { Database } from './database.ts';
-import { createHistoryQueries } from './history.ts';
-import type { Queries } from './queries.ts';
+import { paginate } from '../../core/paging.ts';
+import { renderIndexed } from '../../core/render.ts';
+import { blocksRequest, historyRequest, latestRequest } from '../../core/requests.ts';
+import { accountTxsResponse, balancesResponse, blocksResponse, errorResponse } from '../../core/responses.ts';
+import type { Database } from '../database.ts';
+import { createHistoryQueries } from '../history-queries.ts';
+import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 

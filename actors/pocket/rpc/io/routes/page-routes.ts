@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { BUILT } from '../../../../runtime/built.ts';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { BUILT } from '../../../../../runtime/built.ts';
+import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 
 /** What scripts/page.mjs writes: each file as it is, and compressed as `.gz`. */
 const FOLDER = new URL('page/', BUILT);

@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import { actorResponse, actorsResponse, errorResponse } from '../core/answers.ts';
-import { paginate } from '../core/paging.ts';
-import { addressHeightRequest, heightPageRequest } from '../core/requests.ts';
-import type { Queries } from './queries.ts';
+import { paginate } from '../../core/paging.ts';
+import { addressHeightRequest, heightPageRequest } from '../../core/requests.ts';
+import { actorResponse, actorsResponse, errorResponse } from '../../core/responses.ts';
+import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
