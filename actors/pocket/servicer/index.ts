@@ -6,10 +6,10 @@ import { type Behaviour, type Context, defineActor } from '../../../runtime/acto
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
 import { openResources } from '../../../runtime/opening.ts';
 import { minerProtocol } from '../miner/protocol.ts';
+import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
-import { BatchHandler } from './intake.ts';
 import { Backend } from './io/backend.ts';
-import { SessionCache } from './io/sessions.ts';
+import { SessionCache } from './io/session-cache.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 

@@ -22,10 +22,10 @@ import type { MinerProtocol } from '../miner/protocol.ts';
 import { RecentRequests } from './core/recent-requests.ts';
 import { createServicerError, type ServedSession } from './core/served-session.ts';
 import { SERVICER_ERRORS, toServicerHttpStatus } from './errors.ts';
-import { SignatureBatcher } from './gathered-signatures.ts';
 import type { Backend, BackendOutcome } from './io/backend.ts';
-import type { SessionCache } from './io/sessions.ts';
+import type { SessionCache } from './io/session-cache.ts';
 import type { ServicerMetrics } from './metrics.ts';
+import { SignatureBatcher } from './signature-batcher.ts';
 
 const HASH_BYTES = 32;
 const PROTOBUF = ['content-type', 'application/x-protobuf'];
