@@ -5,10 +5,15 @@ import { transactionHash } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { admit, checkDuplicate, checkPolicy, type TipView } from './core/admission.ts';
-import { RESULT_DUPLICATE, RESULT_OK, toResult } from './core/codes.ts';
-import { checkStatelessRules, getEvidence, type PreparedTransaction, prepareTransaction } from './core/prepared.ts';
+import {
+  checkStatelessRules,
+  getEvidence,
+  type PreparedTransaction,
+  prepareTransaction,
+} from './core/prepared-transaction.ts';
+import { RESULT_DUPLICATE, RESULT_OK, toResult } from './core/result-codes.ts';
 import type { LedgerRules } from './core/rules.ts';
-import type { MempoolSync, UtilityContext } from './keeper.ts';
+import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
 import { readTip } from './read-tip.ts';

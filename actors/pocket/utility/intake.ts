@@ -4,8 +4,8 @@ import { MAX_TRANSACTION_BYTES, transactionHash } from '../chain/transactions/tr
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
-import { isAlwaysInvalid, isPermanentFailure, RESULT_DUPLICATE, RESULT_OK } from './core/codes.ts';
-import type { MempoolSync, UtilityContext } from './keeper.ts';
+import { isAlwaysInvalid, isPermanentFailure, RESULT_DUPLICATE, RESULT_OK } from './core/result-codes.ts';
+import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
 

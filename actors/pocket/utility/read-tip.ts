@@ -3,11 +3,11 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TipView } from './core/admission.ts';
-import { getEvidence, type PreparedTransaction, payersOf, replayKeysOf } from './core/prepared.ts';
-import { RelayOverlay } from './core/relays/relay-book.ts';
+import { getEvidence, type PreparedTransaction, payersOf, replayKeysOf } from './core/prepared-transaction.ts';
+import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
-import { validatorsByAddress } from './core/view.ts';
+import { validatorsByAddress } from './core/state-view.ts';
 
 /**
  * Reads the committed state that these transactions are checked against.

@@ -12,7 +12,7 @@ import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/test-node.ts';
 import { applyBlock } from './core/ledger.ts';
-import { prepareTransaction } from './core/prepared.ts';
+import { prepareTransaction } from './core/prepared-transaction.ts';
 import { ledgerRules } from './core/rules.ts';
 import { doubleSign } from './test-support/chain.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './test-support/fixtures.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
-import { type PreparedTransaction, prepareTransaction } from './core/prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
 import { utilityMetrics } from './metrics.ts';
 import { send, testKey } from './test-support/fixtures.ts';
 import { Verifier } from './verifier.ts';

@@ -2,13 +2,13 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { costOf } from './ledger.ts';
 import type { Mempool } from './mempool.ts';
-import type { PreparedTransaction } from './prepared.ts';
-import type { RecentBlocks } from './recent.ts';
+import type { PreparedTransaction } from './prepared-transaction.ts';
+import type { RecentBlocks } from './recent-blocks.ts';
 import { validateClaimOrProof } from './relays/claims.ts';
-import type { RelayOverlay } from './relays/relay-book.ts';
+import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 import { requireOpenSlot } from './slots.ts';
-import type { StateView } from './view.ts';
+import type { StateView } from './state-view.ts';
 
 /** The committed state that a batch is validated against. RecentBlocks supplies the blocks after `height`. */
 export interface TipView extends Pick<StateView, 'accounts' | 'replayed' | 'validators'> {

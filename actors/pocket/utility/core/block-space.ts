@@ -1,4 +1,4 @@
-import type { PreparedTransaction } from './prepared.ts';
+import type { PreparedTransaction } from './prepared-transaction.ts';
 
 /** What a proposal may contain. */
 export interface BlockLimits {

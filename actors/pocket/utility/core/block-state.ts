@@ -1,7 +1,7 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
-import type { ActorOverlay } from './actor-book.ts';
+import type { ActorOverlay } from './actor-overlay.ts';
 import type { Balances } from './balances.ts';
-import type { RelayOverlay } from './relays/relay-book.ts';
+import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
 /** The state during a block. Each step sees the writes of the steps before it. */

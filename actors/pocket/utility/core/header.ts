@@ -5,7 +5,7 @@ import { activeValidators } from '../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
-import type { StateView } from './view.ts';
+import type { StateView } from './state-view.ts';
 
 /** What a header is validated against: its parent, and the validators in the parent's state. */
 export interface Parent extends Pick<StateView, 'validators'> {

@@ -7,7 +7,7 @@ import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../test-support/fixtures.ts';
-import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 
 const POOL = toHex(POOL_VALIDATOR_STAKE);
 const MINIMUM = 1_000_000n;

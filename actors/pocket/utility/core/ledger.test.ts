@@ -7,9 +7,9 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { genesisText, NETWORK, send, testKey } from '../test-support/fixtures.ts';
 import { applyBlock, type LedgerBlock, selectTransactions } from './ledger.ts';
-import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
-import { type StateView, touchedKeys, validatorsByAddress } from './view.ts';
+import { type StateView, touchedKeys, validatorsByAddress } from './state-view.ts';
 
 const FEE = 10_000n;
 const keys = [1, 2, 3, 4].map(testKey);

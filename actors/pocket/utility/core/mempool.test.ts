@@ -8,7 +8,7 @@ import { doubleSign } from '../test-support/chain.ts';
 import { NETWORK, send, testKey } from '../test-support/fixtures.ts';
 import type { BlockLimits } from './block-space.ts';
 import { Mempool } from './mempool.ts';
-import { type PreparedTransaction, prepareTransaction } from './prepared.ts';
+import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 
 const keys = [1, 2, 3].map(testKey);
 const cache = new Map<string, PreparedTransaction>();

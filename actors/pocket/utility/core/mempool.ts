@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
-import { getEvidence, type PreparedTransaction } from './prepared.ts';
+import { getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
 import { claimSlotOf, type FilledSlots, hasSlot } from './slots.ts';
 
 /** A full mempool refuses new transactions. Only unfunded ones are evicted. */

@@ -1,9 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { getEvidence, type PreparedTransaction } from './prepared.ts';
-import { requireSlashable } from './punishment.ts';
-import type { RelayOverlay } from './relays/relay-book.ts';
-import type { StateView } from './view.ts';
+import { getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
+import type { RelayOverlay } from './relays/relay-overlay.ts';
+import { requireSlashable } from './slashing.ts';
+import type { StateView } from './state-view.ts';
 
 /**
  * Claims, proofs and evidence compete for slots: the chain accepts one claim and one proof per seat in a session, and punishes a

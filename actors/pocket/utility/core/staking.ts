@@ -10,7 +10,7 @@ import type {
   MessageUnstake,
 } from '../../chain/transactions/messages.ts';
 import type { ActorKey } from '../../persistence/protocol.ts';
-import type { ActorOverlay } from './actor-book.ts';
+import type { ActorOverlay } from './actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { type StakingRules, stakingRules } from './rules.ts';
 

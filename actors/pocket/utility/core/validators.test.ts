@@ -7,9 +7,9 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../test-support/fixtures.ts';
-import { prepareTransaction } from './prepared.ts';
+import { prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
-import { touchedKeys } from './view.ts';
+import { touchedKeys } from './state-view.ts';
 
 const FEE = 10_000n;
 const STAKE = 15_000_000_000n;

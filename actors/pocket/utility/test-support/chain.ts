@@ -15,11 +15,11 @@ import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
 import type { ChangeSet, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
 import { applyBlock } from '../core/ledger.ts';
-import { type PreparedTransaction, prepareTransaction } from '../core/prepared.ts';
-import type { RelayView } from '../core/relays/relay-book.ts';
+import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
+import type { RelayView } from '../core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules, relaysAt } from '../core/rules.ts';
-import { type StateView, validatorsByAddress } from '../core/view.ts';
+import { type StateView, validatorsByAddress } from '../core/state-view.ts';
 import { NETWORK, type TestKey } from './fixtures.ts';
 
 /** What a block of a test chain is made of. */

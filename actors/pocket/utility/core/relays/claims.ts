@@ -14,9 +14,9 @@ import type { Claim } from '../../../chain/state/claim.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
 import type { BlockState } from '../block-state.ts';
-import type { PreparedTransaction } from '../prepared.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';
-import type { RelayOverlay } from './relay-book.ts';
+import type { RelayOverlay } from './relay-overlay.ts';
 import { reserve } from './settlement.ts';
 
 /** Like evidence, an invalid claim or proof makes its block invalid, so failing ones cannot use up a block's quota. */

@@ -10,9 +10,9 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../test-support/chain.ts';
 import { genesisText, type TestKey, testKey } from '../../test-support/fixtures.ts';
-import { PlainRelays, type Verdict } from '../../test-support/plain-relays.ts';
+import { PlainRelays, type Verdict } from '../../test-support/relay-model.ts';
 import { claimOf, type Served, serve } from '../../test-support/relays.ts';
-import type { PreparedTransaction } from '../prepared.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
 
 const BALANCE = 30_000_000n;
 const SERVICES = ['0001', '0002'];

@@ -4,9 +4,9 @@ import { ACTOR_APP, ACTOR_SERVICER, type Actor } from '../../../chain/state/acto
 import { claimKey } from '../../../chain/state/claim.ts';
 import { isClaimOrProof, type Message } from '../../../chain/transactions/messages.ts';
 import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
-import type { PreparedTransaction } from '../prepared.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
-import type { RelayView } from './relay-book.ts';
+import type { RelayView } from './relay-overlay.ts';
 
 const TYPES = [ACTOR_APP, ACTOR_SERVICER];
 

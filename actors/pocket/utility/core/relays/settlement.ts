@@ -11,7 +11,7 @@ import type { ValueChange } from '../../../persistence/protocol.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
-import type { RelayOverlay } from './relay-book.ts';
+import type { RelayOverlay } from './relay-overlay.ts';
 
 const [APP_STAKES, SERVICER_STAKES] = [toHex(POOL_APP_STAKE), toHex(POOL_SERVICER_STAKE)];
 const [DAO, REWARDS] = [toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];

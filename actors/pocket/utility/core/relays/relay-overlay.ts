@@ -6,7 +6,7 @@ import { ACTOR_APP, ACTOR_SERVICER, type Actor, currentTerm, type Term } from '.
 import { type Claim, claimKey, encodeClaim } from '../../../chain/state/claim.ts';
 import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
-import { ActorOverlay } from '../actor-book.ts';
+import { ActorOverlay } from '../actor-overlay.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {

@@ -13,7 +13,7 @@ import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
-import { AdaptiveBlockSize } from './core/block-room.ts';
+import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
 import { type BlockLimits, scaleLimits } from './core/block-space.ts';
 import {
   checkBlock,
@@ -28,13 +28,13 @@ import {
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
 import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } from './core/ledger.ts';
-import { type PreparedTransaction, prepareTransaction } from './core/prepared.ts';
-import { RelayOverlay } from './core/relays/relay-book.ts';
+import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
+import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
 import { dueActors } from './core/staking.ts';
-import { type StateView, stateView, touchedKeys } from './core/view.ts';
-import type { MempoolSync, UtilityContext } from './keeper.ts';
+import { type StateView, stateView, touchedKeys } from './core/state-view.ts';
+import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
 

@@ -12,8 +12,8 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
-import { type PreparedTransaction, replayKeysOf } from './prepared.ts';
-import type { RelayView } from './relays/relay-book.ts';
+import { type PreparedTransaction, replayKeysOf } from './prepared-transaction.ts';
+import type { RelayView } from './relays/relay-overlay.ts';
 
 const POOLS_OF_RELAYS = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_PROPOSER_REWARD];
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AdaptiveBlockSize } from './block-room.ts';
+import { AdaptiveBlockSize } from './adaptive-block-size.ts';
 
 test('blocks get smaller where they take long, and grow again', () => {
   const room = new AdaptiveBlockSize();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RecentBlocks } from './recent.ts';
+import { RecentBlocks } from './recent-blocks.ts';
 
 test('a run of blocks is laid over an answer from before it, until a later answer has come', () => {
   const recent = new RecentBlocks();
