@@ -14,7 +14,7 @@ import { readGenesis } from '../actors/byron/chain/genesis.ts';
 import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';
 import { startPeer } from './byron/gouroboros.ts';
-import { ACCOUNTS, type ChainFiles, makeChain } from './byron/made-chain.ts';
+import { ACCOUNTS, type ChainFiles, makeChain } from './byron/synthetic-chain.ts';
 import { goProgram } from './go-program.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 

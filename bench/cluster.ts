@@ -9,9 +9,9 @@ import { parseArgs } from 'node:util';
 import { type LocalnetStatus, localnetLayout } from '../cli/localnet/files.ts';
 import { prepareNetwork } from '../cli/localnet/network.ts';
 import { catchUp } from './cluster/catch-up.ts';
-import { type Load, measureUnderLoad, WARM_UP_SECONDS } from './cluster/loaded.ts';
-import { type Accounts, accountsOf, signTransfers } from './cluster/payments.ts';
 import { computeCpuShares, formatProfile, formatTable, type Row } from './cluster/table.ts';
+import { type Accounts, accountsOf, signTransfers } from './cluster/transfers.ts';
+import { type Load, measureUnderLoad, WARM_UP_SECONDS } from './cluster/under-load.ts';
 import { cometBft, potoroo, type System } from './cluster/validator.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 

@@ -10,10 +10,10 @@ import { seedsIn } from '../test/support/account-seeds.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
 import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { DoubleSpender } from './siege/double-spender.ts';
 import { Flood } from './siege/flood.ts';
-import { IdleConnections } from './siege/silence.ts';
-import { DoubleSpender } from './siege/spender.ts';
-import { pssMb } from './soak/holdings.ts';
+import { IdleConnections } from './siege/idle-connections.ts';
+import { pssMb } from './soak/resource-usage.ts';
 
 const WARM_UP_MS = 20_000;
 /** How often memory is looked at in the siege: what swells with its length is seen between one time and the next. */

@@ -2,8 +2,8 @@ import { latestHeight } from '../../cli/block-hashes.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
-import { type LoadMetrics, startCluster } from './loaded.ts';
-import type { Accounts } from './payments.ts';
+import type { Accounts } from './transfers.ts';
+import { type LoadMetrics, startCluster } from './under-load.ts';
 import type { Validator } from './validator.ts';
 
 /** Payments a second while the chain is made. */

@@ -1,7 +1,7 @@
 /** A thread that signs payments and ends. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { TransactionSource } from '../../cli/load/transactions.ts';
-import type { SigningOrder } from './payments.ts';
+import type { SigningOrder } from './transfers.ts';
 
 const { accounts, count } = workerData as SigningOrder;
 const source = new TransactionSource(accounts);

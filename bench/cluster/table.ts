@@ -1,4 +1,4 @@
-import type { LoadMetrics } from './loaded.ts';
+import type { LoadMetrics } from './under-load.ts';
 
 /** What one system showed in one measurement, as far as that looks at it. */
 export interface Row extends Partial<LoadMetrics> {

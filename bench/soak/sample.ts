@@ -5,7 +5,7 @@ import { sumMetric } from '../../cli/localnet/observe.ts';
 import { homeLayout } from '../../config/home.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
 import { ProcessTable } from '../processes.ts';
-import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './holdings.ts';
+import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 
 /** A node that is busy being killed does not answer; the next sample will have it. */
 const ANSWER_TIMEOUT_MS = 3_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ZERO_USAGE } from './holdings.ts';
+import { ZERO_USAGE } from './resource-usage.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 import { summarize } from './summary.ts';
 

@@ -6,9 +6,9 @@ import type { SignedTransaction } from '../../cli/load/transactions.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../processes.ts';
-import { pssMb } from '../soak/holdings.ts';
-import { type Accounts, supplyOf } from './payments.ts';
+import { pssMb } from '../soak/resource-usage.ts';
 import { coresBetween, threadTimes } from './threads.ts';
+import { type Accounts, supplyOf } from './transfers.ts';
 import type { Validator } from './validator.ts';
 
 /**
