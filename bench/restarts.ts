@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { findActor, waitUntilRunning } from '../cli/actor/serving.ts';
+import { findActor, waitUntilRunning } from '../cli/actor/wait.ts';
 import { AdminClient } from '../cli/admin.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { FAULTS, type Fault } from '../runtime/child-spec.ts';

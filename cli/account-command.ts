@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { parseAmount } from '../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { parseAddressArgument } from './places.ts';
+import { parseAddressArgument } from './resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 
 export function accountCommand(): Command {

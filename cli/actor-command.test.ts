@@ -10,7 +10,7 @@ import type { ActorStatus, Fault } from '../runtime/child-spec.ts';
 import type { CrashReport } from '../runtime/crash-report.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
-import type { ControlServer } from './order-socket.ts';
+import type { ControlServer } from './control-socket.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 

@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander';
 import { FAULTS, type Fault } from '../runtime/child-spec.ts';
+import { formatActorList, formatActorTree, formatDuration, toActorJson } from './actor/format-status.ts';
 import { deadLettersCommand, reportCommand } from './actor/record-commands.ts';
-import { findActor, waitUntilRunning } from './actor/serving.ts';
-import { formatActorList, formatActorTree, formatDuration, toActorJson } from './actor/status-lines.ts';
+import { findActor, waitUntilRunning } from './actor/wait.ts';
 import { AdminClient } from './admin.ts';
-import { resolveHome, type TargetFlags, withNode } from './places.ts';
+import { resolveHome, type TargetFlags, withNode } from './resolve-node.ts';
 import { print, printJson } from './terminal.ts';
 
 /** The slowest recovery: a group that rests, or a state trie that is built anew. */

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { homeLayout } from '../config/home.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../runtime/child-spec.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from './order-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 
 /** Status and faults are answered at once, unless the main thread is very busy. */
 const ANSWER_TIMEOUT_MS = 15_000;

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import type { ChainReport } from '../actors/pocket/persistence/io/repair/check-chain.ts';
-import { type TargetFlags, withNode } from './places.ts';
+import { type TargetFlags, withNode } from './resolve-node.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from './terminal.ts';
 
 /** Interval between progress lines. */

@@ -9,7 +9,7 @@ import { fetchPeerAddresses, parsePeerAddress } from './init/peers.ts';
 import { fetchRelaysStartHeight } from './init/relays.ts';
 import { parseKeyProtection } from './init/validator-key.ts';
 import { NodeClient } from './node-client.ts';
-import { defaultHome, resolveNodeUrl, withHome } from './places.ts';
+import { defaultHome, resolveNodeUrl, withHome } from './resolve-node.ts';
 import { note, print, printJson, programName, usageError } from './terminal.ts';
 
 /** A genesis of a million accounts has about 100 MB. */

@@ -4,7 +4,7 @@ import { deleteCommand, passwdCommand, renameCommand } from './keys/change-comma
 import { keyToJson, showKey } from './keys/show.ts';
 import { deriveCommand, exportCommand, importCommand } from './keys/transfer-commands.ts';
 import { chooseProtection } from './password.ts';
-import { findKey, keysDirectory, type TargetFlags, withKeys } from './places.ts';
+import { findKey, keysDirectory, type TargetFlags, withKeys } from './resolve-node.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
 interface Flags extends TargetFlags {

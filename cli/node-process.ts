@@ -6,10 +6,10 @@ import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../runtime
 import type { LogForwarder } from '../runtime/log-relay.ts';
 import { writeFileAtomically } from '../runtime/whole-file.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
+import type { ControlServer } from './control-socket.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
 import { type NodeLog, openNodeLog } from './log/node-log.ts';
-import type { ControlServer } from './order-socket.ts';
 import { StopSignals } from './signals.ts';
 import { EXIT_OK, note, reportError } from './terminal.ts';
 

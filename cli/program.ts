@@ -9,7 +9,7 @@ const VERSION = ['-V', '--version'];
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   init: async () => (await import('./init-command.ts')).initCommand(),
   genesis: async () => (await import('./genesis-command.ts')).genesisCommand(),
-  start: async () => (await import('./start.ts')).startCommand(),
+  start: async () => (await import('./start-command.ts')).startCommand(),
   status: async () => (await import('./status-command.ts')).statusCommand(),
   db: async () => (await import('./db-command.ts')).dbCommand(),
   rollback: async () => (await import('./rollback-command.ts')).rollbackCommand(),

@@ -11,7 +11,7 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from './places.ts';
+} from './resolve-node.ts';
 import { print, printJsonText } from './terminal.ts';
 
 interface Flags extends TargetFlags {

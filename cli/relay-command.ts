@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from './places.ts';
+import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
 import { note, print, printJson } from './terminal.ts';
 
 interface SendFlags extends TargetFlags {

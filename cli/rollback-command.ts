@@ -5,7 +5,7 @@ import type { HomeLayout } from '../config/home.ts';
 import { readKeyInfo } from '../config/keystore.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { type TargetFlags, withNode } from './places.ts';
+import { type TargetFlags, withNode } from './resolve-node.ts';
 import { note, print, printJson } from './terminal.ts';
 
 interface Flags extends TargetFlags {

@@ -9,7 +9,7 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from './places.ts';
+} from './resolve-node.ts';
 import { print, printJson } from './terminal.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';

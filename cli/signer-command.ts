@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../actors/host/signer/core/record.ts';
 import { findRecordHolder, lockHome } from './lock.ts';
-import { type TargetFlags, withNode } from './places.ts';
+import { type TargetFlags, withNode } from './resolve-node.ts';
 import { recordOwner, type SignerHome, signerHome } from './signer/home.ts';
 import { formatRecordStatus, type RecordStatus, recordStatus } from './signer/status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './signer/transfer.ts';

@@ -7,11 +7,11 @@ import { isServiceUrl, SERVICE_URL_FIX } from '../actors/pocket/chain/transactio
 import type { KeyInfo } from '../config/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
-import { hasDefaultHome, parseAddressArgument } from './places.ts';
 import { earningsCommand } from './relays/earnings-command.ts';
 import { relayRoleStartCommand } from './relays/start-command.ts';
+import { hasDefaultHome, parseAddressArgument } from './resolve-node.ts';
+import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './staking/actor-types.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './staking/home.ts';
-import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './staking/kinds.ts';
 import { actorSchema, listCommand, statusCommand } from './staking/show-commands.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from './submit.ts';
 import { usageError } from './terminal.ts';

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { LiveTable } from './localnet/table.ts';
-import { resolveHome, type TargetFlags, withNode } from './places.ts';
-import { probeNode } from './status/look.ts';
-import { buildStatusReport, formatStatusReport } from './status/verdict.ts';
+import { resolveHome, type TargetFlags, withNode } from './resolve-node.ts';
+import { probeNode } from './status/probe.ts';
+import { buildStatusReport, formatStatusReport } from './status/report.ts';
 import { watch } from './status/watch.ts';
 import { print, printJson } from './terminal.ts';
 

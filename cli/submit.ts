@@ -16,8 +16,8 @@ import { CodedError, hasCode } from '../runtime/errors.ts';
 import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';
 import { NodeClient } from './node-client.ts';
-import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './places.ts';
 import { waitUntilReady } from './readiness.ts';
+import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
 import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 

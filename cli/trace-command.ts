@@ -5,10 +5,10 @@ import type { HomeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { type Span, traceOf } from '../runtime/tracing/span.ts';
 import { NodeClient } from './node-client.ts';
-import { notRunningError, parseHashArgument, resolveHome, type TargetFlags, withNode } from './places.ts';
-import { readNodeFile } from './status/look.ts';
+import { notRunningError, parseHashArgument, resolveHome, type TargetFlags, withNode } from './resolve-node.ts';
+import { readNodeFile } from './status/probe.ts';
 import { print, printJson } from './terminal.ts';
-import { formatTrace } from './trace/way.ts';
+import { formatTrace } from './trace/format-trace.ts';
 
 interface Flags extends TargetFlags {
   json: boolean;

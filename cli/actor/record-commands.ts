@@ -7,9 +7,9 @@ import {
   readRecords,
   type StoredEntry,
 } from '../../runtime/records.ts';
-import { resolveHome, type TargetFlags, withNode } from '../places.ts';
+import { resolveHome, type TargetFlags, withNode } from '../resolve-node.ts';
 import { note, print, printJson } from '../terminal.ts';
-import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './record-lines.ts';
+import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';
 
 interface Flags extends TargetFlags {
   json: boolean;

@@ -16,7 +16,7 @@ import { parseJson } from '../../runtime/input/text.ts';
 import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { lockHome } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';
-import { resolveHome, type TargetFlags } from '../places.ts';
+import { resolveHome, type TargetFlags } from '../resolve-node.ts';
 
 /** One connection writes, one reads. */
 const CONNECTIONS = 2;

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { deleteKey, protectKey, renameKey } from '../../config/keystore.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { chooseProtection, type PasswordFlags } from '../password.ts';
-import { findKey, type TargetFlags, unlockKey, withKeys } from '../places.ts';
+import { findKey, type TargetFlags, unlockKey, withKeys } from '../resolve-node.ts';
 import { confirm, print, printJson, usageError } from '../terminal.ts';
 import { showKey } from './show.ts';
 import { checkUnused, findValidatorHome, warnIfValidatorKey } from './validator-home.ts';

@@ -4,7 +4,7 @@ import { createKey, writeSecretFile } from '../../config/keystore.ts';
 import { PORTABLE_FORMATS, type PortableFormat, portableKey, readPortableKey } from '../../config/portable-key.ts';
 import { readText } from '../../runtime/input/file.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../password.ts';
-import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../places.ts';
+import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../resolve-node.ts';
 import { note, print, printJson, usageError } from '../terminal.ts';
 import { showKey } from './show.ts';
 import { warnIfValidatorKey } from './validator-home.ts';

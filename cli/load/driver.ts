@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { NodeClient } from '../node-client.ts';
-import { BlockFollower } from './follower.ts';
-import { type TransactionStats, TransactionTracker } from './ledger.ts';
+import { BlockFollower } from './block-follower.ts';
+import { type TransactionStats, TransactionTracker } from './transaction-tracker.ts';
 import { type SignedTransaction, TransactionSource } from './transactions.ts';
 
 /** Transactions of one request: it travels in about 150 KB and is admitted in some ms. */

@@ -7,7 +7,7 @@ import { decodeTransaction, signedBytes, transactionHash } from '../../actors/po
 import { until } from '../../test/support/command.ts';
 import { verify } from '../../wasm/ed25519.ts';
 import { LoadDriver } from './driver.ts';
-import { isSettled, TransactionTracker } from './ledger.ts';
+import { isSettled, TransactionTracker } from './transaction-tracker.ts';
 import { TransactionSource } from './transactions.ts';
 
 const SEED = new Uint8Array(32).fill(7);

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
 import type { LoadOptions, LoadStats } from './driver.ts';
-import { isSettled } from './ledger.ts';
+import { isSettled } from './transaction-tracker.ts';
 
 export type LoadCommand = 'halt' | 'finish';
 export type LoadEvent =

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ActorStatus } from '../../runtime/child-spec.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
-import { findActor } from '../actor/serving.ts';
-import { formatDuration } from '../actor/status-lines.ts';
-import { ChaosRecorder, type ChaosStats } from './chaos-books.ts';
+import { formatDuration } from '../actor/format-status.ts';
+import { findActor } from '../actor/wait.ts';
 import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './chaos-plan.ts';
+import { ChaosRecorder, type ChaosStats } from './chaos-recorder.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Localnet, Member } from './localnet.ts';
 

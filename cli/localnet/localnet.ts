@@ -6,7 +6,7 @@ import { NodeClient } from '../node-client.ts';
 import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';
-import { NodeObserver, type NodeView } from './observe.ts';
+import { NodeObserver, type NodeView } from './node-observer.ts';
 import { type ChainVerification, verifyChain } from './verify.ts';
 
 /** Time for the slowest node to get the last blocks that the fastest has. */

@@ -1,5 +1,5 @@
 import type { LoadStats } from '../load/driver.ts';
-import type { ChaosStats } from './chaos-books.ts';
+import type { ChaosStats } from './chaos-recorder.ts';
 import type { ChainVerification } from './verify.ts';
 
 /** The one line of `--json`. Names and order are an interface. */

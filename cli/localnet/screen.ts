@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatDuration } from '../actor/status-lines.ts';
+import { formatDuration } from '../actor/format-status.ts';
 import type { Load } from '../load/load.ts';
 import { displayPath, programName } from '../terminal.ts';
-import type { ChaosStats } from './chaos-books.ts';
+import type { ChaosStats } from './chaos-recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from './files.ts';
 import type { Localnet } from './localnet.ts';
 import { exampleCall, formatEarnings } from './relays.ts';

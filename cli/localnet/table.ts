@@ -1,7 +1,7 @@
 import { printable } from '../../runtime/printable.ts';
 import { formatColumns } from '../columns.ts';
 import { terminalText } from '../terminal.ts';
-import type { NodeView } from './observe.ts';
+import type { NodeView } from './node-observer.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
 

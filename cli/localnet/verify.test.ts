@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BlockHashes } from '../block-hashes.ts';
 import type { NodeClient } from '../node-client.ts';
-import { sumMetric } from './observe.ts';
+import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
 import { formatSummary, formatTable } from './table.ts';
 import { verifyChain } from './verify.ts';

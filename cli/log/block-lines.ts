@@ -1,5 +1,5 @@
-import { formatDuration } from '../actor/status-lines.ts';
-import { abbreviate, type LogLine } from './line-text.ts';
+import { formatDuration } from '../actor/format-status.ts';
+import { abbreviate, type LogLine } from './format-line.ts';
 
 /** The line of a block that was committed. */
 export interface BlockLine extends LogLine {

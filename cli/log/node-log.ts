@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
 import { LogForwarder } from '../../runtime/log-relay.ts';
 import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging.ts';
-import { colorize, plain } from './line-text.ts';
+import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';
 
 type LogConfig = NodeConfig['log'];

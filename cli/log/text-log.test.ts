@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { colorize, plain } from './line-text.ts';
+import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';
 
 const TIME = new Date(2026, 11, 18, 3, 5, 9);

@@ -1,5 +1,5 @@
 import { type BlockLine, BlockLines } from './block-lines.ts';
-import { formatLogLine, formatPrefix, type LogLine, type Paint } from './line-text.ts';
+import { formatLogLine, formatPrefix, type LogLine, type Paint } from './format-line.ts';
 
 const BLOCK_MESSAGE = 'block committed';
 

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
 import { formatColumns } from '../columns.ts';
-import { resolveHome, type TargetFlags, withNode } from '../places.ts';
+import { resolveHome, type TargetFlags, withNode } from '../resolve-node.ts';
 import { print, printJson } from '../terminal.ts';
 
 const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'state', 'uPOKT', 'why'];

@@ -11,7 +11,7 @@ import type { Session, SessionServicer } from '../../http/session-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { systemRandom } from '../../runtime/random.ts';
-import { parseAddressArgument } from '../places.ts';
+import { parseAddressArgument } from '../resolve-node.ts';
 import { usageError } from '../terminal.ts';
 import { querySession, withNodeApi } from './fetch-session.ts';
 

@@ -7,7 +7,7 @@ import { readKeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { resolveHome, type TargetFlags } from '../places.ts';
+import { resolveHome, type TargetFlags } from '../resolve-node.ts';
 
 /** The home of a signer, of a node or on its own, as the commands need it. */
 export interface SignerHome {

@@ -2,7 +2,7 @@ import { type KeyInfo, readKeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
-import { resolveHome } from '../places.ts';
+import { resolveHome } from '../resolve-node.ts';
 
 /** The validator key of a home. @param home undefined: the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
 export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {

@@ -10,10 +10,10 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from '../places.ts';
+} from '../resolve-node.ts';
 import { print, printJson } from '../terminal.ts';
+import { type ActorType, VALIDATOR } from './actor-types.ts';
 import { readHomeValidatorKey } from './home.ts';
-import { type ActorType, VALIDATOR } from './kinds.ts';
 
 /** The largest page size that a node allows. */
 const PAGE = 1_000;

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { getAdvice, SECTIONS } from '../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../runtime/child-spec.ts';
-import type { Health, NodeProbe } from './look.ts';
-import { buildStatusReport, formatStatusReport } from './verdict.ts';
+import type { Health, NodeProbe } from './probe.ts';
+import { buildStatusReport, formatStatusReport } from './report.ts';
 
 const NOW_MS = Date.parse('2026-12-18T03:00:10Z');
 const HEALTH: Health = {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import type { HomeLayout } from '../../config/home.ts';
-import { subscribeToEvents } from './follow.ts';
-import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './look.ts';
+import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './probe.ts';
+import { subscribeToEvents } from './subscribe.ts';
 
 /** Polling interval when no subscription is available. */
 const WATCH_MS = 2_000;

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LoadDriver } from '../../cli/load/driver.ts';
 import { type NodeCommand, sendNodeCommand } from '../../cli/localnet/control.ts';
 import { localnetLayout } from '../../cli/localnet/files.ts';
-import { sumMetric } from '../../cli/localnet/observe.ts';
+import { sumMetric } from '../../cli/localnet/node-observer.ts';
 import type { LocalnetReport } from '../../cli/localnet/report.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../config/home.ts';

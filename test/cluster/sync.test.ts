@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
-import { sumMetric } from '../../cli/localnet/observe.ts';
+import { sumMetric } from '../../cli/localnet/node-observer.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadKey } from '../../config/keystore.ts';
 import { eventually } from '../support/eventually.ts';

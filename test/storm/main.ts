@@ -15,7 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../../actors/pocket/persistence/testing/hostile-settings.ts';
-import { isSettled } from '../../cli/load/ledger.ts';
+import { isSettled } from '../../cli/load/transaction-tracker.ts';
 import { localnetLayout } from '../../cli/localnet/files.ts';
 import { Localnet } from '../../cli/localnet/localnet.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';

@@ -7,7 +7,7 @@ import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { type RunningNode, startNode } from '../../actors/pocket/node.ts';
 import { latestHeight } from '../../cli/block-hashes.ts';
 import type { LoadDriver } from '../../cli/load/driver.ts';
-import { isSettled } from '../../cli/load/ledger.ts';
+import { isSettled } from '../../cli/load/transaction-tracker.ts';
 import { TransactionSource } from '../../cli/load/transactions.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/localnet/files.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { latestHeight } from '../../cli/block-hashes.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
-import { isSettled } from '../../cli/load/ledger.ts';
+import { isSettled } from '../../cli/load/transaction-tracker.ts';
 import type { LocalnetLayout } from '../../cli/localnet/files.ts';
 import { verifyChain } from '../../cli/localnet/verify.ts';
 import type { NodeClient } from '../../cli/node-client.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../control-socket.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from '../../order-socket.ts';
-import { readStatus } from './files.ts';
 import type { ByronLocalnet } from './network.ts';
+import { readStatus } from './status-file.ts';
 
 const ORDER_TIMEOUT_MS = 60_000;
 

@@ -11,8 +11,8 @@ import { LocalNode } from '../../localnet/local-node.ts';
 import { submitTransaction } from '../submit.ts';
 import { readAccounts } from './accounts.ts';
 import { ChainView } from './chain-view.ts';
-import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './files.ts';
-import { idOf, type Transfer, type TransferRequest, Transfers } from './payments.ts';
+import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './status-file.ts';
+import { idOf, type Transfer, type TransferRequest, Transfers } from './transfers.ts';
 
 /** Slots to wait for the previous transfer to be included. */
 const PATIENCE_SLOTS = 10;

@@ -8,8 +8,8 @@ import { acquireLock } from '../../lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../signals.ts';
 import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName } from '../../terminal.ts';
 import { serveControl } from './control.ts';
-import { type NetworkPlan, prepareNetwork } from './make.ts';
 import { ByronLocalnet } from './network.ts';
+import { type NetworkPlan, prepareNetwork } from './prepare.ts';
 import { ByronScreen } from './screen.ts';
 
 /** The fraction of a slot after which its block has reached all nodes. */

@@ -4,7 +4,7 @@ import { hashKey } from '../../../actors/byron/chain/hashes.ts';
 import { leaderAt } from '../../../actors/byron/ledger/core/delegation.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { formatColumns } from '../../columns.ts';
-import { sumMetric } from '../../localnet/observe.ts';
+import { sumMetric } from '../../localnet/node-observer.ts';
 import type { LiveTable } from '../../localnet/table.ts';
 import { NodeClient } from '../../node-client.ts';
 import type { ByronLocalnet, LocalnetNode } from './network.ts';

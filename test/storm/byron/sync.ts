@@ -5,7 +5,7 @@ import { genesisText } from '../../../actors/byron/chain/testing.ts';
 import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../../actors/byron/testing.ts';
 import { LocalNode, type ManagedNode } from '../../../cli/localnet/local-node.ts';
-import { sumMetric } from '../../../cli/localnet/observe.ts';
+import { sumMetric } from '../../../cli/localnet/node-observer.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { BIN, until } from '../../support/command.ts';

@@ -1,6 +1,6 @@
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../actors/pocket/rpc/core/advice.ts';
-import { formatDuration, formatMegabytes } from '../actor/status-lines.ts';
-import type { ActorSummary, NodeProbe } from './look.ts';
+import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
+import type { ActorSummary, NodeProbe } from './probe.ts';
 
 /** Exit codes of `status`, for scripts. */
 const WELL = 0;

@@ -5,7 +5,7 @@ import type { ActorStatus, LastDeath } from '../../runtime/child-spec.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { leaseHolder } from '../../runtime/lease.ts';
 import { AdminClient } from '../admin.ts';
-import { sumMetric } from '../localnet/observe.ts';
+import { sumMetric } from '../localnet/node-observer.ts';
 import { remoteHostName } from '../lock.ts';
 import { NodeClient } from '../node-client.ts';
 

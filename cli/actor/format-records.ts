@@ -2,7 +2,7 @@ import type { CrashReport } from '../../runtime/crash-report.ts';
 import type { StoredEntry } from '../../runtime/records.ts';
 import type { DeadLetter } from '../../runtime/supervision/dead-letters.ts';
 import { formatColumns } from '../columns.ts';
-import { formatDuration, formatMegabytes } from './status-lines.ts';
+import { formatDuration, formatMegabytes } from './format-status.ts';
 
 /** Bodies may be blocks of megabytes; the whole is in the file and in `--json`. */
 const MAX_BODY_CHARACTERS = 4_000;

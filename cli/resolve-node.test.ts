@@ -7,7 +7,7 @@ import { homeLayout } from '../config/home.ts';
 import { createKey } from '../config/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from './localnet/files.ts';
-import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './places.ts';
+import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 
 describe('the node that a command means', () => {
   let directory: string;

@@ -4,7 +4,7 @@ import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
 import { genesisText, RICH } from '../../../actors/byron/chain/testing.ts';
 import { Ledger } from '../../../actors/byron/ledger/core/ledger.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import { Transfers } from './payments.ts';
+import { Transfers } from './transfers.ts';
 
 const genesis = readGenesis(genesisText());
 const { state } = new Ledger(genesis);

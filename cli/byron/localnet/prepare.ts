@@ -13,7 +13,7 @@ import { sign } from '../../../wasm/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 import { chooseAdditionalPorts, reusePort } from '../../localnet/ports.ts';
 import { type Account, accountOf, writeAccounts } from './accounts.ts';
-import { type ByronLocalnetStatus, type ByronNodeStatus, readStatus, writeStatus } from './files.ts';
+import { type ByronLocalnetStatus, type ByronNodeStatus, readStatus, writeStatus } from './status-file.ts';
 
 const MAGIC = 459_045_235;
 const DEFAULT_NODES = 3;

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from './order-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 
 const schema = z.strictObject({ say: z.string() });
 const absent = (): CodedError => new CodedError('ABSENT', 'nobody listens');

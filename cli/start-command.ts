@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { runNodeProcess } from './node-process.ts';
-import { resolveHome, type TargetFlags, withNode } from './places.ts';
 import { pocketNode } from './pocket-node.ts';
+import { resolveHome, type TargetFlags, withNode } from './resolve-node.ts';
 import { version } from './version.ts';
 
 export function startCommand(): Command {
