@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../runtime/errors.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
-import { parseNewPassword, parsePasswordCandidates } from './password-text.ts';
+import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
 
 function directoryFor(context: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'keystore-'));

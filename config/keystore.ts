@@ -10,7 +10,7 @@ import { decodeText } from '../runtime/input/text.ts';
 import { writeFileAtomically } from '../runtime/whole-file.ts';
 import { publicKeyOf } from '../wasm/ed25519.ts';
 import { encodeKeyFile, type KeyFile, openSeed, type Protection, parseKeyFile } from './key-format.ts';
-import { parsePasswordCandidates } from './password-text.ts';
+import { parsePasswordCandidates } from './password-file.ts';
 
 /** What a key file shows without a password. */
 export interface KeyInfo {
