@@ -20,7 +20,7 @@ import {
 import { percentile } from '../cli/localnet/report.ts';
 import { homeLayout } from '../config/home.ts';
 import { createKey } from '../config/keystore.ts';
-import { HttpClient } from '../http/origin.ts';
+import { HttpClient } from '../http/client.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';
 import { sha256 } from '../wasm/hash.ts';

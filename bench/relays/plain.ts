@@ -3,7 +3,7 @@
  * and does nothing else. Prints its URL once it listens.
  */
 
-import { HttpClient } from '../../http/origin.ts';
+import { HttpClient } from '../../http/client.ts';
 import { createRelayServer, type ServerReply } from '../../http/server.ts';
 import { listenHttp } from '../../runtime/listen.ts';
 import { createLog } from '../../runtime/logging.ts';

@@ -1,5 +1,5 @@
+import { HttpClient } from '../../../../http/client.ts';
 import type { AddressGuard } from '../../../../http/guarded-connector.ts';
-import { HttpClient } from '../../../../http/origin.ts';
 import type { Session, SessionServicer } from '../../../../http/session-api.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { HttpClient } from '../../../../http/origin.ts';
+import { HttpClient } from '../../../../http/client.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import {
   filterRequestHeaders,
