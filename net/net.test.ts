@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { backoffMs } from './backoff.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from './frame.ts';
-import { RateLimiter } from './rate.ts';
+import { RateLimiter } from './rate-limiter.ts';
 
 describe('frames', () => {
   const frame = fc.record({ kind: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 500 }) });

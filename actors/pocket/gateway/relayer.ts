@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { LoadedKey } from '../../../config/keystore.ts';
 import type { Session } from '../../../http/session-api.ts';
-import { RateLimiter } from '../../../net/rate.ts';
+import { RateLimiter } from '../../../net/rate-limiter.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';

@@ -3,7 +3,7 @@ import type { Connection, ConnectionGater, Libp2p, PeerId, PrivateKey, Stream } 
 import type { Logger } from 'pino';
 import type { Frame } from '../../../../net/frame.ts';
 import { listenError } from '../../../../net/listen-error.ts';
-import { RateLimiter } from '../../../../net/rate.ts';
+import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { RateLimiter } from '../../../../net/rate.ts';
+import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';

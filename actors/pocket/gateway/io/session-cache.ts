@@ -2,7 +2,7 @@ import type { ChainView } from '../../../../http/chain-view.ts';
 import { FailureCache } from '../../../../http/failure-cache.ts';
 import type { NodeApi } from '../../../../http/node-api.ts';
 import { fetchSession, type Session } from '../../../../http/session-api.ts';
-import { RateLimiter } from '../../../../net/rate.ts';
+import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 

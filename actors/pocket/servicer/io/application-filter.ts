@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { NodeApi } from '../../../../http/node-api.ts';
-import { RateLimiter } from '../../../../net/rate.ts';
+import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 
 /** Session lookups that are allowed without knowing that the application exists. */

@@ -1,7 +1,7 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import { RateLimiter } from '../../../../../net/rate.ts';
+import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';

@@ -3,7 +3,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
 import { backoffMs } from '../../../../../net/backoff.ts';
-import { RateLimiter } from '../../../../../net/rate.ts';
+import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { Random } from '../../../../../runtime/random.ts';

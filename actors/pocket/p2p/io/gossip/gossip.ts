@@ -1,6 +1,6 @@
 import '../../../../../net/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
-import { RateLimiter } from '../../../../../net/rate.ts';
+import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { type Batch, Batcher, batchLimits } from '../../core/batcher.ts';
 import { decodeList } from '../../core/list.ts';

@@ -3,7 +3,7 @@ import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
 import { FramedStream } from '../../../../../net/framed-stream.ts';
-import { RateLimiter } from '../../../../../net/rate.ts';
+import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
