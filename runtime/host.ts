@@ -1,12 +1,12 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import type { ActorDefinition, Behaviour, Context, Envelope, Observation, Peer } from './actor.ts';
-import { type BoxedMessage, createRecorderMemory, FlightRecorder } from './black-box.ts';
 import type { Channel } from './channel.ts';
 import { afterAwake, type Clock } from './clock.ts';
 import type { Notice, Quarantined } from './control.ts';
 import { CodedError, isTrap, toErrorRecord } from './errors.ts';
 import { fingerprint } from './fingerprint.ts';
+import { type BoxedMessage, createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
 import { Link } from './link.ts';
 import { Mailbox } from './mailbox.ts';

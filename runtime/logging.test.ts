@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { forwardedLog, LogForwarder } from './log-relay.ts';
+import { forwardedLog, LogForwarder } from './log-forwarder.ts';
 import { createLog, reopenLog } from './logging.ts';
 
 /** A device whose disk is always full. */

@@ -1,7 +1,7 @@
 import { Packr } from 'msgpackr/pack';
-import type { BoxedMessage } from './black-box.ts';
 import type { Notice, Quarantined } from './control.ts';
 import { CodedError } from './errors.ts';
+import type { BoxedMessage } from './flight-recorder.ts';
 
 /** A block has 4 MB: what is larger is cut, and says so by its length. */
 const MAX_BODY_BYTES = 8 << 20;

@@ -4,7 +4,7 @@ import { homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import type { GroupSpec } from '../../runtime/child-spec.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { LogForwarder } from '../../runtime/log-relay.ts';
+import type { LogForwarder } from '../../runtime/log-forwarder.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';

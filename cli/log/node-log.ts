@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
-import { LogForwarder } from '../../runtime/log-relay.ts';
+import { LogForwarder } from '../../runtime/log-forwarder.ts';
 import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging.ts';
 import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';

@@ -1,6 +1,6 @@
-import { readThreadStats } from '../black-box.ts';
 import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from '../child-spec.ts';
 import type { DeclaredActor } from '../control.ts';
+import { readThreadStats } from '../flight-recorder.ts';
 import type { Random } from '../random.ts';
 import { RestartBudget } from './restart-budget.ts';
 import type { ActorThread } from './thread.ts';

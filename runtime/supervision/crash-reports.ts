@@ -1,8 +1,8 @@
-import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../black-box.ts';
 import type { Clock } from '../clock.ts';
 import type { DeclaredActor } from '../control.ts';
 import type { CrashReport } from '../crash-report.ts';
-import { fileTime, RetainedFiles } from '../kept-files.ts';
+import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../flight-recorder.ts';
+import { fileTime, RetainedFiles } from '../retained-files.ts';
 import { OP } from '../wire.ts';
 import type { Child } from './child.ts';
 import type { FatalRequest } from './dead-letters.ts';

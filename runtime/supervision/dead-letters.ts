@@ -1,6 +1,6 @@
 import type { Clock } from '../clock.ts';
 import type { Notice, Quarantined } from '../control.ts';
-import { fileTime, RetainedFiles } from '../kept-files.ts';
+import { fileTime, RetainedFiles } from '../retained-files.ts';
 
 /** A request is quarantined after causing this many crashes. */
 const DEATHS = 2;

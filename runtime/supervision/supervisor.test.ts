@@ -12,7 +12,7 @@ import { systemClock } from '../clock.ts';
 import type { PortBinding } from '../control.ts';
 import type { CrashReport } from '../crash-report.ts';
 import { CodedError } from '../errors.ts';
-import { LogForwarder } from '../log-relay.ts';
+import { LogForwarder } from '../log-forwarder.ts';
 import type { MainProtocol } from '../main-protocol.ts';
 import { systemRandom } from '../random.ts';
 import { callerProtocol } from '../test-actors/protocols.ts';

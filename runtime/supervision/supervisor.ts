@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
 import type { ActorDefinition, Behaviour, Context } from '../actor.ts';
-import { readThreadStats } from '../black-box.ts';
 import { portChannel } from '../channel.ts';
 import type { ActorStatus, Fault, GroupSpec } from '../child-spec.ts';
 import type { Clock } from '../clock.ts';
 import { declaredPeers, type Notice } from '../control.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
+import { readThreadStats } from '../flight-recorder.ts';
 import { ActorHost } from '../host.ts';
 import { threadMetrics } from '../host-metrics.ts';
 import type { LogLevel, LogOptions } from '../logging.ts';
@@ -14,12 +14,12 @@ import type { Protocol } from '../protocol.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import { type Child, createChild, detach, markRunning, statusOf } from './child.ts';
+import { BindFailure, type ConnectionEnd, ConnectionManager } from './connections.ts';
 import { DeathRecords } from './death-records.ts';
 import { type Decision, decide } from './decision.ts';
-import { attributeFailure, failureOf, type Incarnation, StartFailure } from './life.ts';
+import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { ActorWatch, mainBehaviour } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
-import { BindFailure, type ConnectionEnd, ConnectionManager } from './switchboard.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
 import { WATCH_MS, Watchdog } from './watchdog.ts';
 

@@ -1,8 +1,8 @@
 import { pino } from 'pino';
-import { createRecorderMemory, FlightRecorder } from '../black-box.ts';
 import type { ChildSpec, GroupSpec } from '../child-spec.ts';
 import type { DeclaredActor, PortBinding } from '../control.ts';
 import { CodedError } from '../errors.ts';
+import { createRecorderMemory, FlightRecorder } from '../flight-recorder.ts';
 import { seededRandom } from '../random.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 import { Supervisor } from './supervisor.ts';

@@ -2,7 +2,6 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { type Remote, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
-import { createRecorderMemory } from '../black-box.ts';
 import type { Fault } from '../child-spec.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type WorkerStart,
 } from '../control.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
+import { createRecorderMemory } from '../flight-recorder.ts';
 import type { LogLevel } from '../logging.ts';
 
 /** This file's own extension: `.js` when compiled, `.ts` where Node runs the sources. */

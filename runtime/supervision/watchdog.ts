@@ -1,6 +1,6 @@
-import type { RecorderReading } from '../black-box.ts';
 import type { ThreadLimits } from '../child-spec.ts';
 import { CodedError } from '../errors.ts';
+import type { RecorderReading } from '../flight-recorder.ts';
 
 /** The interval of heartbeats and watchdog checks. Short enough for limits of seconds, and cheap for 28 threads. */
 export const WATCH_MS = 500;

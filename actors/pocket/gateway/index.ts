@@ -4,7 +4,7 @@ import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
-import { openResources } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/resources.ts';
 import type { GatewayStart } from './config.ts';
 import { Clients } from './core/clients.ts';
 import { BatchSender } from './io/batch-sender.ts';

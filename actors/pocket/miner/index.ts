@@ -4,7 +4,7 @@ import { ChainView } from '../../../http/chain-view.ts';
 import { NodeApi } from '../../../http/node-api.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { openResources } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/resources.ts';
 import { servicerProtocol } from '../servicer/protocol.ts';
 import { Claimer } from './claimer.ts';
 import type { MinerStart } from './config.ts';

@@ -4,7 +4,7 @@ import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
-import { openResources } from '../../../runtime/opening.ts';
+import { openResources } from '../../../runtime/resources.ts';
 import { minerProtocol } from '../miner/protocol.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import * as z from 'zod';
+import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../runtime/whole-file.ts';
 import { decodeCertificate } from '../../../pocket/chain/consensus/certificate.ts';
 import { addressOf } from '../../../pocket/chain/encoding/address.ts';
 import { equalBytes, fromHex, toHex } from '../../../pocket/chain/encoding/hex.ts';

@@ -4,7 +4,7 @@ import { hasCode } from '../errors.ts';
 import { BIND_DEADLINE_MS } from '../host.ts';
 import { areLinked, type Party, protocolsBetween } from '../topology.ts';
 import type { Child } from './child.ts';
-import type { Incarnation } from './life.ts';
+import type { Incarnation } from './incarnation.ts';
 
 /** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
 const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Context } from './actor.ts';
 import { systemClock } from './clock.ts';
-import { openResources } from './opening.ts';
 import type { Protocol } from './protocol.ts';
+import { openResources } from './resources.ts';
 
 /** All of a context that is used here. */
 const contextOf = (fail: (error: unknown) => void) => ({ fail, clock: systemClock }) as Context<Protocol, object>;

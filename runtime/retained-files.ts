@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from './whole-file.ts';
+import { writeFileAtomically } from './atomic-write.ts';
 
 /**
  * A directory of JSON files of which the newest are kept. Names begin with their time, so that they sort by it.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRecorderMemory, FlightRecorder, readBlamed, readMessages, readThreadStats } from './black-box.ts';
+import { createRecorderMemory, FlightRecorder, readBlamed, readMessages, readThreadStats } from './flight-recorder.ts';
 import { OP } from './wire.ts';
 
 const NAMES = ['main', 'rpc', 'p2p'];

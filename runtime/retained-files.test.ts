@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileTime, RetainedFiles } from './kept-files.ts';
+import { fileTime, RetainedFiles } from './retained-files.ts';
 
 test('the newest files are kept, and only their owner reads them', () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-kept-'));
