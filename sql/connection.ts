@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import postgres from 'postgres';
 import { LostConnection } from './errors.ts';
 import { monitorLogin } from './login-monitor.ts';
-import type { DatabaseTarget, Endpoint } from './server.ts';
 import { openSocket, tlsError } from './socket.ts';
+import type { DatabaseTarget, Endpoint } from './url.ts';
 
 export type TypeMap = Record<string, postgres.PostgresType>;
 export type Client<Types extends TypeMap> = ReturnType<typeof postgres<Types>>;

@@ -3,8 +3,8 @@ import type { Clock } from '../runtime/clock.ts';
 import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
 import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
-import { type Endpoint, parseDatabaseUrl } from './server.ts';
 import type { SessionOptions } from './session.ts';
+import { type Endpoint, parseDatabaseUrl } from './url.ts';
 
 export interface PoolOptions<Types extends TypeMap> {
   readonly url: string;

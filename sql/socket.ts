@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { errorCode, LostConnection, Refusal } from './errors.ts';
-import type { DatabaseTarget, Endpoint } from './server.ts';
 import type { TlsPolicy } from './tls.ts';
+import type { DatabaseTarget, Endpoint } from './url.ts';
 
 /** The SSLRequest message of the PostgreSQL protocol: its length, then the code 80877103. */
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');

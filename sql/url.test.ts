@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { hasCode } from '../runtime/errors.ts';
-import { parseDatabaseUrl } from './server.ts';
+import { parseDatabaseUrl } from './url.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-url-'));
 after(() => rmSync(directory, { recursive: true }));
