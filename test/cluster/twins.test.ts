@@ -12,7 +12,7 @@ import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { findContradictions } from '../killsweep/checker.ts';
-import { SweepNetwork } from '../killsweep/stage.ts';
+import { SweepNetwork } from '../killsweep/network.ts';
 import { Follower } from '../killsweep/statements.ts';
 import { Victim } from '../killsweep/victim.ts';
 import { potoroo, until } from '../support/command.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findContradictions, kindOf, type Verdict } from './checker.ts';
+import { SweepNetwork } from './network.ts';
 import { planKillPoints } from './plan.ts';
 import type { Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.ts';
-import { SweepNetwork } from './stage.ts';
 import { Follower } from './statements.ts';
 import { Victim } from './victim.ts';
 
