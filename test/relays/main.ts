@@ -11,10 +11,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { until } from '../support/command.ts';
-import { injectFault, isExplained } from './blows.ts';
-import { Accounting } from './books.ts';
+import { Accounting } from './accounting.ts';
+import { CLIENTS, createDeployment, type Deployment, installClients, MNEMONIC, SESSION } from './deployment.ts';
+import { injectFault, isExplained } from './faults.ts';
 import { Requests } from './requests.ts';
-import { CLIENTS, createDeployment, type Deployment, installClients, MNEMONIC, SESSION } from './scene.ts';
 
 const ASKERS = 16;
 /** A hundred blocks, on a machine that is busy with all this. */

@@ -19,8 +19,8 @@ import { publicKeyOf } from '../../../wasm/ed25519.ts';
 import { order, potoroo } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
 import { LocalNetwork } from '../../support/local-network.ts';
-import { findBalanceFaults, findStateFaults, readBalances } from './money.ts';
-import { CHEATERS, Cheaters } from './rivals.ts';
+import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
+import { CHEATERS, Cheaters } from './cheaters.ts';
 
 /** Blocks of a session. */
 const SESSION = 10;

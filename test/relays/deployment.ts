@@ -7,7 +7,7 @@ import { homeLayout } from '../../config/home.ts';
 import { createKey, type KeyInfo } from '../../config/keystore.ts';
 import { BIN, order } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { ManagedProcess } from './part.ts';
+import { ManagedProcess } from './managed-process.ts';
 
 export const SERVICE = '0021';
 /** Development accounts of every Ethereum node that has some. */

@@ -13,7 +13,7 @@ import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../config/home.ts';
 import { sha256 } from '../../wasm/hash.ts';
 import { potoroo } from '../support/command.ts';
-import type { ServicerHome } from './scene.ts';
+import type { ServicerHome } from './deployment.ts';
 
 const LOOK_MS = 300;
 const claimsSchema = z.object({ claims: z.array(z.object({ session_height: z.int(), root: z.string() })) });

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../runtime/random.ts';
 import { order } from '../support/command.ts';
+import { type Deployment, SESSION } from './deployment.ts';
 import type { Failure } from './requests.ts';
-import { type Deployment, SESSION } from './scene.ts';
 
 const KINDS = ['backend', 'servicer', 'gateway', 'node', 'stall'] as const;
 type Kind = (typeof KINDS)[number];
