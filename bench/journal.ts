@@ -13,8 +13,8 @@ import { Journal } from '../actors/pocket/consensus/io/journal.ts';
 import { consensusMetrics } from '../actors/pocket/consensus/metrics.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { seededRandom } from '../runtime/random.ts';
-import { modelKeys, rulesWith } from '../test/simulation/keys.ts';
-import { World } from '../test/simulation/world.ts';
+import { modelKeys, rulesWith } from '../test/simulation/node/keys.ts';
+import { World } from '../test/simulation/world/world.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 
 /** Blocks after which code is compiled. */

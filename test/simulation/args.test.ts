@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandOf, help, parseSimulationArgs, scenarioOf, UsageError } from './args.ts';
 import { RULES } from './broken-rules.ts';
-import { ALL_FAULTS, FAULTS } from './faults.ts';
+import { ALL_FAULTS, FAULTS } from './faults/faults.ts';
 import { type FailedRun, failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 

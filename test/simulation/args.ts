@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
-import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults.ts';
+import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
 
 /** What `npm run sim` was asked for. */

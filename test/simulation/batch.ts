@@ -1,6 +1,6 @@
 import { type SimulationArgs, scenarioOf } from './args.ts';
-import { addCounts, type FaultCounts } from './faults.ts';
-import type { Invariant } from './judge.ts';
+import { addCounts, type FaultCounts } from './faults/faults.ts';
+import type { Invariant } from './invariants.ts';
 import { FailedRun, simulate } from './scenario.ts';
 
 /** A seed whose run violated an invariant. */

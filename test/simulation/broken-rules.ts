@@ -14,9 +14,9 @@ import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus
 import type { Rules, VerifiedQc } from '../../actors/pocket/consensus/core/rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash.ts';
-import type { Fault } from './faults.ts';
-import { type Keys, signaturesFit } from './keys.ts';
-import { type SignerModel, safeSigner, verifyJustify } from './signer.ts';
+import type { Fault } from './faults/faults.ts';
+import { type Keys, signaturesFit } from './node/keys.ts';
+import { type SignerModel, safeSigner, verifyJustify } from './node/signer.ts';
 
 /** A known mistake: of the core's rules, and of the signer's where that guards the same. */
 export interface BrokenRules {

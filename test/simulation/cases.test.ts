@@ -11,9 +11,9 @@ import {
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { CoreEvent, Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './keys.ts';
-import type { SimulatedNode } from './node.ts';
-import { World } from './world.ts';
+import { modelKeys, rulesWith } from './node/keys.ts';
+import type { SimulatedNode } from './node/node.ts';
+import { World } from './world/world.ts';
 
 const STEPS = [STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE];
 

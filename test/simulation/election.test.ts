@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { type Keys, modelKeys, realKeys, rulesWith } from './keys.ts';
-import type { WorldSettings } from './settings.ts';
-import { World } from './world.ts';
+import { type Keys, modelKeys, realKeys, rulesWith } from './node/keys.ts';
+import type { WorldSettings } from './world/settings.ts';
+import { World } from './world/world.ts';
 
 function network(keys: Keys, settings: Partial<WorldSettings>, seed = 1n): World {
   const world = new World(keys, seededRandom(seed), settings);

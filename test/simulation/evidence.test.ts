@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { NETWORK_ID, realKeys, rulesWith } from './keys.ts';
-import { World } from './world.ts';
+import { NETWORK_ID, realKeys, rulesWith } from './node/keys.ts';
+import { World } from './world/world.ts';
 
 test('a validator that runs twice gives evidence against itself, and nobody else is accused', () => {
   const keys = realKeys(4);

@@ -23,9 +23,9 @@ import { Journal } from '../../actors/pocket/consensus/io/journal.ts';
 import { encodeInput, scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { consensusMetrics } from '../../actors/pocket/consensus/metrics.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './keys.ts';
-import type { SimulatedNode } from './node.ts';
-import { World } from './world.ts';
+import { modelKeys, rulesWith } from './node/keys.ts';
+import type { SimulatedNode } from './node/node.ts';
+import { World } from './world/world.ts';
 
 /** Networks of the real core whose nodes keep the real journal, in real files. */
 

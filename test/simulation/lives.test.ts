@@ -24,9 +24,9 @@ import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { sign } from '../../wasm/ed25519.ts';
-import { Disk, GENESIS_MS } from './disk.ts';
-import { HostedValidator } from './hosted.ts';
-import { keysOf, NETWORK_ID } from './keys.ts';
+import { Disk, GENESIS_MS } from './node/disk.ts';
+import { HostedValidator } from './node/hosted.ts';
+import { keysOf, NETWORK_ID } from './node/keys.ts';
 
 /**
  * The lives of one validator's signer and consensus, whose three fellow validators are this test: they have keys of

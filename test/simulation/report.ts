@@ -1,7 +1,7 @@
 import { commandOf } from './args.ts';
 import type { Failure, Tally } from './batch.ts';
 import type { BrokenRulesName } from './broken-rules.ts';
-import type { Invariant } from './judge.ts';
+import type { Invariant } from './invariants.ts';
 import type { FailedRun } from './scenario.ts';
 
 /** Events at the end of a history that are worth reading. */

@@ -1,14 +1,14 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
-import { RandomSource } from './chance.ts';
-import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults.ts';
-import { Violation } from './judge.ts';
-import { type Membership, modelKeys, realKeys } from './keys.ts';
-import { FaultInjector } from './misfortune.ts';
-import { populate } from './population.ts';
-import type { WorldSettings } from './settings.ts';
-import { World } from './world.ts';
+import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
+import { FaultInjector } from './faults/injector.ts';
+import { Violation } from './invariants.ts';
+import { type Membership, modelKeys, realKeys } from './node/keys.ts';
+import { populate } from './world/population.ts';
+import { RandomSource } from './world/random-source.ts';
+import type { WorldSettings } from './world/settings.ts';
+import { World } from './world/world.ts';
 
 /** Blocks that every node must still commit once the faults are over. */
 const BLOCKS_AFTER = 3;

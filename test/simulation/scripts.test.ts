@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
-import { ScriptRunner } from './stage.ts';
+import { ScriptRunner } from './script-runner.ts';
 
 /** Beside the sources: the build copies no text. */
 const folder = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));

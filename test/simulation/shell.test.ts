@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { hasCode } from '../../runtime/errors.ts';
-import { HostedValidator } from './hosted.ts';
-import { keysOf } from './keys.ts';
+import { HostedValidator } from './node/hosted.ts';
+import { keysOf } from './node/keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'potoroo-consensus-'));
 after(() => rmSync(home, { recursive: true }));

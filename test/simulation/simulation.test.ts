@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
-import { NETWORK_ID, signaturesFit } from './keys.ts';
+import { NETWORK_ID, signaturesFit } from './node/keys.ts';
+import { safeSigner } from './node/signer.ts';
 import { FailedRun, type Scenario, simulate } from './scenario.ts';
-import { safeSigner } from './signer.ts';
 
 /** Runs the seeds; a failure says how to run it again. */
 function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {

@@ -9,7 +9,7 @@ import {
 import { isQuorumOf, type ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules, VerifiedQc } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { SimulatedNode } from '../node.ts';
+import type { SimulatedNode } from '../node/node.ts';
 
 /** What one faulty validator knows all of them know: votes, certificates, and the use of all their keys. */
 export class Coalition {

@@ -2,9 +2,9 @@ import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { RandomSource } from '../chance.ts';
-import type { BlockRange, Mask, SimulatedMessage, SimulatedNode } from '../node.ts';
-import type { World } from '../world.ts';
+import type { BlockRange, Mask, SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import type { RandomSource } from '../world/random-source.ts';
+import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
 
 /** One way of being faulty. What it leaves out is done as the core wants it. */

@@ -2,7 +2,7 @@ import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { forgeBlocks } from '../../../actors/pocket/consensus/testing/forged-blocks.ts';
-import type { BlockRange } from '../node.ts';
+import type { BlockRange } from '../node/node.ts';
 import type { Coalition } from './coalition.ts';
 import type { Behaviour, Liar } from './liar.ts';
 

@@ -12,7 +12,7 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/block_pb.ts';
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
 import { sha256 } from '../../wasm/hash.ts';
-import type { Committed } from './disk.ts';
+import type { Committed } from './node/disk.ts';
 
 /** What must hold at every step of every run. */
 export type Invariant =

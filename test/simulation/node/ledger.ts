@@ -3,9 +3,9 @@ import {
   type ValidatorSet,
   validatorSet,
   validatorSetHash,
-} from '../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { sha256 } from '../../wasm/hash.ts';
+} from '../../../actors/pocket/chain/consensus/validators.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { sha256 } from '../../../wasm/hash.ts';
 
 /** First byte of a transaction that makes its second byte, a place in the list of all keys, a validator or none. */
 const JOINS = 0xa0;

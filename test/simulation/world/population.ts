@@ -1,15 +1,15 @@
-import { isAboveFaultThreshold, powerOf, type Validator } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
-import type { BrokenRules } from './broken-rules.ts';
-import { BEHAVIOURS, type BehaviourName } from './byzantine/behaviours.ts';
-import { Coalition } from './byzantine/coalition.ts';
-import { Liar } from './byzantine/liar.ts';
-import { lyingRules } from './byzantine/lie.ts';
-import { RandomSource } from './chance.ts';
-import { type Fault, type FaultCounts, isByzantine } from './faults.ts';
-import { type Keys, rulesWith } from './keys.ts';
-import type { NodeOptions } from './node.ts';
+import { isAboveFaultThreshold, powerOf, type Validator } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import type { BrokenRules } from '../broken-rules.ts';
+import { BEHAVIOURS, type BehaviourName } from '../byzantine/behaviours.ts';
+import { Coalition } from '../byzantine/coalition.ts';
+import { Liar } from '../byzantine/liar.ts';
+import { lyingRules } from '../byzantine/lie.ts';
+import { type Fault, type FaultCounts, isByzantine } from '../faults/faults.ts';
+import { type Keys, rulesWith } from '../node/keys.ts';
+import type { NodeOptions } from '../node/node.ts';
+import { RandomSource } from './random-source.ts';
 import type { World } from './world.ts';
 
 /** Within this, two clocks differ by less than a validator tolerates (TEST_SETTINGS.maxClockDriftMs), drift included. */

@@ -1,22 +1,22 @@
-import type { SignRequest } from '../../actors/host/signer/protocol.ts';
+import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
   type SignedView,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Effect, PeerRequest } from '../../actors/pocket/consensus/core/effect.ts';
-import type { Input } from '../../actors/pocket/consensus/core/input.ts';
-import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import type { Random } from '../../runtime/random.ts';
-import { RandomSource } from './chance.ts';
-import { InvariantChecker, Violation } from './judge.ts';
-import { Door, type Keys } from './keys.ts';
+} from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
+import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
+import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { InvariantChecker, Violation } from '../invariants.ts';
+import { Door, type Keys } from '../node/keys.ts';
+import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
-import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from './node.ts';
+import { RandomSource } from './random-source.ts';
 import type { WorldSettings } from './settings.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';

@@ -1,31 +1,31 @@
-import type { SafetyState } from '../../actors/host/signer/core/rules.ts';
-import type { SignRequest } from '../../actors/host/signer/protocol.ts';
-import type { SyncedBlock } from '../../actors/pocket/chain/blocks/sync.ts';
+import type { SafetyState } from '../../../actors/host/signer/core/rules.ts';
+import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
   MESSAGE_VOTE,
   type SignedView,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { electionInput } from '../../actors/pocket/chain/consensus/sortition.ts';
-import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Evidence } from '../../actors/pocket/chain/transactions/evidence.ts';
-import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../actors/pocket/consensus/core/effect.ts';
-import type { Input, TimerName } from '../../actors/pocket/consensus/core/input.ts';
-import { isRedundant } from '../../actors/pocket/consensus/core/messages/forwarding.ts';
-import { isStale } from '../../actors/pocket/consensus/core/messages/inbox.ts';
-import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
-import type { State } from '../../actors/pocket/consensus/core/state.ts';
-import { begin, isRequestPending, step } from '../../actors/pocket/consensus/core/step.ts';
-import { votersAt } from '../../actors/pocket/consensus/core/voting/certificates.ts';
-import type { Journal } from '../../actors/pocket/consensus/io/journal.ts';
-import { toErrorRecord } from '../../runtime/errors.ts';
-import type { RandomSource } from './chance.ts';
+} from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
+import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Evidence } from '../../../actors/pocket/chain/transactions/evidence.ts';
+import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
+import type { Input, TimerName } from '../../../actors/pocket/consensus/core/input.ts';
+import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forwarding.ts';
+import { isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
+import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import type { State } from '../../../actors/pocket/consensus/core/state.ts';
+import { begin, isRequestPending, step } from '../../../actors/pocket/consensus/core/step.ts';
+import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
+import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { Violation } from '../invariants.ts';
+import type { RandomSource } from '../world/random-source.ts';
+import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
-import { Violation } from './judge.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
-import type { WorldSettings } from './settings.ts';
 import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
 
 export interface NodeOptions {

@@ -1,4 +1,4 @@
-import type { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
+import type { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 
 /** What the network and the actors do to messages; probabilities from 0 to 1. */
 export interface NetworkConditions {

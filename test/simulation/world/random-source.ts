@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../runtime/random.ts';
+import { type Random, seededRandom } from '../../../runtime/random.ts';
 
 /** Dice over a source of randomness. */
 export class RandomSource {

@@ -1,4 +1,4 @@
-import { type SafetyState, UNSIGNED_STATE } from '../../actors/host/signer/core/rules.ts';
+import { type SafetyState, UNSIGNED_STATE } from '../../../actors/host/signer/core/rules.ts';
 import {
   type Block,
   blockHash,
@@ -6,12 +6,12 @@ import {
   decodeBlock,
   encodeBlock,
   type Header,
-} from '../../actors/pocket/chain/blocks/block.ts';
-import type { Validator, ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Tip } from '../../actors/pocket/persistence/protocol.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { sha256 } from '../../wasm/hash.ts';
+} from '../../../actors/pocket/chain/blocks/block.ts';
+import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { sha256 } from '../../../wasm/hash.ts';
 import { Durable } from './durable.ts';
 import { NETWORK_ID } from './keys.ts';
 import { applyTransactions, type LedgerState, setHash } from './ledger.ts';

@@ -1,21 +1,21 @@
-import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import {
   isAboveFaultThreshold,
   powerOf,
   type Validator,
   type ValidatorSet,
   validatorSet,
-} from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { Coalition } from './byzantine/coalition.ts';
-import { RandomSource } from './chance.ts';
+} from '../../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Coalition } from '../byzantine/coalition.ts';
+import { LockAttack } from '../byzantine/lock-attack.ts';
+import { joins, leaves } from '../node/ledger.ts';
+import type { Crash, SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import { drawLinks } from '../world/links.ts';
+import { RandomSource } from '../world/random-source.ts';
+import { CALM } from '../world/settings.ts';
+import type { World } from '../world/world.ts';
 import type { Fault, FaultCounts } from './faults.ts';
-import { joins, leaves } from './ledger.ts';
-import { drawLinks } from './links.ts';
-import type { Crash, SimulatedMessage, SimulatedNode } from './node.ts';
-import { CALM } from './settings.ts';
-import { LockAttack } from './siege.ts';
-import type { World } from './world.ts';
 
 /** Before the first of them, the network has a moment to start. */
 const FIRST_MS = 500;

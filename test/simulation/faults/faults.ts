@@ -1,4 +1,4 @@
-import { BEHAVIOURS, type BehaviourName } from './byzantine/behaviours.ts';
+import { BEHAVIOURS, type BehaviourName } from '../byzantine/behaviours.ts';
 
 /** What can go wrong in a run, by the name that `--faults` takes. */
 export const FAULTS = {

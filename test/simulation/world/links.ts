@@ -1,4 +1,4 @@
-import type { RandomSource } from './chance.ts';
+import type { RandomSource } from './random-source.ts';
 
 /** Two nodes that are connected. */
 export type Link<N> = readonly [N, N];

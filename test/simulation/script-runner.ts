@@ -10,10 +10,10 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './keys.ts';
-import type { SimulatedNode } from './node.ts';
+import { modelKeys, rulesWith } from './node/keys.ts';
+import type { SimulatedNode } from './node/node.ts';
 import type { Command } from './script.ts';
-import { World } from './world.ts';
+import { World } from './world/world.ts';
 
 const STEPS: Readonly<Record<string, number>> = {
   newround: STEP_NEWROUND,

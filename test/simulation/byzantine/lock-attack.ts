@@ -1,8 +1,8 @@
-import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { Coalition } from './byzantine/coalition.ts';
-import type { RandomSource } from './chance.ts';
-import type { SimulatedMessage, SimulatedNode } from './node.ts';
-import type { World } from './world.ts';
+import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import type { RandomSource } from '../world/random-source.ts';
+import type { World } from '../world/world.ts';
+import type { Coalition } from './coalition.ts';
 
 /** How long the network keeps a height open for a byzantine leader, in ms of virtual time. */
 const LONGEST_MS = 12_000;

@@ -1,26 +1,26 @@
 import { join } from 'node:path';
-import type { SignerStart } from '../../actors/host/signer/config.ts';
-import signer from '../../actors/host/signer/index.ts';
+import type { SignerStart } from '../../../actors/host/signer/config.ts';
+import signer from '../../../actors/host/signer/index.ts';
 import {
   type ConsensusMessage,
   decodeConsensusMessage,
   encodeConsensusMessage,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
-import { type ConsensusStart, consensusConfigSchema } from '../../actors/pocket/consensus/config.ts';
-import consensus from '../../actors/pocket/consensus/index.ts';
-import { consensusProtocol } from '../../actors/pocket/consensus/protocol.ts';
-import { p2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
-import { persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
-import { utilityProtocol } from '../../actors/pocket/utility/protocol.ts';
-import { createKey } from '../../config/keystore.ts';
-import { type Context, defineActor, type Observation, type Peer } from '../../runtime/actor.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { defineProtocol } from '../../runtime/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../runtime/single-thread.ts';
-import { unasked } from '../../runtime/test-actors/unasked.ts';
+} from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { type ConsensusStart, consensusConfigSchema } from '../../../actors/pocket/consensus/config.ts';
+import consensus from '../../../actors/pocket/consensus/index.ts';
+import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';
+import { p2pProtocol } from '../../../actors/pocket/p2p/protocol.ts';
+import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
+import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
+import { createKey } from '../../../config/keystore.ts';
+import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { defineProtocol } from '../../../runtime/protocol.ts';
+import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
+import { unasked } from '../../../runtime/test-actors/unasked.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { NETWORK_ID } from './keys.ts';
 

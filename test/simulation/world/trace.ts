@@ -1,5 +1,5 @@
-import { type ConsensusMessage, MESSAGE_VOTE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { GENESIS_MS } from './disk.ts';
+import { type ConsensusMessage, MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { GENESIS_MS } from '../node/disk.ts';
 
 /** What is printed of a run that failed. */
 const KEPT = 400;

@@ -1,5 +1,5 @@
-import type { ConsensusMessage } from '../../actors/pocket/chain/consensus/consensus.ts';
-import type { RandomSource } from './chance.ts';
+import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { RandomSource } from './random-source.ts';
 import { CALM, type NetworkConditions } from './settings.ts';
 import type { Timeline } from './timeline.ts';
 

@@ -7,20 +7,23 @@ import {
   type QuorumCertificate,
   verifyQc,
   voteSignBytes,
-} from '../../actors/pocket/chain/consensus/consensus.ts';
-import { VRF_PROOF_BYTES, vrfProve, vrfVerify } from '../../actors/pocket/chain/consensus/ecvrf.ts';
-import { roundSignBytes, verifyTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
+} from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { VRF_PROOF_BYTES, vrfProve, vrfVerify } from '../../../actors/pocket/chain/consensus/ecvrf.ts';
+import {
+  roundSignBytes,
+  verifyTimeoutCertificate,
+} from '../../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import {
   isQuorumOf,
   type Validator,
   type ValidatorSet,
   validatorSet,
-} from '../../actors/pocket/chain/consensus/validators.ts';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { hotpokt, type Rules } from '../../actors/pocket/consensus/core/rules.ts';
-import { CodedError } from '../../runtime/errors.ts';
-import { publicKeyOf, sign, verify } from '../../wasm/ed25519.ts';
+} from '../../../actors/pocket/chain/consensus/validators.ts';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { publicKeyOf, sign, verify } from '../../../wasm/ed25519.ts';
 
 /** The keys of a simulated network and what checks their signatures. */
 export interface Keys {
