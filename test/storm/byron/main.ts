@@ -10,10 +10,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runCrashTest } from './blows.ts';
+import { runCrashTest } from './crashes.ts';
+import { runLeaderScheduleTest } from './leader-schedule.ts';
 import type { Reporter } from './network.ts';
 import { runSyncTest } from './sync.ts';
-import { runLeaderScheduleTest } from './turns.ts';
 
 /** Short enough to be typed again. */
 const SEEDS = 1_000_000;
