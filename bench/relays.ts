@@ -23,7 +23,7 @@ import { createKey } from '../config/keystore.ts';
 import { HttpClient } from '../http/client.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';
-import { sha256 } from '../wasm/hash.ts';
+import { sha256 } from '../wasm/hash/hash.ts';
 import { parseExposition } from './exposition.ts';
 import { describeMachine, machine, RESULTS, writeResult } from './measure.ts';
 import { ProcessTable } from './processes.ts';

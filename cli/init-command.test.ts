@@ -10,7 +10,7 @@ import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing.ts';
 import { readGenesis } from '../config/genesis-file.ts';
 import { loadConfig } from '../config/load.ts';
-import { publicKeyOf } from '../wasm/ed25519.ts';
+import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
 import { filterDialable, parsePeerAddress } from './init/peers.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));

@@ -22,8 +22,8 @@ import {
   testQc,
   testValidators,
 } from '../actors/pocket/chain/testing.ts';
-import { sha3_256 } from '../wasm/hash.ts';
-import { SparseMerkleTrie } from '../wasm/trie.ts';
+import { sha3_256 } from '../wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '../wasm/trie/trie.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 

@@ -8,7 +8,7 @@ import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord }
 import { readBytes } from '../runtime/input/file.ts';
 import { protectSecret } from '../runtime/input/secret-access.ts';
 import { decodeText } from '../runtime/input/text.ts';
-import { publicKeyOf } from '../wasm/ed25519.ts';
+import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
 import { encodeKeyFile, type KeyFile, openSeed, type Protection, parseKeyFile } from './key-format.ts';
 import { parsePasswordCandidates } from './password-file.ts';
 

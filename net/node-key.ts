@@ -9,7 +9,7 @@ import { readBytes } from '../runtime/input/file.ts';
 import { protectSecret } from '../runtime/input/secret-access.ts';
 import { decodeText } from '../runtime/input/text.ts';
 import type { Random } from '../runtime/random.ts';
-import { publicKeyOf } from '../wasm/ed25519.ts';
+import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
 
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;
 const INVALID = 'NODE_KEY_INVALID';

@@ -14,7 +14,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const ENTRIES = {
   main: 'cli/main.ts',
   'load-worker': 'cli/load/load-worker.ts',
-  'verify-worker': 'wasm/verify-worker.ts',
+  'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/compiled-code.ts',
   'light-client': 'actors/pocket/chain/library.ts',
 };

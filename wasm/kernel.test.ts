@@ -6,9 +6,9 @@ import { cachedDataVersionTag } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import fc from 'fast-check';
 import { hasCode, isTrap } from '../runtime/errors.ts';
-import { HashKernel } from './hash-kernel.ts';
+import { HashKernel } from './hash/kernel.ts';
+import { sha256Batch } from './hash/sha256-batch.ts';
 import { readModule, sharedAs, shareKernels, vectorBuild } from './kernel.ts';
-import { sha256Batch } from './sha256-batch.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const expected = (message: Uint8Array): string => createHash('sha256').update(message).digest('hex');

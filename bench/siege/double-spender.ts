@@ -5,7 +5,7 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { NodeClient } from '../../cli/node-client.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 
 const FEEUPOKT = 10_000n;
 const BATCH = 500;

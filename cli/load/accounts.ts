@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 
 /**
  * Many senders, because a mempool bounds what one sender may have pending; fewer than the 256 private keys

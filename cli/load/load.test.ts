@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { decodeTransaction, signedBytes, transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { until } from '../../test/support/command.ts';
-import { verify } from '../../wasm/ed25519.ts';
+import { verify } from '../../wasm/ed25519/ed25519.ts';
 import { LoadDriver } from './driver.ts';
 import { isSettled, TransactionTracker } from './transaction-tracker.ts';
 import { TransactionSource } from './transactions.ts';

@@ -14,7 +14,7 @@ import { CodedError } from '../../runtime/errors.ts';
 import { readText } from '../../runtime/input/file.ts';
 import { parseJson } from '../../runtime/input/text.ts';
 import { withoutPassword } from '../../runtime/secrets.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
 import { loadAccounts } from '../load/accounts.ts';
 import {

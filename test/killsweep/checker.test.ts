@@ -21,8 +21,8 @@ import {
 import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing.ts';
-import { sign } from '../../wasm/ed25519.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { sign } from '../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 import { findContradictions, Ledger } from './checker.ts';
 import type { Line } from './record-line.ts';
 import { readMessage, signedBytes } from './statement.ts';

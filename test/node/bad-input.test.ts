@@ -9,7 +9,7 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { BrokenHome } from '../support/broken-home.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
 import { exchange, OneNode } from '../support/one-node.ts';

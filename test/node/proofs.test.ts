@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { potoroo } from '../support/command.ts';
 import { OneNode } from '../support/one-node.ts';
 

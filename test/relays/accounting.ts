@@ -11,7 +11,7 @@ import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../config/home.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 import { potoroo } from '../support/command.ts';
 import type { ServicerHome } from './deployment.ts';
 

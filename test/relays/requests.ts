@@ -2,7 +2,7 @@ import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 
 const HEADERS = { 'content-type': 'application/json' };
 /** Longer than the gateway tries. */

@@ -13,7 +13,7 @@ import { equalBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/h
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
 import type { Rules, VerifiedQc } from '../../actors/pocket/consensus/core/rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Fault } from './faults/faults.ts';
 import { type Keys, signaturesFit } from './node/keys.ts';
 import { type SignerModel, safeSigner, verifyJustify } from './node/signer.ts';

@@ -11,7 +11,7 @@ import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validator
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/block_pb.ts';
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Committed } from './node/disk.ts';
 
 /** What must hold at every step of every run. */

@@ -23,7 +23,7 @@ import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/ti
 import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
-import { sign } from '../../wasm/ed25519.ts';
+import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { Disk, GENESIS_MS } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';
 import { keysOf, NETWORK_ID } from './node/keys.ts';

@@ -4,7 +4,7 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { MessageSendSchema } from '../../actors/pocket/chain/gen/message_pb.ts';
 import { TransactionSchema } from '../../actors/pocket/chain/gen/transaction_pb.ts';
-import { publicKeyOf, sign } from '../../wasm/ed25519.ts';
+import { publicKeyOf, sign } from '../../wasm/ed25519/ed25519.ts';
 
 /** A transaction field by field, for what the encoder of the chain refuses to write. */
 export interface RawTransaction {

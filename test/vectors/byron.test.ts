@@ -16,7 +16,7 @@ import { applyTransaction } from '../../actors/byron/ledger/core/transactions.ts
 import { initialUpdateState, registerProposal, registerVote } from '../../actors/byron/ledger/core/updates.ts';
 import { UtxoDiff } from '../../actors/byron/ledger/core/utxo.ts';
 import { toHex } from '../../wasm/bytes.ts';
-import { verify } from '../../wasm/ed25519.ts';
+import { verify } from '../../wasm/ed25519/ed25519.ts';
 
 /** A folder with blocks of the main network and genesis files: they are not part of the project. */
 const folder = process.env.BYRON_FIXTURES ?? '';

@@ -11,8 +11,8 @@ import {
   proofPath,
   relayMultiplier,
 } from '../../actors/pocket/chain/relays/relay-mining.ts';
-import { HashKernel } from '../../wasm/hash-kernel.ts';
-import { packRelays, relayDifficulty } from '../../wasm/relay-difficulty.ts';
+import { HashKernel } from '../../wasm/hash/kernel.ts';
+import { packRelays, relayDifficulty } from '../../wasm/relay/difficulty.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, numbers are decimal text. */

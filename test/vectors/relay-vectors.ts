@@ -10,8 +10,8 @@ import {
   encodeRelayMeta,
   encodeRelayResult,
 } from '../../actors/pocket/chain/relays/relay.ts';
-import { publicKeyOf } from '../../wasm/ed25519.ts';
-import { sha256 } from '../../wasm/hash.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex. */

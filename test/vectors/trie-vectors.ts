@@ -8,7 +8,7 @@ import {
   SparseMerkleTrie,
   TrieKernel,
   type TrieOptions,
-} from '../../wasm/trie.ts';
+} from '../../wasm/trie/trie.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex. */

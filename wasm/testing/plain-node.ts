@@ -1,7 +1,7 @@
-import { sha256 } from '../hash.ts';
-import { sha256Batch } from '../sha256-batch.ts';
-import { encodeLeaf } from '../trie-encoding.ts';
-import { bitAt, HASH_BYTES, TOTALS_BYTES, type TrieSpec } from '../trie-spec.ts';
+import { sha256 } from '../hash/hash.ts';
+import { sha256Batch } from '../hash/sha256-batch.ts';
+import { encodeLeaf } from '../trie/encoding.ts';
+import { bitAt, HASH_BYTES, TOTALS_BYTES, type TrieSpec } from '../trie/spec.ts';
 
 /** First byte of an encoding; keeps a leaf from being read as an inner node and the reverse. */
 const LEAF = 0;

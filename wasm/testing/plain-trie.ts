@@ -1,10 +1,10 @@
 import { CodedError } from '../../runtime/errors.ts';
 import { equalBytes } from '../bytes.ts';
-import { sha256 } from '../hash.ts';
-import type { TrieEntry } from '../trie-batches.ts';
-import type { ClosestProof } from '../trie-closest.ts';
-import { encodeLeaf } from '../trie-encoding.ts';
-import type { Proof } from '../trie-proof.ts';
+import { sha256 } from '../hash/hash.ts';
+import type { TrieEntry } from '../trie/batches.ts';
+import type { ClosestProof } from '../trie/closest.ts';
+import { encodeLeaf } from '../trie/encoding.ts';
+import type { Proof } from '../trie/proof.ts';
 import {
   bitAt,
   firstDifference,
@@ -16,7 +16,7 @@ import {
   TOTALS_BYTES,
   type TrieOptions,
   type TrieSpec,
-} from '../trie-spec.ts';
+} from '../trie/spec.ts';
 import { Branch, digestFrom, digestOf, encodeNode, type Node, sealDigests } from './plain-node.ts';
 import { Merge, normalizeChanges } from './plain-update.ts';
 

@@ -1,5 +1,5 @@
 import { equalBytes } from '../bytes.ts';
-import { bitAt, firstDifference } from '../trie-spec.ts';
+import { bitAt, firstDifference } from '../trie/spec.ts';
 import { Branch, Leaf, type Node } from './plain-node.ts';
 
 /** A change of one leaf: its new content, or null to remove it. */

@@ -1,5 +1,5 @@
 import { toHex } from '../../../wasm/bytes.ts';
-import { crc32 } from '../../../wasm/hash.ts';
+import { crc32 } from '../../../wasm/hash/hash.ts';
 import type { CborReader } from './cbor-reader.ts';
 import { blob, embedded, head, join, record, uint } from './cbor-writer.ts';
 import { ROOT_BYTES } from './hashes.ts';

@@ -1,7 +1,7 @@
 import { equalBytes } from '../../../wasm/bytes.ts';
-import { verifyAll, verifyBatch } from '../../../wasm/ed25519.ts';
-import { verifyPlain } from '../../../wasm/ed25519-plain.ts';
-import type { SignedMessage } from '../../../wasm/verify-format.ts';
+import { verifyAll, verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
+import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
+import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
 import { type Block, headerHashInput, type MainBlock } from './block.ts';
 import { encodeWitnessList, merkleRoot } from './body-proof.ts';
 import { digests } from './hashes.ts';
@@ -26,7 +26,7 @@ const NONE = new Uint8Array();
 
 /**
  * Computes the hashes and verifies the signatures of many blocks in batches, four times faster than one by one.
- * @param isNew false verifies by ZIP-215 (wasm/ed25519.ts), which suits historical blocks; true verifies one by one, by the
+ * @param isNew false verifies by ZIP-215 (wasm/ed25519/ed25519.ts), which suits historical blocks; true verifies one by one, by the
  * Haskell node's rule
  */
 export function checkBlocks(blocks: readonly Block[], magic: number, isNew = false): CheckedBlock[] {

@@ -1,6 +1,6 @@
 import { blake2b } from '@noble/hashes/blake2.js';
 import { toHex } from '../../../wasm/bytes.ts';
-import { hashMany } from '../../../wasm/hash-many.ts';
+import { hashMany } from '../../../wasm/hash/hash-many.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { blob, join, record, uint } from './cbor-writer.ts';
 

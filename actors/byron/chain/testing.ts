@@ -1,4 +1,4 @@
-import { publicKeyOf, sign } from '../../../wasm/ed25519.ts';
+import { publicKeyOf, sign } from '../../../wasm/ed25519/ed25519.ts';
 import { encodeAddress, magicAttributes, VERIFICATION_KEY } from './address.ts';
 import { blob, head, join, record, uint } from './cbor-writer.ts';
 import type { Version } from './governance.ts';

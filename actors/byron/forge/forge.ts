@@ -4,7 +4,7 @@ import type { Peer } from '../../../runtime/actor.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
-import { sign } from '../../../wasm/ed25519.ts';
+import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
 import { type Genesis, readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';

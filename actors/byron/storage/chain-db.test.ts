@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
+import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { headerOf } from '../chain/block.ts';
 import { latin1 } from '../chain/hashes.ts';
 import { slotStartMs } from '../chain/slots.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
-import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/ed25519-cases.ts';
+import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { record } from '../chain/cbor-writer.ts';
 import { makeTransaction } from '../chain/make-transaction.ts';
 import { addressOf, MAGIC, RICH, RICH_INPUT } from '../chain/testing.ts';

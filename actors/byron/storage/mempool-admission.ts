@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { verifyPlain } from '../../../wasm/ed25519-plain.ts';
+import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
 import { decodeBlock } from '../chain/block.ts';
 import { record } from '../chain/cbor-writer.ts';
 import type { Genesis } from '../chain/genesis.ts';

@@ -7,7 +7,7 @@ import { createKey } from '../../../config/keystore.ts';
 import { defineActor, type Peer } from '../../../runtime/actor.ts';
 import { defineProtocol } from '../../../runtime/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
-import { sign, verify } from '../../../wasm/ed25519.ts';
+import { sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { blockHash as blockHashOf, encodeHeader } from '../../pocket/chain/blocks/block.ts';
 import {
   consensusSignBytes,

@@ -3,8 +3,8 @@ import { loadKey, readPasswords } from '../../../config/keystore.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
-import { publicKeyOf, sign, verify } from '../../../wasm/ed25519.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { certificateSignBytes, encodeCertificate } from '../../pocket/chain/consensus/certificate.ts';
 import {

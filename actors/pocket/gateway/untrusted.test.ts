@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { testKey } from '../../../test/support/relay-node.ts';
 import { RelayWorld } from '../../../test/support/relay-world.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import { signBatch } from '../chain/relays/batch-signature.ts';
 import {
   decodeRelayBatch,

@@ -11,7 +11,7 @@ import { until } from '../../../test/support/command.ts';
 import { StandInNode } from '../../../test/support/relay-node.ts';
 import { recordsOf, SERVICER } from '../../../test/support/relay-records.ts';
 import { startActor } from '../../../test/support/start-actor.ts';
-import { publicKeyOf } from '../../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import type { MinerStart } from './config.ts';
 import type { Earning } from './core/earnings.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
 import { until } from '../../../test/support/command.ts';
-import { sha3_256 } from '../../../wasm/hash.ts';
+import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { ServerReply } from '../../../http/server.ts';
 import type { Peer } from '../../../runtime/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { hashMany } from '../../../wasm/hash-many.ts';
+import { hashMany } from '../../../wasm/hash/hash-many.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { leafSignature, type SignedBatch, signBatch, unverifiedBatch } from '../chain/relays/batch-signature.ts';
 import { encodeCountedRelay } from '../chain/relays/counted-relay.ts';

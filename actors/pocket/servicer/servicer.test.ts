@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type TestKey, testKey } from '../../../test/support/relay-node.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import { signBatch } from '../chain/relays/batch-signature.ts';
 import {
   ANSWER,

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { verify, verifyBatch } from '../../../wasm/ed25519.ts';
+import { verify, verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
+import { type SignedMessage, VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
 import { LruMap } from '../../../wasm/lru.ts';
-import { type SignedMessage, VerifyPool } from '../../../wasm/verify-pool.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { type Evidence, verifyEvidence } from '../chain/transactions/evidence.ts';

@@ -9,7 +9,7 @@ import { formatKeyFile } from '../../../actors/byron/forge/io/keys.ts';
 import { homeLayout } from '../../../config/home.ts';
 import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { sign } from '../../../wasm/ed25519.ts';
+import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 import { chooseAdditionalPorts, reusePort } from '../../localnet/ports.ts';
 import { type Account, accountOf, writeAccounts } from './accounts.ts';

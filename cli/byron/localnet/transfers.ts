@@ -6,7 +6,7 @@ import type { LedgerState } from '../../../actors/byron/ledger/core/ledger.ts';
 import { parseUtxoKey } from '../../../actors/byron/ledger/core/utxo.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
-import { sign } from '../../../wasm/ed25519.ts';
+import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import type { Account } from './accounts.ts';
 
 /** The fee for one input and two outputs, with a margin. */

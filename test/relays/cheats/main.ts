@@ -15,7 +15,7 @@ import { loadAccounts } from '../../../cli/load/accounts.ts';
 import { localnetLayout } from '../../../cli/localnet/files.ts';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../../config/home.ts';
-import { publicKeyOf } from '../../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { order, potoroo } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
 import { LocalNetwork } from '../../support/local-network.ts';

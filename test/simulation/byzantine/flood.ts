@@ -7,7 +7,7 @@ import {
   STEP_NEWROUND,
   STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 /** Messages at a time. */

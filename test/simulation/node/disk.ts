@@ -11,7 +11,7 @@ import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/conse
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import { Durable } from './durable.ts';
 import { NETWORK_ID } from './keys.ts';
 import { applyTransactions, type LedgerState, setHash } from './ledger.ts';

@@ -23,7 +23,7 @@ import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { publicKeyOf, sign, verify } from '../../../wasm/ed25519.ts';
+import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 
 /** The keys of a simulated network and what checks their signatures. */
 export interface Keys {

@@ -5,7 +5,7 @@ import {
   validatorSetHash,
 } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 
 /** First byte of a transaction that makes its second byte, a place in the list of all keys, a validator or none. */
 const JOINS = 0xa0;

@@ -3,7 +3,7 @@ import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '../../.
 import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import { sha256 } from '../../../wasm/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
 import { NETWORK_ID } from './keys.ts';
 
 /** What of its node's chain a signer needs. */

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { readText } from '../../../../runtime/input/file.ts';
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
-import { publicKeyOf, verify } from '../../../../wasm/ed25519.ts';
+import { publicKeyOf, verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { blob, join, record, uint } from '../../chain/cbor-writer.ts';
 import { ED25519_BYTES } from '../../chain/hashes.ts';
 import { certificateMessage } from '../../chain/signing.ts';

@@ -1,4 +1,4 @@
-import type { SignedMessage } from '../../../../wasm/verify-format.ts';
+import type { SignedMessage } from '../../../../wasm/ed25519/verify-format.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';
 import {
   type Certificate,

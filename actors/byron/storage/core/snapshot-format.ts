@@ -1,4 +1,4 @@
-import { crc32 } from '../../../../wasm/hash.ts';
+import { crc32 } from '../../../../wasm/hash/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
 import { loadState, saveState } from '../../ledger/core/state-json.ts';

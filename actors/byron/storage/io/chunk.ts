@@ -1,5 +1,5 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
-import { crc32 } from '../../../../wasm/hash.ts';
+import { crc32 } from '../../../../wasm/hash/hash.ts';
 import { decodeHeader } from '../../chain/block.ts';
 import { ChunkIndex, type IndexedBlock } from '../core/chunk-index.ts';
 import { hashOfHeader, slotOfHeader } from '../core/stored-block.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasCode } from '../../../../runtime/errors.ts';
-import { crc32 } from '../../../../wasm/hash.ts';
+import { crc32 } from '../../../../wasm/hash/hash.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { LedgerState } from '../../ledger/core/ledger.ts';
 import type { PastLedgerView } from '../core/past-ledger-view.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
 
 /** The location of a record. A copy of the file has a different one. */

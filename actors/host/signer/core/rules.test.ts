@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import {
   consensusSignBytes,
   decodeQc,

@@ -13,7 +13,7 @@ import { createKey } from '../../../../config/keystore.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
-import { verify } from '../../../../wasm/ed25519.ts';
+import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { decodeCertificate } from '../../../pocket/chain/consensus/certificate.ts';
 import {
   consensusSignBytes,

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { verify } from '../../../../wasm/ed25519.ts';
+import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, NETWORK_ID } from '../encoding/canonical.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { verify, verifyAll } from '../../../../wasm/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { verify, verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {
   type CodePrefix,

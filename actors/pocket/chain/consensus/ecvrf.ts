@@ -1,8 +1,8 @@
 import type { EdwardsPoint } from '@noble/curves/abstract/edwards.js';
 import { ed25519, ed25519_hasher } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js';
-import { publicKeyOf } from '../../../../wasm/ed25519.ts';
-import { sha512 } from '../../../../wasm/hash.ts';
+import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha512 } from '../../../../wasm/hash/hash.ts';
 import { PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 
 /**

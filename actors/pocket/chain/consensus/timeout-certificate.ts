@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { verifyAll } from '../../../../wasm/ed25519.ts';
+import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha3_256 } from '../../../../wasm/hash.ts';
+import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';

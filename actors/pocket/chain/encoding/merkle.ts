@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../wasm/hash.ts';
-import { hashMany } from '../../../../wasm/hash-many.ts';
-import { sha256Batch } from '../../../../wasm/sha256-batch.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { hashMany } from '../../../../wasm/hash/hash-many.ts';
+import { sha256Batch } from '../../../../wasm/hash/sha256-batch.ts';
 
 const HASH_BYTES = 32;
 const INNER_BYTES = 1 + 2 * HASH_BYTES;

@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { claimedBytes } from '../state/claim.ts';
 import type { RelayRules } from './relay-rules.ts';
 

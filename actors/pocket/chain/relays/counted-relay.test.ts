@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../wasm/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
 import { type BatchSide, leafSignature, signBatch, verifyBatch } from './batch-signature.ts';
 import {

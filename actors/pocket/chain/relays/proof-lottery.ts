@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 
 /**
  * Whether a claim has to be proved, drawn as the published chain draws it: by the first number of the generator of Go's

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 
 /**

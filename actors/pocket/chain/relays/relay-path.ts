@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../wasm/hash.ts';
-import { digestOf, encodeInner, encodeLeaf } from '../../../../wasm/trie-encoding.ts';
-import { bitAt, resolveSpec } from '../../../../wasm/trie-spec.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { digestOf, encodeInner, encodeLeaf } from '../../../../wasm/trie/encoding.ts';
+import { bitAt, resolveSpec } from '../../../../wasm/trie/spec.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';
 
 /** The trie of a claim: the digests of its relays as keys, their records as values, their compute units as weights. */

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, type Header } from '../blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../consensus/consensus.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { SparseMerkleTrie } from '../../../../wasm/trie.ts';
+import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
 import { blockHash, encodeHeader, type Header } from '../blocks/block.ts';
 import { trustHeader } from '../blocks/light-client.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';

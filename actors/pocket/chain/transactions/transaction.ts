@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519.ts';
-import { sha3_256, sha256 } from '../../../../wasm/hash.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
 import { decodeCanonical, encodeCanonical, type Format, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Input } from '../core/input.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import type { SignerProtocol } from '../../../host/signer/protocol.ts';
 import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/blocks/sync.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';

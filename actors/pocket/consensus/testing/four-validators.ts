@@ -1,5 +1,5 @@
-import { publicKeyOf, sign } from '../../../../wasm/ed25519.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import type { SignRequest } from '../../../host/signer/protocol.ts';
 import { type Block, blockHash, bodyRoot, encodeBlock } from '../../chain/blocks/block.ts';
 import {

@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';

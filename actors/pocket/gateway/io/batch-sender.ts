@@ -3,7 +3,7 @@ import type { AddressGuard } from '../../../../http/guarded-connector.ts';
 import type { Session, SessionServicer } from '../../../../http/session-api.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
-import { hashMany } from '../../../../wasm/hash-many.ts';
+import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { signBatch, verifyBatch } from '../../chain/relays/batch-signature.ts';
 import {
   ANSWER,

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { sha256 } from '../../../../wasm/hash.ts';
-import { SparseMerkleTrie, TrieKernel } from '../../../../wasm/trie.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { SparseMerkleTrie, TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { decodeCountedRelay, relayDigest } from '../../chain/relays/counted-relay.ts';
 import { CLAIM_TRIE, type ClaimedRelay, relayAt } from '../../chain/relays/relay-path.ts';

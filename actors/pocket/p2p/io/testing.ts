@@ -8,7 +8,7 @@ import type { Peer } from '../../../../runtime/actor.ts';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import type { SignerProtocol } from '../../../host/signer/protocol.ts';
 import { certificateSignBytes, encodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';

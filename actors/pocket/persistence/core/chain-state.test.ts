@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { TrieKernel } from '../../../../wasm/trie.ts';
+import { TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { testValidators } from '../../chain/testing.ts';

@@ -1,5 +1,5 @@
-import { sha3_256 } from '../../../../wasm/hash.ts';
-import type { TrieEntry } from '../../../../wasm/trie.ts';
+import { sha3_256 } from '../../../../wasm/hash/hash.ts';
+import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
 import { encodeAccount } from '../../chain/state/account.ts';
 import { type Actor, encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';

@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
 import type { Actor } from '../../chain/state/actor.ts';

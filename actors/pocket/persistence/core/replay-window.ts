@@ -1,4 +1,4 @@
-import type { TrieEntry } from '../../../../wasm/trie.ts';
+import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
 import { type HashList, hashAt, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 

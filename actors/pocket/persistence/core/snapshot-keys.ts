@@ -1,4 +1,4 @@
-import { sha3_256 } from '../../../../wasm/hash.ts';
+import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { decodeActor } from '../../chain/state/actor.ts';
 import { claimKey, decodeClaim } from '../../chain/state/claim.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { stateHashOf } from '../../chain/state/state-root.ts';
 import { StateTries, TREE_NAMES } from './tries.ts';

@@ -1,4 +1,4 @@
-import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } from '../../../../wasm/trie.ts';
+import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { type HashList, hashAt } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';

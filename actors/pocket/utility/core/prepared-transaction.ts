@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha3_256 } from '../../../../wasm/hash.ts';
+import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { addressHex, addressOf } from '../../chain/encoding/address.ts';
 import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';

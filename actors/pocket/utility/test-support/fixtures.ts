@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { publicKeyOf } from '../../../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import {

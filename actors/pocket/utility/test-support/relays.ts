@@ -1,5 +1,5 @@
-import { sha256 } from '../../../../wasm/hash.ts';
-import { SparseMerkleTrie } from '../../../../wasm/trie.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
 import { leafSignature, signBatch } from '../../chain/relays/batch-signature.ts';
 import { computeDraw, drawnPosition } from '../../chain/relays/claim-draw.ts';
 import { encodeCountedRelay, relayDigest } from '../../chain/relays/counted-relay.ts';

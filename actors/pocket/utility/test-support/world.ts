@@ -3,7 +3,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../../runtime/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../../runtime/single-thread.ts';
 import { unasked } from '../../../../runtime/test-actors/unasked.ts';
-import { sha256 } from '../../../../wasm/hash.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { hexHashes, joinHashes } from '../../chain/encoding/hash-list.ts';

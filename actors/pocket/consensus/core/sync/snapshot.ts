@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../../wasm/hash.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';

@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../../wasm/hash.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';
 import type { Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';

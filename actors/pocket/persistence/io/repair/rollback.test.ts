@@ -3,7 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import type postgres from 'postgres';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519.ts';
+import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { parseGenesis } from '../../../chain/state/parse-genesis.ts';

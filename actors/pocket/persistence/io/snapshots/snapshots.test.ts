@@ -8,8 +8,8 @@ import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519.ts';
-import { sha256 } from '../../../../../wasm/hash.ts';
+import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
   blockHash,
   bodyRoot,

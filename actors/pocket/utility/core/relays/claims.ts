@@ -1,6 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { sha256 } from '../../../../../wasm/hash.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
 import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';

@@ -1,4 +1,4 @@
-import { sha3_256 } from '../../../../../wasm/hash.ts';
+import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
 import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';

@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { equalBytes } from './bytes.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { equalBytes } from '../bytes.ts';
 import {
   checkEncoding,
   digestOf,
@@ -8,9 +8,9 @@ import {
   malformedProofError,
   type ProofHasher,
   parseLeaf,
-} from './trie-encoding.ts';
-import type { Claim, Proof } from './trie-proof.ts';
-import { firstDifference, requireKey, requireWeight, TOTALS_BYTES, type TrieSpec } from './trie-spec.ts';
+} from './encoding.ts';
+import type { Claim, Proof } from './proof.ts';
+import { firstDifference, requireKey, requireWeight, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 
 /** What is to be hashed and folded to know if a proof shows what it should. */
 export interface ProofCheck {

@@ -1,6 +1,6 @@
-import { CodedError } from '../runtime/errors.ts';
-import type { TrieKernel } from './trie-kernel.ts';
-import { HASH_BYTES, PATH_ROOM, requireKey, requirePath, requireWeight, TOTALS_BYTES } from './trie-spec.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import type { TrieKernel } from './kernel.ts';
+import { HASH_BYTES, PATH_ROOM, requireKey, requirePath, requireWeight, TOTALS_BYTES } from './spec.ts';
 
 /** One key to set, or with a null value to delete. */
 export interface TrieEntry {

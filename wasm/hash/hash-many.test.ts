@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { blake2b } from '@noble/hashes/blake2.js';
 import fc from 'fast-check';
-import { type Algorithm, HashKernel } from './hash-kernel.ts';
+import { vectorBuild } from '../kernel.ts';
+import { packRelays, relayDifficulty } from '../relay/difficulty.ts';
 import { hashMany } from './hash-many.ts';
-import { vectorBuild } from './kernel.ts';
-import { packRelays, relayDifficulty } from './relay-difficulty.ts';
+import { type Algorithm, HashKernel } from './kernel.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);

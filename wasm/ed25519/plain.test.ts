@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { equalBytes } from './bytes.ts';
-import { L, numberOf, smallOrderCases, tamperedCases, torsionCases } from './ed25519-cases.ts';
-import { verifyPlain } from './ed25519-plain.ts';
+import { equalBytes } from '../bytes.ts';
+import { L, numberOf, smallOrderCases, tamperedCases, torsionCases } from '../testing/ed25519-cases.ts';
+import { verifyPlain } from './plain.ts';
 import type { SignedMessage } from './verify-format.ts';
 
 /** S·B - k·A has the bytes of the first half: the equation as it is written, with the points of another implementation. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createPublicKey, verify as opensslVerify } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { bytes, expected, littleEndian, RFC_8032, signWithTorsion, Y8 } from '../testing/ed25519-cases.ts';
 import { publicKeyOf, sign, verify } from './ed25519.ts';
-import { bytes, expected, littleEndian, RFC_8032, signWithTorsion, Y8 } from './ed25519-cases.ts';
 
 test('RFC 8032 vectors', () => {
   for (const [seed, publicKey, message, signature] of RFC_8032) {

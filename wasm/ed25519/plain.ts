@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
-import { LruMap } from './lru.ts';
+import { LruMap } from '../lru.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
 
 /** To read one takes as long as a signature. */
@@ -9,7 +9,7 @@ const keys = new LruMap<string, KeyObject>(KEYS_MAX);
 
 /**
  * True if a signature is valid by the equation without the cofactor: the rule of networks whose nodes check one signature at a time.
- * Only the owner of a key can make a signature that is valid by the rule of `ed25519.ts` and not by this one; whoever accepted it alone
+ * Only the owner of a key can make a signature that is valid by the rule of `ed25519/ed25519.ts` and not by this one; whoever accepted it alone
  * would leave such a network.
  */
 export function verifyPlain({ publicKey, message, signature }: SignedMessage): boolean {

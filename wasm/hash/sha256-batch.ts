@@ -1,4 +1,4 @@
-import { assertFits, DIGEST_BYTES, hashKernel } from './hash-kernel.ts';
+import { assertFits, DIGEST_BYTES, hashKernel } from './kernel.ts';
 
 /**
  * Hashes `count` messages of `length` bytes each in the kernel, as many per call as fit its memory. `fill` writes message

@@ -1,8 +1,8 @@
-import { equalBytes } from './bytes.ts';
-import { LEAF_PREFIX, malformedProofError } from './trie-encoding.ts';
-import { type CompactProof, compactProof, expandProof, type Proof } from './trie-proof.ts';
-import { bitAt, TOTALS_BYTES, type TrieSpec } from './trie-spec.ts';
-import { checkProof, type ProofCheck } from './trie-verify.ts';
+import { equalBytes } from '../bytes.ts';
+import { LEAF_PREFIX, malformedProofError } from './encoding.ts';
+import { type CompactProof, compactProof, expandProof, type Proof } from './proof.ts';
+import { bitAt, TOTALS_BYTES, type TrieSpec } from './spec.ts';
+import { checkProof, type ProofCheck } from './verify.ts';
 
 /**
  * That a leaf is the one that a walk along `path` ends at when it crosses to the other side wherever its own side is

@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { assertFits, DIGEST_BYTES, type HashKernel, hashKernel } from './hash-kernel.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { assertFits, DIGEST_BYTES, type HashKernel, hashKernel } from '../hash/kernel.ts';
 
 /** Relays one after the other: relay i from offsets[i] to offsets[i + 1]. */
 export interface PackedRelays {

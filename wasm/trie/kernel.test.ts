@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode, KERNEL_TRAP } from '../runtime/errors.ts';
-import { vectorBuild } from './kernel.ts';
-import { PlainTrie } from './testing/plain-trie.ts';
+import { hasCode, KERNEL_TRAP } from '../../runtime/errors.ts';
+import { vectorBuild } from '../kernel.ts';
+import { PlainTrie } from '../testing/plain-trie.ts';
+import { combineShards } from './shards.ts';
 import { SparseMerkleTrie, type TrieEntry, TrieKernel, type TrieOptions } from './trie.ts';
-import { combineShards } from './trie-shards.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);

@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { HASH_BYTES, TOTALS_BYTES, type TrieSpec } from './trie-spec.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { HASH_BYTES, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 
 /** First byte of an encoding; keeps a leaf from being read as an inner node and the reverse. */
 const LEAF = 0;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../runtime/errors.ts';
-import { sha256 } from './hash.ts';
-import { vectorBuild } from './kernel.ts';
+import { hasCode } from '../../runtime/errors.ts';
+import { sha256 } from '../hash/hash.ts';
+import { vectorBuild } from '../kernel.ts';
 import {
   type ClosestProof,
   type Proof,

@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { digestOf, encodeInner, type ProofHasher } from './trie-encoding.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { digestOf, encodeInner, type ProofHasher } from './encoding.ts';
 
 /** What the root of the whole needs to know about one shard, see `TrieOptions.shard`. A trie has both. */
 export interface Shard {

@@ -1,8 +1,8 @@
 /** Signatures for the tests of Ed25519, good and bad ones, and the verdict of another implementation on them. */
 import { createHash, randomBytes } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { publicKeyOf, sign } from './ed25519.ts';
-import type { SignedMessage } from './verify-format.ts';
+import { publicKeyOf, sign } from '../ed25519/ed25519.ts';
+import type { SignedMessage } from '../ed25519/verify-format.ts';
 
 export interface Case extends SignedMessage {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign as opensslSign } from 'node:crypto';
-import { CodedError } from '../runtime/errors.ts';
-import { withEd25519Kernel } from './ed25519-kernel.ts';
-import { LruMap } from './lru.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { LruMap } from '../lru.ts';
+import { withEd25519Kernel } from './kernel.ts';
 import type { SignedMessage } from './verify-format.ts';
 
 /**

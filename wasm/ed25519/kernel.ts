@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { CodedError } from '../runtime/errors.ts';
-import { type Build, bestBuild, instantiateKernel, type KernelExports, vectorBuild } from './kernel.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { type Build, bestBuild, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
 
 const CHALLENGE_BYTES = 64;
@@ -38,7 +38,7 @@ interface Ed25519Exports extends KernelExports {
 }
 
 /**
- * An instance of the Ed25519 kernel: the rule of ed25519.ts, for one signature and for many. It keeps the points of the
+ * An instance of the Ed25519 kernel: the rule of ed25519/ed25519.ts, for one signature and for many. It keeps the points of the
  * last 4096 keys it saw. Its memory never grows, so the views stay valid.
  */
 export class Ed25519Kernel {

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { type Algorithm, assertFits, digestBytes, type HashKernel, hashKernel } from './hash-kernel.ts';
+import { type Algorithm, assertFits, digestBytes, type HashKernel, hashKernel } from './kernel.ts';
 
 /**
  * Of SHA-256, longer messages are hashed by OpenSSL: its instructions for SHA-256 are twice as fast as the kernel

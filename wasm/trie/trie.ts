@@ -1,4 +1,4 @@
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import {
   type ImportedLeaf,
   type PackedEntries,
@@ -6,24 +6,24 @@ import {
   stageLeaves,
   stagePacked,
   type TrieEntry,
-} from './trie-batches.ts';
+} from './batches.ts';
 import {
   type ClosestProof,
   type CompactClosestProof,
   compactClosestProof,
   expandClosestProof,
   prepareClosestCheck,
-} from './trie-closest.ts';
-import { TrieKernel } from './trie-kernel.ts';
-import { type Claim, type CompactProof, compactProof, expandProof, type Proof } from './trie-proof.ts';
-import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './trie-spec.ts';
-import { prepareClaimChecks, runProofChecks, type Verdict } from './trie-verify.ts';
+} from './closest.ts';
+import { TrieKernel } from './kernel.ts';
+import { type Claim, type CompactProof, compactProof, expandProof, type Proof } from './proof.ts';
+import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './spec.ts';
+import { prepareClaimChecks, runProofChecks, type Verdict } from './verify.ts';
 
-export type { ImportedLeaf, PackedEntries, TrieEntry } from './trie-batches.ts';
-export type { ClosestProof, CompactClosestProof } from './trie-closest.ts';
-export { TrieKernel } from './trie-kernel.ts';
-export type { Claim, CompactProof, Proof } from './trie-proof.ts';
-export type { TrieOptions } from './trie-spec.ts';
+export type { ImportedLeaf, PackedEntries, TrieEntry } from './batches.ts';
+export type { ClosestProof, CompactClosestProof } from './closest.ts';
+export { TrieKernel } from './kernel.ts';
+export type { Claim, CompactProof, Proof } from './proof.ts';
+export type { TrieOptions } from './spec.ts';
 
 /** A root that somebody holds in an arena. */
 interface Held {

@@ -1,7 +1,7 @@
-import { CodedError, isTrap } from '../runtime/errors.ts';
-import { sha256 } from './hash.ts';
-import { type Build, instantiateKernel, type KernelExports, vectorBuild } from './kernel.ts';
-import type { Fold, ProofHasher } from './trie-encoding.ts';
+import { CodedError, isTrap } from '../../runtime/errors.ts';
+import { sha256 } from '../hash/hash.ts';
+import { type Build, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
+import type { Fold, ProofHasher } from './encoding.ts';
 import {
   HASH_BYTES,
   PATH_ROOM,
@@ -10,7 +10,7 @@ import {
   TOTALS_BYTES,
   type TrieOptions,
   type TrieSpec,
-} from './trie-spec.ts';
+} from './spec.ts';
 
 /** Where an arena lives and how far it may grow. */
 export interface ArenaLimits {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { bestBuild, vectorBuild } from '../kernel.ts';
 import {
   bytes,
   type Case,
@@ -11,9 +12,8 @@ import {
   smallOrderCases,
   tamperedCases,
   torsionCases,
-} from './ed25519-cases.ts';
-import { Ed25519Kernel, withEd25519Kernel } from './ed25519-kernel.ts';
-import { bestBuild, vectorBuild } from './kernel.ts';
+} from '../testing/ed25519-cases.ts';
+import { Ed25519Kernel, withEd25519Kernel } from './kernel.ts';
 import type { SignedMessage } from './verify-format.ts';
 
 const BUILDS = [...new Set(['plain', vectorBuild(), bestBuild()] as const)];

@@ -1,6 +1,6 @@
-import { equalBytes } from './bytes.ts';
-import { malformedProofError } from './trie-encoding.ts';
-import { bitAt, type TrieSpec } from './trie-spec.ts';
+import { equalBytes } from '../bytes.ts';
+import { malformedProofError } from './encoding.ts';
+import { bitAt, type TrieSpec } from './spec.ts';
 
 /** That a key has a value, or that it has none. */
 export interface Proof {

@@ -1,5 +1,5 @@
-import { CodedError } from '../runtime/errors.ts';
-import { type Build, instantiateKernel, type KernelExports, vectorBuild } from './kernel.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { type Build, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
 
 /** What wasm/assembly/hash.ts exports: functions by pointer, addresses as globals. */
 interface HashExports extends KernelExports {

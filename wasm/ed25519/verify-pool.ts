@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { verifyBatch } from './ed25519.ts';
 import { PUBLIC_KEY_BYTES, packedBytes, packSignatures, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
 
@@ -50,7 +50,7 @@ export interface VerifyPoolCounts {
 }
 
 /**
- * Verifies large batches of signatures on threads of its own, under the rule of ed25519.ts.
+ * Verifies large batches of signatures on threads of its own, under the rule of ed25519/ed25519.ts.
  * Its queue is bounded: callers look at `ready` and stop taking work from outside while it is false.
  */
 export class VerifyPool {
