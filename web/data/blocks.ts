@@ -1,4 +1,4 @@
-import type { BlockLine } from './answers.ts';
+import type { BlockLine } from './api-types.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;

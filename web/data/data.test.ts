@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { BlockLine, Figures } from './answers.ts';
-import { ApiError, Query, type QueryState } from './asking.ts';
+import type { BlockLine, Figures } from './api-types.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
 import { lifePath, updateOutages } from './lifeline.ts';
+import { ApiError, Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
 

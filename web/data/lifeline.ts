@@ -1,4 +1,4 @@
-import type { Figures } from './answers.ts';
+import type { Figures } from './api-types.ts';
 import { type Point, SPAN_MS } from './samples.ts';
 
 /** A period in which an actor was down. */

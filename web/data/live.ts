@@ -1,9 +1,9 @@
 import { batch, signal } from '@preact/signals';
-import type { ActorEvent, BlockLine, LiveEvent, NodeEvent } from './answers.ts';
-import { fetchApi } from './ask.ts';
-import { type ApiError, Query } from './asking.ts';
+import { fetchApi } from './api.ts';
+import type { ActorEvent, BlockLine, LiveEvent, NodeEvent } from './api-types.ts';
 import { refreshBlocks } from './blocks.ts';
 import { type Outage, updateOutages } from './lifeline.ts';
+import { type ApiError, Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
 
 /** Minimum time between two refreshes of the blocks, and therefore of the views. */

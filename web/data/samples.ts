@@ -1,5 +1,5 @@
 import type { HistorySample } from '../../actors/pocket/rpc/core/node-responses.ts';
-import type { NodeEvent } from './answers.ts';
+import type { NodeEvent } from './api-types.ts';
 
 export type Sample = HistorySample;
 

@@ -1,6 +1,6 @@
 import type { VerifiedBalance, VerifyRequest } from '../light-client/worker.ts';
-import { fetchApi } from './ask.ts';
-import { ApiError } from './asking.ts';
+import { fetchApi } from './api.ts';
+import { ApiError } from './query.ts';
 
 /** File of the light client, beside this one. The build knows its name. */
 declare const LIGHT_CLIENT: string;

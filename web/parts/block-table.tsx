@@ -1,4 +1,4 @@
-import type { BlockLine } from '../data/answers.ts';
+import type { BlockLine } from '../data/api-types.ts';
 import { formatBytes, formatNumber, UNKNOWN } from '../text/format.ts';
 import { Address, Height, Hex, Time } from './values.tsx';
 

@@ -1,9 +1,9 @@
-import type { Claim } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Claim } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';
-import { Empty, QueryResult } from './answered.tsx';
 import { Pager } from './pager.tsx';
+import { Empty, QueryResult } from './query-result.tsx';
 import { Address, Amount, ChainText, Height } from './values.tsx';
 
 const LINES = 25;

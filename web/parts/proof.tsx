@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { ApiError } from '../data/asking.ts';
+import type { ApiError } from '../data/query.ts';
 import { clearTrustedHeader, fetchProof, loadTrustedHeader, type ProofDocument, verify } from '../data/verify.ts';
 import type { VerifiedBalance } from '../light-client/worker.ts';
 import { formatCount, formatNumber } from '../text/format.ts';

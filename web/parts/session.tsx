@@ -1,8 +1,8 @@
-import type { Session as Answer } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Session as Answer } from '../data/api-types.ts';
 import { blocks, refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';
-import { QueryResult } from './answered.tsx';
+import { QueryResult } from './query-result.tsx';
 import { Address, ChainText } from './values.tsx';
 
 /** An application's current servicers, and the progress of its session. */

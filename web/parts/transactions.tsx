@@ -1,7 +1,7 @@
-import type { Transaction } from '../data/answers.ts';
+import type { Transaction } from '../data/api-types.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
-import { Empty } from './answered.tsx';
+import { Empty } from './query-result.tsx';
 import { Address, Amount, Height, Hex } from './values.tsx';
 
 interface TransactionsProps {

@@ -1,14 +1,14 @@
-import type { Actor, Balance, Transaction } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Actor, Balance, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Claims } from '../parts/claims.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Proof } from '../parts/proof.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Session } from '../parts/session.tsx';
-import { StakingStatus } from '../parts/standing.tsx';
+import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';

@@ -1,11 +1,11 @@
-import type { Block as BlockAnswer, BlockLine, Transaction } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Block as BlockAnswer, BlockLine, Transaction } from '../data/api-types.ts';
 import { blocks } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { QueryResult } from '../parts/answered.tsx';
 import type { BlocksResponse } from '../parts/block-table.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../parts/values.tsx';

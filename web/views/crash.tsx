@@ -1,8 +1,8 @@
 import type { CrashReport } from '../../runtime/crash-report.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
 import type { Route } from '../data/route.ts';
-import { QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
 import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';

@@ -1,10 +1,10 @@
-import type { Transaction } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Transaction } from '../data/api-types.ts';
 import { blocks, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { QueryResult } from '../parts/answered.tsx';
 import { type BlocksResponse, BlockTable } from '../parts/block-table.tsx';
 import { Pager } from '../parts/pager.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 

@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks';
-import type { Block, Transaction } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
-import { ApiError } from '../data/asking.ts';
+import { useQuery } from '../data/api.ts';
+import type { Block, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
+import { ApiError } from '../data/query.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Failure, Loading } from '../parts/answered.tsx';
+import { Failure, Loading } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Hex } from '../parts/values.tsx';
 

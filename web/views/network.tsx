@@ -1,12 +1,12 @@
-import type { Actor } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Actor } from '../data/api-types.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
 import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
-import { QueryResult } from '../parts/answered.tsx';
+import { BlockBars } from '../parts/block-bars.tsx';
 import { Chart } from '../parts/chart.tsx';
-import { BlockBars } from '../parts/pulse.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, Height } from '../parts/values.tsx';
 import { formatCount, formatDecimal, formatDuration, formatNumber, formatPercent, UNKNOWN } from '../text/format.ts';

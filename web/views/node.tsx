@@ -1,10 +1,10 @@
-import type { Figures, NodeEvent } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Figures, NodeEvent } from '../data/api-types.ts';
 import { lifePath } from '../data/lifeline.ts';
 import { node, nowMs, outages, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { SPAN_MS, toPoints } from '../data/samples.ts';
-import { Empty, Loading, QueryResult } from '../parts/answered.tsx';
+import { Empty, Loading, QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Time } from '../parts/values.tsx';
 import {

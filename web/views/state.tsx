@@ -1,14 +1,14 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { Actor } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Actor } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Empty, QueryResult } from '../parts/answered.tsx';
 import { Claims } from '../parts/claims.tsx';
 import { Copy } from '../parts/copy.tsx';
 import { Pager } from '../parts/pager.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Session } from '../parts/session.tsx';
-import { StakingStatus } from '../parts/standing.tsx';
+import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, ChainText } from '../parts/values.tsx';
 import { formatNumber } from '../text/format.ts';

@@ -1,10 +1,10 @@
-import type { Transaction as TransactionAnswer } from '../data/answers.ts';
-import { useQuery } from '../data/ask.ts';
+import { useQuery } from '../data/api.ts';
+import type { Transaction as TransactionAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { QueryResult } from '../parts/answered.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Field } from '../parts/field.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';
 import { formatNumber } from '../text/format.ts';

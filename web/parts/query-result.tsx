@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { ApiError, QueryState } from '../data/asking.ts';
+import type { ApiError, QueryState } from '../data/query.ts';
 
 interface AnsweredProps<T> {
   readonly answer: QueryState<T>;

@@ -1,4 +1,4 @@
-import type { Actor } from '../data/answers.ts';
+import type { Actor } from '../data/api-types.ts';
 import { formatNumber } from '../text/format.ts';
 
 /** The status of a staked actor. */

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { ApiError, PENDING, Query, type QueryState } from './asking.ts';
+import { ApiError, PENDING, Query, type QueryState } from './query.ts';
 
 const TIMEOUT_MS = 10_000;
 /** 429 and 502 come from proxies. */

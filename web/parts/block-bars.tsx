@@ -1,4 +1,4 @@
-import type { BlockLine } from '../data/answers.ts';
+import type { BlockLine } from '../data/api-types.ts';
 import { toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
