@@ -46,7 +46,7 @@ export default {
       comment:
         "an actor imports another actor's protocol.ts and what has no thread, chain/ and the ledger of Byron; never another's insides",
       severity: 'error',
-      from: { path: '^actors/([^/]+)/([^/]+)/', pathNot: '\\.test\\.ts$|/chain/|^actors/host/signer/' },
+      from: { path: '^actors/([^/]+)/([^/]+)/', pathNot: '\\.test\\.ts$|/chain/|^actors/pocket/signer/' },
       to: {
         path: '^actors/[^/]+/[^/]+/',
         pathNot: '^actors/$1/$2/|/protocol\\.ts$|^actors/$1/chain/|^actors/byron/ledger/core/',
@@ -56,13 +56,13 @@ export default {
       name: 'protocols-do-not-know-each-other',
       comment: 'host/ is for any protocol; only the signer knows a chain/, because it encodes what it signs',
       severity: 'error',
-      from: { path: '^actors/(pocket|byron|host)/', pathNot: '^actors/host/signer/' },
+      from: { path: '^actors/(pocket|byron|host)/', pathNot: '^actors/pocket/signer/' },
       to: { path: '^actors/(pocket|byron)/', pathNot: '^actors/$1/' },
     },
     {
       name: 'signer-knows-formats-only',
       severity: 'error',
-      from: { path: '^actors/host/signer/' },
+      from: { path: '^actors/pocket/signer/' },
       to: { path: '^actors/(pocket|byron)/', pathNot: '/chain/' },
     },
     {

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { RecordFile } from '../actors/host/signer/io/record-file.ts';
 import { fromHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { RecordFile } from '../actors/pocket/signer/io/record-file.ts';
 import { homeLayout } from '../config/home.ts';
 import { createKey, loadKey } from '../config/keystore.ts';
 import { potoroo } from '../test/support/command.ts';

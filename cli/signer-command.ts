@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { RecordOwner } from '../actors/host/signer/core/record.ts';
+import type { RecordOwner } from '../actors/pocket/signer/core/record.ts';
 import { findRecordHolder, lockHome } from './lock.ts';
 import { type TargetFlags, withNode } from './resolve-node.ts';
 import { recordOwner, type SignerHome, signerHome } from './signer/home.ts';

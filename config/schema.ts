@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { signerConfigSchema } from '../actors/host/signer/config.ts';
 import { telemetryConfigSchema } from '../actors/host/telemetry/config.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
@@ -7,6 +6,7 @@ import { p2pConfigSchema } from '../actors/pocket/p2p/config.ts';
 import { databaseConfigSchema } from '../actors/pocket/persistence/config.ts';
 import { rpcConfigSchema } from '../actors/pocket/rpc/config.ts';
 import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
+import { signerConfigSchema } from '../actors/pocket/signer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
 
 const file = (standard: string, meaning: string) =>

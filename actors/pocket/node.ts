@@ -10,7 +10,6 @@ import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
-import type { SignerStart } from '../host/signer/config.ts';
 import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
 import type { TelemetryConfig } from '../host/telemetry/config.ts';
 import { type Genesis, genesisValidators, maxValidators } from './chain/state/genesis.ts';
@@ -20,6 +19,7 @@ import type { PersistenceStart } from './persistence/config.ts';
 import { type EmbeddedDatabase, startEmbedded } from './persistence/io/server/embedded.ts';
 import { relayGroups } from './relays.ts';
 import type { RpcStart } from './rpc/config.ts';
+import type { SignerStart } from './signer/config.ts';
 import type { UtilityStart } from './utility/config.ts';
 
 export interface NodeOptions extends ProcessContext {
@@ -130,7 +130,7 @@ export function supervisionGroups(
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, folder, start, dependents);
   const chain = [
-    child<SignerStart>('host/signer', {
+    child<SignerStart>('pocket/signer', {
       signer,
       networkId: genesis.networkId,
       validators: genesisValidators(genesis).list,

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { RecordFile } from '../../actors/host/signer/io/record-file.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { homeLayout } from '../../config/home.ts';
 import type { KeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';

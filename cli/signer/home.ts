@@ -1,6 +1,6 @@
-import type { RecordOwner } from '../../actors/host/signer/core/record.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
+import type { RecordOwner } from '../../actors/pocket/signer/core/record.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { type HomeLayout, homeLayout } from '../../config/home.ts';
 import { readKeyInfo } from '../../config/keystore.ts';

@@ -1,9 +1,9 @@
 import { Registry } from 'prom-client';
-import { RemoteServer } from '../../actors/host/signer/io/remote-server.ts';
-import { signerMetrics } from '../../actors/host/signer/metrics.ts';
-import { Signer } from '../../actors/host/signer/signer.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { genesisValidators } from '../../actors/pocket/chain/state/genesis.ts';
+import { RemoteServer } from '../../actors/pocket/signer/io/remote-server.ts';
+import { signerMetrics } from '../../actors/pocket/signer/metrics.ts';
+import { Signer } from '../../actors/pocket/signer/signer.ts';
 import { readKeyInfo } from '../../config/keystore.ts';
 import { loadNodeKey } from '../../net/node-key.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -1,7 +1,7 @@
-import type { RecordOwner } from '../../actors/host/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '../../actors/host/signer/io/record-file.ts';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import type { RecordOwner } from '../../actors/pocket/signer/core/record.ts';
+import { type FoundRecord, RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import type { ProcessIdentity } from '../../runtime/process-identity.ts';
 import { formatProcess, remoteHostName } from '../lock.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { acceptAtHeight, acceptUnsignedFrom } from '../../actors/host/signer/core/guard.ts';
-import { type ExportedRecord, formatExport, parseExport } from '../../actors/host/signer/core/interchange.ts';
-import { mergeRecords } from '../../actors/host/signer/core/merge.ts';
-import type { RecordContent, RecordOwner } from '../../actors/host/signer/core/record.ts';
-import { type FoundRecord, RecordFile } from '../../actors/host/signer/io/record-file.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { acceptAtHeight, acceptUnsignedFrom } from '../../actors/pocket/signer/core/guard.ts';
+import { type ExportedRecord, formatExport, parseExport } from '../../actors/pocket/signer/core/interchange.ts';
+import { mergeRecords } from '../../actors/pocket/signer/core/merge.ts';
+import type { RecordContent, RecordOwner } from '../../actors/pocket/signer/core/record.ts';
+import { type FoundRecord, RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { readText } from '../../runtime/input/file.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { RecordFile } from '../../actors/host/signer/io/record-file.ts';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import { losePower } from './power-loss.ts';
 
@@ -18,8 +18,8 @@ const JOURNAL = `
   for (const letter of 'abc') file.append(Buffer.from(letter.repeat(10)));`;
 /** Signs at heights 1, 2 and 3. */
 const RECORD = `
-  const { RecordFile } = await import('${DIST}actors/host/signer/io/record-file.js');
-  const { UNSIGNED_STATE } = await import('${DIST}actors/host/signer/core/rules.js');
+  const { RecordFile } = await import('${DIST}actors/pocket/signer/io/record-file.js');
+  const { UNSIGNED_STATE } = await import('${DIST}actors/pocket/signer/core/rules.js');
   const { file } = RecordFile.open(home + '/signer/record', ${owner});
   for (const height of [1n, 2n, 3n]) file.write({ state: { ...UNSIGNED_STATE, height } });`;
 

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { SafetyState } from '../../actors/host/signer/core/rules.ts';
-import { RecordFile } from '../../actors/host/signer/io/record-file.ts';
+import type { SafetyState } from '../../actors/pocket/signer/core/rules.ts';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { POINT_FILES, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type VictimFiles } from './power-loss.ts';
 

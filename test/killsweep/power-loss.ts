@@ -1,7 +1,7 @@
 /** What a power failure leaves of the victim's files: done from outside, when the process is dead. */
 import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeRecord, SLOT_BYTES } from '../../actors/host/signer/core/record.ts';
+import { decodeRecord, SLOT_BYTES } from '../../actors/pocket/signer/core/record.ts';
 import { type Overwritten, POINT_FILES, type Point } from './point.ts';
 import { numbersFrom } from './random.ts';
 

@@ -1,7 +1,4 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import { checkRequest } from '../../actors/host/signer/core/request.ts';
-import { decide, type SafetyState } from '../../actors/host/signer/core/rules.ts';
-import type { SignRequest } from '../../actors/host/signer/protocol.ts';
 import {
   decodeQc,
   encodeQc,
@@ -12,6 +9,9 @@ import {
 import { equalBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
 import type { Rules, VerifiedQc } from '../../actors/pocket/consensus/core/rules.ts';
+import { checkRequest } from '../../actors/pocket/signer/core/request.ts';
+import { decide, type SafetyState } from '../../actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Fault } from './faults/faults.ts';

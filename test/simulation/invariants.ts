@@ -1,5 +1,4 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
-import type { SignRequest } from '../../actors/host/signer/protocol.ts';
 import {
   MESSAGE_VOTE,
   type SignedView,
@@ -11,6 +10,7 @@ import type { ValidatorSet } from '../../actors/pocket/chain/consensus/validator
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/block_pb.ts';
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
+import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Committed } from './node/disk.ts';
 

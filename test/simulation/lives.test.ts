@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
-import { RecordFile } from '../../actors/host/signer/io/record-file.ts';
 import { blockHash, decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import {
   type ConsensusMessage,
@@ -23,6 +22,7 @@ import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/ti
 import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { Disk, GENESIS_MS } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';

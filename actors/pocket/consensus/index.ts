@@ -1,7 +1,7 @@
 import { defineActor, listen } from '../../../runtime/actor.ts';
-import { signerProtocol } from '../../host/signer/protocol.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
+import { signerProtocol } from '../signer/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { ConsensusStart } from './config.ts';
 import { consensusProtocol } from './protocol.ts';

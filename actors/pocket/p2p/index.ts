@@ -1,7 +1,7 @@
 import { loadNodeKey } from '../../../net/node-key.ts';
 import { defineActor, listen } from '../../../runtime/actor.ts';
-import { signerProtocol } from '../../host/signer/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
+import { signerProtocol } from '../signer/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { P2pStart } from './config.ts';
 import { Network } from './io/network.ts';

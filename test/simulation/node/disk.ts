@@ -1,4 +1,3 @@
-import { type SafetyState, UNSIGNED_STATE } from '../../../actors/host/signer/core/rules.ts';
 import {
   type Block,
   blockHash,
@@ -10,6 +9,7 @@ import {
 import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
+import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { Durable } from './durable.ts';

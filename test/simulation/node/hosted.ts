@@ -1,6 +1,4 @@
 import { join } from 'node:path';
-import type { SignerStart } from '../../../actors/host/signer/config.ts';
-import signer from '../../../actors/host/signer/index.ts';
 import {
   type ConsensusMessage,
   decodeConsensusMessage,
@@ -14,6 +12,8 @@ import consensus from '../../../actors/pocket/consensus/index.ts';
 import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';
 import { p2pProtocol } from '../../../actors/pocket/p2p/protocol.ts';
 import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
+import type { SignerStart } from '../../../actors/pocket/signer/config.ts';
+import signer from '../../../actors/pocket/signer/index.ts';
 import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
 import { createKey } from '../../../config/keystore.ts';
 import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor.ts';

@@ -1,5 +1,3 @@
-import type { SafetyState } from '../../../actors/host/signer/core/rules.ts';
-import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
 import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import {
   type ConsensusMessage,
@@ -20,6 +18,8 @@ import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending, step } from '../../../actors/pocket/consensus/core/step.ts';
 import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
+import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';

@@ -1,8 +1,8 @@
-import { checkRequest } from '../../../actors/host/signer/core/request.ts';
-import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '../../../actors/host/signer/core/rules.ts';
-import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import { checkRequest } from '../../../actors/pocket/signer/core/request.ts';
+import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
+import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { NETWORK_ID } from './keys.ts';
 

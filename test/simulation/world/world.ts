@@ -1,4 +1,3 @@
-import type { SignRequest } from '../../../actors/host/signer/protocol.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -9,6 +8,7 @@ import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
+import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';

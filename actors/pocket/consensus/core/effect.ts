@@ -1,7 +1,7 @@
-import type { ShownHeader, SignRequest } from '../../../host/signer/protocol.ts';
 import type { Header } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
+import type { ShownHeader, SignRequest } from '../../signer/protocol.ts';
 import type { TimerName } from './input.ts';
 import type { VerifiedQc } from './rules.ts';
 

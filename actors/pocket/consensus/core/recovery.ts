@@ -1,7 +1,7 @@
-import type { SafetyRecord } from '../../../host/signer/protocol.ts';
 import { decodeBlock } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import { newForwardingState } from './messages/forwarding-state.ts';

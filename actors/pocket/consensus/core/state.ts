@@ -1,4 +1,3 @@
-import type { SafetyRecord } from '../../../host/signer/protocol.ts';
 import type { Block } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage, PartialSignature } from '../../chain/consensus/consensus.ts';
 import type { Candidate } from '../../chain/consensus/sortition.ts';
@@ -8,6 +7,7 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/state/genesis.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
+import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { CoreEvent, CoreRequest, Effect, RequestKind } from './effect.ts';
 import type { TimerName } from './input.ts';
 import type { ForwardingState, ReceivedMessage } from './messages/forwarding-state.ts';

@@ -1,6 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { SafetyRecord } from '../../../host/signer/protocol.ts';
 import type { Tip } from '../../persistence/protocol.ts';
+import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { ConsensusStart } from '../config.ts';
 import type { Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';

@@ -1,8 +1,8 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { type SafetyRecord, signerProtocol } from '../../../host/signer/protocol.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
+import { type SafetyRecord, signerProtocol } from '../../signer/protocol.ts';
 import { utilityProtocol } from '../../utility/protocol.ts';
 import type { Input } from '../core/input.ts';
 import { getSyncStatus } from '../core/sync/sync.ts';

@@ -4,10 +4,10 @@ import { pino } from 'pino';
 import type { Peer } from '../../../../runtime/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import type { SignerProtocol } from '../../../host/signer/protocol.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { testHeader } from '../../chain/testing.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { SignerProtocol } from '../../signer/protocol.ts';
 import { SignerUpdates } from './signer-updates.ts';
 
 interface Body {

@@ -2,12 +2,12 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { ShownHeader, SignerProtocol } from '../../../host/signer/protocol.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { ShownHeader, SignerProtocol } from '../../signer/protocol.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 
 /**

@@ -1,6 +1,5 @@
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import type { SignRequest } from '../../../host/signer/protocol.ts';
 import { type Block, blockHash, bodyRoot, encodeBlock } from '../../chain/blocks/block.ts';
 import {
   type ConsensusMessage,
@@ -15,6 +14,7 @@ import { encodeTimeoutCertificate } from '../../chain/consensus/timeout-certific
 import { leaderOf, type Validator, validatorSet } from '../../chain/consensus/validators.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { SignRequest } from '../../signer/protocol.ts';
 import type { CoreEvent, CoreRequest, Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';

@@ -9,13 +9,13 @@ import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import type { SignerProtocol } from '../../../host/signer/protocol.ts';
 import { certificateSignBytes, encodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../chain/state/genesis.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
+import type { SignerProtocol } from '../../signer/protocol.ts';
 import { p2pConfigSchema } from '../config.ts';
 import { Network } from './network.ts';
 

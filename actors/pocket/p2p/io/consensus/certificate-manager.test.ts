@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
-import type { SignerProtocol } from '../../../../host/signer/protocol.ts';
+import type { SignerProtocol } from '../../../signer/protocol.ts';
 import { CertificateManager } from './certificate-manager.ts';
 
 const TTL_MS = 3_600_000;

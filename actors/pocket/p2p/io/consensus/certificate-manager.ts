@@ -4,8 +4,8 @@ import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { Random } from '../../../../../runtime/random.ts';
-import type { SignerProtocol } from '../../../../host/signer/protocol.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import type { SignerProtocol } from '../../../signer/protocol.ts';
 
 /** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;

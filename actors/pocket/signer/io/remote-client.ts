@@ -7,7 +7,7 @@ import type { Frame } from '../../../../net/frame.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
-import { equalBytes, toHex } from '../../../pocket/chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {
   decodeResponse,
   encodeRequest,

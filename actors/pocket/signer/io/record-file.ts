@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../pocket/chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Binding, checkBinding, detectCopy } from '../core/binding.ts';
 import { COMPLETE, FRESH, type Guard } from '../core/guard.ts';
 import {

@@ -6,7 +6,7 @@ import {
   type QuorumCertificate,
   STEP_DECIDE,
   STEP_NEWROUND,
-} from '../../../pocket/chain/consensus/consensus.ts';
+} from '../../chain/consensus/consensus.ts';
 import type { SignRequest } from '../protocol.ts';
 
 /** Widths of the fields on the wire: uint64 and uint32. */

@@ -6,8 +6,8 @@ import {
   STEP_DECIDE,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../../pocket/chain/consensus/consensus.ts';
-import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
+} from '../../chain/consensus/consensus.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { SafetyRecord } from '../protocol.ts';
 import { type CheckedRequest, invalidRequestError } from './request.ts';
 

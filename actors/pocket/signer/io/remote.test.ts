@@ -14,16 +14,11 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
-import { decodeCertificate } from '../../../pocket/chain/consensus/certificate.ts';
-import {
-  consensusSignBytes,
-  MESSAGE_VOTE,
-  STEP_COMMIT,
-  STEP_PREPARE,
-} from '../../../pocket/chain/consensus/consensus.ts';
-import { vrfVerify } from '../../../pocket/chain/consensus/ecvrf.ts';
-import { electionInput } from '../../../pocket/chain/consensus/sortition.ts';
-import { TEST_NETWORK, testValidators } from '../../../pocket/chain/testing.ts';
+import { decodeCertificate } from '../../chain/consensus/certificate.ts';
+import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
+import { electionInput } from '../../chain/consensus/sortition.ts';
+import { TEST_NETWORK, testValidators } from '../../chain/testing.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';

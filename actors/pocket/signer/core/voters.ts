@@ -1,13 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeHeader, type Header } from '../../../pocket/chain/blocks/block.ts';
-import { type TrustedHeader, trustHeader, verifyHeader } from '../../../pocket/chain/blocks/light-client.ts';
-import {
-  type Validator,
-  type ValidatorSet,
-  validatorSet,
-  validatorSetHash,
-} from '../../../pocket/chain/consensus/validators.ts';
-import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
+import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
+import { type TrustedHeader, trustHeader, verifyHeader } from '../../chain/blocks/light-client.ts';
+import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../../chain/consensus/validators.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { ShownHeader, Voter } from '../protocol.ts';
 
 /** A validator set and the first height that it decides. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { Validator } from '../../../pocket/chain/consensus/validators.ts';
+import type { Validator } from '../../chain/consensus/validators.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';
 import { formatVoters, parseVoters } from '../core/voters-format.ts';
 

@@ -6,7 +6,7 @@ import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { LruMap } from '../../../wasm/lru.ts';
-import { certificateSignBytes, encodeCertificate } from '../../pocket/chain/consensus/certificate.ts';
+import { certificateSignBytes, encodeCertificate } from '../chain/consensus/certificate.ts';
 import {
   consensusSignBytes,
   decodeQc,
@@ -14,11 +14,11 @@ import {
   type QuorumCertificate,
   verifyQc,
   voteSignBytes,
-} from '../../pocket/chain/consensus/consensus.ts';
-import { vrfProve } from '../../pocket/chain/consensus/ecvrf.ts';
-import { electionInput } from '../../pocket/chain/consensus/sortition.ts';
-import { addressOf } from '../../pocket/chain/encoding/address.ts';
-import { equalBytes, toHex } from '../../pocket/chain/encoding/hex.ts';
+} from '../chain/consensus/consensus.ts';
+import { vrfProve } from '../chain/consensus/ecvrf.ts';
+import { electionInput } from '../chain/consensus/sortition.ts';
+import { addressOf } from '../chain/encoding/address.ts';
+import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { SignerStart } from './config.ts';
 import { checkCertificateRequest } from './core/certify.ts';
 import {

@@ -8,7 +8,7 @@ import { defineActor, type Peer } from '../../../runtime/actor.ts';
 import { defineProtocol } from '../../../runtime/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
 import { sign, verify } from '../../../wasm/ed25519/ed25519.ts';
-import { blockHash as blockHashOf, encodeHeader } from '../../pocket/chain/blocks/block.ts';
+import { blockHash as blockHashOf, encodeHeader } from '../chain/blocks/block.ts';
 import {
   consensusSignBytes,
   encodeQc,
@@ -18,9 +18,9 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../pocket/chain/consensus/consensus.ts';
-import { type Validator, validatorSet, validatorSetHash } from '../../pocket/chain/consensus/validators.ts';
-import { TEST_NETWORK, testHeader, testQc, testValidators } from '../../pocket/chain/testing.ts';
+} from '../chain/consensus/consensus.ts';
+import { type Validator, validatorSet, validatorSetHash } from '../chain/consensus/validators.ts';
+import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing.ts';
 import type { SignerStart } from './config.ts';
 import signer from './index.ts';
 import { type SignerProtocol, type SignRequest, signerProtocol } from './protocol.ts';

@@ -2,8 +2,8 @@ import { Packr } from 'msgpackr/pack';
 import * as z from 'zod';
 import { CodedError, type ErrorRecord } from '../../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../../runtime/protocol.ts';
-import { MAX_VALIDATORS } from '../../../pocket/chain/consensus/validators.ts';
-import { MAX_QC_BYTES } from '../../../pocket/chain/encoding/sizes.ts';
+import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
+import { MAX_QC_BYTES } from '../../chain/encoding/sizes.ts';
 import type { SignerProtocol } from '../protocol.ts';
 
 /**

@@ -3,9 +3,9 @@ import type { Logger } from 'pino';
 import * as z from 'zod';
 import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { decodeCertificate } from '../../../pocket/chain/consensus/certificate.ts';
-import { addressOf } from '../../../pocket/chain/encoding/address.ts';
-import { equalBytes, fromHex, toHex } from '../../../pocket/chain/encoding/hex.ts';
+import { decodeCertificate } from '../../chain/consensus/certificate.ts';
+import { addressOf } from '../../chain/encoding/address.ts';
+import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 
 interface Identity {
   readonly publicKey: Uint8Array;

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes } from '../../../pocket/chain/encoding/hex.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
 import { compareViews, type SafetyState } from './rules.ts';
 
 /** A view in which a signature by this key was observed. */

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { parseJson } from '../../../../runtime/input/text.ts';
-import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../../pocket/chain/consensus/consensus.ts';
-import { fromHex, normalizeHex, toHex } from '../../../pocket/chain/encoding/hex.ts';
+import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
+import { fromHex, normalizeHex, toHex } from '../../chain/encoding/hex.ts';
 import type { RecordContent, RecordOwner } from './record.ts';
 
 /** A record on its way to another machine: all that the key has promised, and no key. */

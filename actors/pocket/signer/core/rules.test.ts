@@ -14,8 +14,8 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-} from '../../../pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../../pocket/chain/encoding/hex.ts';
+} from '../../chain/consensus/consensus.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { SignRequest } from '../protocol.ts';
 import { COMPLETE } from './guard.ts';
 import { decodeRecord, encodeRecord, type RecordContent } from './record.ts';

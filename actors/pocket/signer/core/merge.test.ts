@@ -12,7 +12,7 @@ import {
   STEP_COMMIT,
   STEP_NEWROUND,
   STEP_PRECOMMIT,
-} from '../../../pocket/chain/consensus/consensus.ts';
+} from '../../chain/consensus/consensus.ts';
 import type { SignRequest } from '../protocol.ts';
 import { COMPLETE } from './guard.ts';
 import { formatExport, parseExport } from './interchange.ts';
