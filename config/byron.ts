@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import type { ForgeStart } from '../actors/byron/forge/config.ts';
 import { type NetworkConfig, networkConfigSchema } from '../actors/byron/network/config.ts';
-import { type TelemetryConfig, telemetryConfigSchema } from '../actors/host/telemetry/config.ts';
+import { type TelemetryConfig, telemetryConfigSchema } from '../actors/telemetry/config.ts';
 import type { HomeLayout } from './home.ts';
 import { loadConfigFile } from './load.ts';
 import { logSchema, type NodeConfig, section, supervisionSchema } from './schema.ts';

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { telemetryConfigSchema } from '../actors/host/telemetry/config.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
 import { p2pConfigSchema } from '../actors/pocket/p2p/config.ts';
@@ -8,6 +7,7 @@ import { rpcConfigSchema } from '../actors/pocket/rpc/config.ts';
 import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
 import { signerConfigSchema } from '../actors/pocket/signer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
+import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
 
 const file = (standard: string, meaning: string) =>
   z.string().min(1).default(standard).describe(`${meaning}. Relative to the home`);

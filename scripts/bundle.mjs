@@ -57,10 +57,10 @@ const DYNAMIC_IMPORT = /^(?!\s*(?:\*|\/[/*])).*(?<![\w$.#])import\((?![\w, ]*\) 
 
 /** The name and directory of each actor. An actor is a directory with an index.ts. */
 function actors() {
-  const folders = readdirSync(join(root, 'actors')).flatMap((protocol) =>
-    readdirSync(join(root, 'actors', protocol)).map((name) => [name, `actors/${protocol}/${name}`]),
-  );
-  return folders.filter(([, folder]) => existsSync(join(root, folder, 'index.ts')));
+  return readdirSync(join(root, 'actors'), { recursive: true })
+    .filter((file) => /^([^/]+\/){1,2}index\.ts$/.test(file))
+    .map(dirname)
+    .map((folder) => [basename(folder), `actors/${folder}`]);
 }
 
 /** Plugin for generated entry points named `written:NAME`. @param textOf returns the source text for a name */

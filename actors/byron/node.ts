@@ -5,7 +5,7 @@ import { toHex } from '../../wasm/bytes.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
 import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
-import type { TelemetryConfig } from '../host/telemetry/config.ts';
+import type { TelemetryConfig } from '../telemetry/config.ts';
 import type { ForgeStart } from './forge/config.ts';
 import { readGenesisFile } from './genesis-file.ts';
 import type { NetworkStart } from './network/config.ts';
@@ -74,7 +74,7 @@ function groups(config: ByronConfig, genesis: string): GroupSpec[] {
     childSpec(supervision, 'byron/network', { network, genesis } satisfies NetworkStart),
     ...(forge === undefined ? [] : [childSpec(supervision, 'byron/forge', { ...forge, genesis } satisfies ForgeStart)]),
   ];
-  const metrics = [childSpec(supervision, 'host/telemetry', telemetry satisfies TelemetryConfig)];
+  const metrics = [childSpec(supervision, 'telemetry', telemetry satisfies TelemetryConfig)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
     backoffGroup(config, 'observation', metrics),

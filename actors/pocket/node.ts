@@ -11,7 +11,7 @@ import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
 import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
-import type { TelemetryConfig } from '../host/telemetry/config.ts';
+import type { TelemetryConfig } from '../telemetry/config.ts';
 import { type Genesis, genesisValidators, maxValidators } from './chain/state/genesis.ts';
 import type { ConsensusStart } from './consensus/config.ts';
 import type { P2pStart } from './p2p/config.ts';
@@ -148,7 +148,7 @@ export function supervisionGroups(
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);
   const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes })];
-  const observation = [child<TelemetryConfig>('host/telemetry', telemetry)];
+  const observation = [child<TelemetryConfig>('telemetry', telemetry)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
     backoffGroup(config, 'api', api),

@@ -5,7 +5,7 @@ import type { CodedError } from '../../runtime/errors.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { backoffGroup, childSpec } from '../host/child-specs.ts';
 import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
-import type { TelemetryConfig } from '../host/telemetry/config.ts';
+import type { TelemetryConfig } from '../telemetry/config.ts';
 import type { GatewayStart } from './gateway/config.ts';
 import type { MinerStart } from './miner/config.ts';
 import type { ServicerStart } from './servicer/config.ts';
@@ -69,7 +69,7 @@ export async function startRelayRole(part: RelayRole, options: RelayRoleOptions)
     port: config[part].metrics_port,
     address_file: layout.partMetricsAddress(part),
   };
-  const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'host/telemetry', metrics)]);
+  const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'telemetry', metrics)]);
   const supervisor = createSupervisor([groupOf(part, false, config, layout), observation], config, options);
   await supervisor.start();
   return { failed: supervisor.failed, stop: () => supervisor.stop() };

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { Counter } from 'prom-client';
-import { defineActor } from '../../../runtime/actor.ts';
-import { mainProtocol } from '../../../runtime/main-protocol.ts';
-import { defineProtocol } from '../../../runtime/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
+import { defineActor } from '../../runtime/actor.ts';
+import { mainProtocol } from '../../runtime/main-protocol.ts';
+import { defineProtocol } from '../../runtime/protocol.ts';
+import { type HostedActor, SingleThreadHost } from '../../runtime/single-thread.ts';
 import { telemetryConfigSchema } from './config.ts';
 import definition from './index.ts';
 
