@@ -1,5 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
-import type { NodeOptions, RunningNode } from '../actors/pocket/node.ts';
+import type { NodeOptions, RunningNode } from '../actors/nodes/pocket.ts';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import type { NodeConfig } from '../config/schema.ts';
@@ -8,7 +8,7 @@ import { withoutPassword } from '../runtime/secrets.ts';
 import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';
 import { programName } from './terminal.ts';
 
-/** A node of the Pocket network. @param start of actors/pocket/node.ts, whose libraries take a while to load */
+/** A node of the Pocket network. @param start of actors/nodes/pocket.ts, whose libraries take a while to load */
 export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {
   return {
     load: (layout) => withAddressFiles(loadConfig(layout.home), layout),

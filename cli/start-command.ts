@@ -14,7 +14,7 @@ export function startCommand(): Command {
     .action(async ({ logFormat, ...place }: TargetFlags & { logFormat?: 'text' | 'json' }) => {
       const { home } = resolveHome(place);
       // Imported here so that other commands do not pay for loading the node.
-      const { startNode } = await import('../actors/pocket/node.ts');
+      const { startNode } = await import('../actors/nodes/pocket.ts');
       await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode));
     });
 }

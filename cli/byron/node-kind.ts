@@ -1,9 +1,9 @@
-import type { ByronNode, ByronNodeOptions } from '../../actors/byron/node.ts';
+import type { ByronNode, ByronNodeOptions } from '../../actors/nodes/byron.ts';
 import { type ByronConfig, loadByronConfig } from '../../config/byron.ts';
 import { httpUrl } from '../../runtime/listen.ts';
 import { type NodeKind, readPublishedUrl } from '../node-process.ts';
 
-/** The Byron node kind. @param start passed in because actors/byron/node.ts is slow to load */
+/** The Byron node kind. @param start passed in because actors/nodes/byron.ts is slow to load */
 export function byronNode(start: (options: ByronNodeOptions) => Promise<ByronNode>): NodeKind<ByronConfig, ByronNode> {
   return {
     load: loadByronConfig,

@@ -13,7 +13,7 @@ export function startCommand(): Command {
     .addHelpText('after', '\nExample:\n  $ potoroo byron start --home ./byron-localnet/node-1\n')
     .action(async ({ home, logFormat }: { home: string; logFormat?: 'text' | 'json' }) => {
       // Loaded lazily: the node's libraries are slow to load, and other commands do not need them.
-      const { startByronNode } = await import('../../actors/byron/node.ts');
+      const { startByronNode } = await import('../../actors/nodes/byron.ts');
       await runNodeProcess({ home, version: version(), logFormat }, byronNode(startByronNode));
     });
 }

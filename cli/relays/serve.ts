@@ -1,4 +1,4 @@
-import { type RelayRole, startRelayRole } from '../../actors/pocket/relays.ts';
+import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import type { RelayRole } from '../../actors/pocket/relays.ts';
+import type { RelayRole } from '../../actors/nodes/relays.ts';
 import { resolveHome, type TargetFlags, withHome } from '../resolve-node.ts';
 
 const DESCRIPTIONS: Readonly<Record<RelayRole, string>> = {

@@ -3,7 +3,7 @@
  * down every consensus message that reaches them. `observer.js <directory of the local network> <file of statements>`.
  * Tells its parent when they all run; ends when it is told to, or its parent is gone.
  */
-import { supervisionGroups } from '../../actors/pocket/node.ts';
+import { supervisionGroups } from '../../actors/nodes/pocket.ts';
 import { localnetLayout, readStatus } from '../../cli/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../config/home.ts';

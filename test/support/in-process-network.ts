@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type RunningNode, startNode } from '../../actors/nodes/pocket.ts';
 import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
-import { type RunningNode, startNode } from '../../actors/pocket/node.ts';
 import { latestHeight } from '../../cli/block-hashes.ts';
 import type { LoadDriver } from '../../cli/load/driver.ts';
 import { isSettled } from '../../cli/load/transaction-tracker.ts';

@@ -3,13 +3,13 @@ import type { ActorStatus, Fault, GroupSpec } from '../../runtime/child-spec.ts'
 import { CodedError } from '../../runtime/errors.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
-import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
+import type { ForgeStart } from '../byron/forge/config.ts';
+import { readGenesisFile } from '../byron/genesis-file.ts';
+import type { NetworkStart } from '../byron/network/config.ts';
+import type { StorageStart } from '../byron/storage/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
-import type { ForgeStart } from './forge/config.ts';
-import { readGenesisFile } from './genesis-file.ts';
-import type { NetworkStart } from './network/config.ts';
-import type { StorageStart } from './storage/config.ts';
+import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
+import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 export interface ByronNodeOptions extends ProcessContext {
   readonly config: ByronConfig;

@@ -3,12 +3,12 @@ import type { NodeConfig } from '../../config/schema.ts';
 import type { GroupSpec } from '../../runtime/child-spec.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { backoffGroup, childSpec } from '../host/child-specs.ts';
-import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
+import type { GatewayStart } from '../pocket/gateway/config.ts';
+import type { MinerStart } from '../pocket/miner/config.ts';
+import type { ServicerStart } from '../pocket/servicer/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
-import type { GatewayStart } from './gateway/config.ts';
-import type { MinerStart } from './miner/config.ts';
-import type { ServicerStart } from './servicer/config.ts';
+import { backoffGroup, childSpec } from './child-specs.ts';
+import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 /**
  * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a thousand

@@ -9,18 +9,18 @@ import { withoutPassword } from '../../runtime/secrets.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-import { backoffGroup, childSpec, restartIntensity } from '../host/child-specs.ts';
-import { createSupervisor, type ProcessContext } from '../host/supervisor.ts';
+import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/state/genesis.ts';
+import type { ConsensusStart } from '../pocket/consensus/config.ts';
+import type { P2pStart } from '../pocket/p2p/config.ts';
+import type { PersistenceStart } from '../pocket/persistence/config.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../pocket/persistence/io/server/embedded.ts';
+import type { RpcStart } from '../pocket/rpc/config.ts';
+import type { SignerStart } from '../pocket/signer/config.ts';
+import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
-import { type Genesis, genesisValidators, maxValidators } from './chain/state/genesis.ts';
-import type { ConsensusStart } from './consensus/config.ts';
-import type { P2pStart } from './p2p/config.ts';
-import type { PersistenceStart } from './persistence/config.ts';
-import { type EmbeddedDatabase, startEmbedded } from './persistence/io/server/embedded.ts';
+import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { relayGroups } from './relays.ts';
-import type { RpcStart } from './rpc/config.ts';
-import type { SignerStart } from './signer/config.ts';
-import type { UtilityStart } from './utility/config.ts';
+import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 export interface NodeOptions extends ProcessContext {
   readonly config: NodeConfig;
