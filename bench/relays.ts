@@ -17,9 +17,9 @@ import {
   encodeRelayBatch,
   encodeRelayMeta,
 } from '../actors/pocket/chain/relays/relay.ts';
+import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { homeLayout } from '../config/home.ts';
-import { createKey } from '../config/keystore.ts';
 import { HttpClient } from '../http/client.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';

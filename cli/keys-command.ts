@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { createKey, listKeys } from '../config/keystore.ts';
+import { createKey, listKeys } from '../actors/pocket/keys/keystore.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './keys/change-commands.ts';
 import { keyToJson, showKey } from './keys/show.ts';
 import { deriveCommand, exportCommand, importCommand } from './keys/transfer-commands.ts';

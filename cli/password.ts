@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
-import type { Protection } from '../config/key-format.ts';
-import { parseNewPassword, parsePasswordCandidates } from '../config/password-file.ts';
+import type { Protection } from '../actors/pocket/keys/key-format.ts';
+import { parseNewPassword, parsePasswordCandidates } from '../actors/pocket/keys/password-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readBytes } from '../runtime/input/file.ts';
 import { usageError } from './terminal.ts';

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../config/home.ts';
-import { createKey } from '../config/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from './localnet/files.ts';
 import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';

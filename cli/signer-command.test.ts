@@ -7,11 +7,11 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { MESSAGE_VOTE, STEP_PREPARE } from '../actors/pocket/chain/consensus/consensus.ts';
 import { fromHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { COMPLETE } from '../actors/pocket/signer/core/guard.ts';
 import type { RecordContent, RecordOwner } from '../actors/pocket/signer/core/record.ts';
 import { RecordFile } from '../actors/pocket/signer/io/record-file.ts';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
-import { createKey } from '../config/keystore.ts';
 import { localnetLayout } from './localnet/files.ts';
 import { prepareNetwork } from './localnet/network.ts';
 

@@ -4,7 +4,7 @@ import { parseAmount } from '../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import type { Message } from '../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../actors/pocket/chain/transactions/service-url.ts';
-import type { KeyInfo } from '../config/keystore.ts';
+import type { KeyInfo } from '../actors/pocket/keys/keystore.ts';
 import { hasCode } from '../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 import { earningsCommand } from './relays/earnings-command.ts';

@@ -11,7 +11,7 @@ import {
   type MessageStake,
 } from '../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
-import type { LoadedKey } from '../config/keystore.ts';
+import type { LoadedKey } from '../actors/pocket/keys/keystore.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
 import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';

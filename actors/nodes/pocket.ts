@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type GenesisFile, readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../config/home.ts';
-import { readKeyInfo } from '../../config/keystore.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/child-spec.ts';
 import { CodedError } from '../../runtime/errors.ts';
@@ -11,6 +10,7 @@ import { clearLibpqEnvironment } from '../../sql/parameters.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/state/genesis.ts';
 import type { ConsensusStart } from '../pocket/consensus/config.ts';
+import { readKeyInfo } from '../pocket/keys/keystore.ts';
 import type { P2pStart } from '../pocket/p2p/config.ts';
 import type { PersistenceStart } from '../pocket/persistence/config.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../pocket/persistence/io/server/embedded.ts';

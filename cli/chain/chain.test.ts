@@ -3,6 +3,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import {
   address,
@@ -17,7 +18,6 @@ import {
   VALIDATOR,
 } from '../../actors/pocket/persistence/testing/harness.ts';
 import { createHome, homeLayout } from '../../config/home.ts';
-import { encodeKeyFile } from '../../config/key-format.ts';
 import { type Outcome, potoroo } from '../../test/support/command.ts';
 import { lockHome } from '../lock.ts';
 

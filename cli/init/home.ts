@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
+import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { createHome, type HomeLayout, requireNoHome } from '../../config/home.ts';
-import type { KeyInfo } from '../../config/keystore.ts';
 import { parseConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { choosePorts, type NodePorts } from '../localnet/ports.ts';

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { deleteKey, protectKey, renameKey } from '../../config/keystore.ts';
+import { deleteKey, protectKey, renameKey } from '../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { chooseProtection, type PasswordFlags } from '../password.ts';
 import { findKey, type TargetFlags, unlockKey, withKeys } from '../resolve-node.ts';

@@ -1,4 +1,4 @@
-import type { KeyInfo } from '../../config/keystore.ts';
+import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { print, printJson } from '../terminal.ts';
 
 /** What the commands tell of a key, in its JSON form. */

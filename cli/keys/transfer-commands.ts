@@ -1,7 +1,12 @@
 import { Command, Option } from 'commander';
-import { deriveChildSeed, MAX_CHILD_INDEX } from '../../config/derive-key.ts';
-import { createKey, writeSecretFile } from '../../config/keystore.ts';
-import { PORTABLE_FORMATS, type PortableFormat, portableKey, readPortableKey } from '../../config/portable-key.ts';
+import { deriveChildSeed, MAX_CHILD_INDEX } from '../../actors/pocket/keys/derive-key.ts';
+import { createKey, writeSecretFile } from '../../actors/pocket/keys/keystore.ts';
+import {
+  PORTABLE_FORMATS,
+  type PortableFormat,
+  portableKey,
+  readPortableKey,
+} from '../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../runtime/input/file.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../password.ts';
 import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../resolve-node.ts';

@@ -1,9 +1,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { homeLayout } from '../../config/home.ts';
-import type { KeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { ProcessIdentity } from '../../runtime/process-identity.ts';

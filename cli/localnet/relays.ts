@@ -1,5 +1,5 @@
+import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../../config/home.ts';
-import { createKey } from '../../config/keystore.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { readEarnings } from '../relays/earnings-command.ts';
 import type { LocalRelays } from './files.ts';

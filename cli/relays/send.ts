@@ -5,7 +5,7 @@ import { encodeHttpRequest, type HttpRequest } from '../../actors/pocket/chain/r
 import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
 import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/batch-sender.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
-import type { LoadedKey } from '../../config/keystore.ts';
+import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
 import { parseAddressRule } from '../../http/ip-address.ts';
 import type { Session, SessionServicer } from '../../http/session-api.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -1,9 +1,9 @@
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
+import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import type { RecordOwner } from '../../actors/pocket/signer/core/record.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { type HomeLayout, homeLayout } from '../../config/home.ts';
-import { readKeyInfo } from '../../config/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';

@@ -1,10 +1,10 @@
 import { Registry } from 'prom-client';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { genesisValidators } from '../../actors/pocket/chain/state/genesis.ts';
+import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { RemoteServer } from '../../actors/pocket/signer/io/remote-server.ts';
 import { signerMetrics } from '../../actors/pocket/signer/metrics.ts';
 import { Signer } from '../../actors/pocket/signer/signer.ts';
-import { readKeyInfo } from '../../config/keystore.ts';
 import { loadNodeKey } from '../../net/node-key.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { createLog, reopenLog } from '../../runtime/logging.ts';

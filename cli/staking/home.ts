@@ -1,4 +1,4 @@
-import { type KeyInfo, readKeyInfo } from '../../config/keystore.ts';
+import { type KeyInfo, readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';

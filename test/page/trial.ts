@@ -8,7 +8,7 @@ import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { loadKey } from '../../config/keystore.ts';
+import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { createKey } from '../../../config/keystore.ts';
 import { defineActor, type Peer } from '../../../runtime/actor.ts';
 import { defineProtocol } from '../../../runtime/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
@@ -21,6 +20,7 @@ import {
 } from '../chain/consensus/consensus.ts';
 import { type Validator, validatorSet, validatorSetHash } from '../chain/consensus/validators.ts';
 import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing.ts';
+import { createKey } from '../keys/keystore.ts';
 import type { SignerStart } from './config.ts';
 import signer from './index.ts';
 import { type SignerProtocol, type SignRequest, signerProtocol } from './protocol.ts';

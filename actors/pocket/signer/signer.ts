@@ -1,5 +1,4 @@
 import type { Logger } from 'pino';
-import { loadKey, readPasswords } from '../../../config/keystore.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
@@ -19,6 +18,7 @@ import { vrfProve } from '../chain/consensus/ecvrf.ts';
 import { electionInput } from '../chain/consensus/sortition.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
+import { loadKey, readPasswords } from '../keys/keystore.ts';
 import type { SignerStart } from './config.ts';
 import { checkCertificateRequest } from './core/certify.ts';
 import {

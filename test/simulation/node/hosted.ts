@@ -10,12 +10,12 @@ import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.t
 import { type ConsensusStart, consensusConfigSchema } from '../../../actors/pocket/consensus/config.ts';
 import consensus from '../../../actors/pocket/consensus/index.ts';
 import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';
+import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { p2pProtocol } from '../../../actors/pocket/p2p/protocol.ts';
 import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
 import type { SignerStart } from '../../../actors/pocket/signer/config.ts';
 import signer from '../../../actors/pocket/signer/index.ts';
 import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
-import { createKey } from '../../../config/keystore.ts';
 import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { defineProtocol } from '../../../runtime/protocol.ts';

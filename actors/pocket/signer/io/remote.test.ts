@@ -9,7 +9,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { type Logger, pino } from 'pino';
 import { Registry } from 'prom-client';
-import { createKey } from '../../../../config/keystore.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
@@ -19,6 +18,7 @@ import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
 import { TEST_NETWORK, testValidators } from '../../chain/testing.ts';
+import { createKey } from '../../keys/keystore.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../runtime/errors.ts';
+import { hasCode } from '../../../runtime/errors.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
 import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
 

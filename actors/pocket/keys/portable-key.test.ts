@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import { derive, deriveChildSeed } from './derive-key.ts';
 import { encodeKeyFile } from './key-format.ts';
 import { portableKey, readPortableKey } from './portable-key.ts';

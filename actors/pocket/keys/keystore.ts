@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { writeFileAtomically } from '../runtime/atomic-write.ts';
-import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { readBytes } from '../runtime/input/file.ts';
-import { protectSecret } from '../runtime/input/secret-access.ts';
-import { decodeText } from '../runtime/input/text.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { readBytes } from '../../../runtime/input/file.ts';
+import { protectSecret } from '../../../runtime/input/secret-access.ts';
+import { decodeText } from '../../../runtime/input/text.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '../chain/encoding/address.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import { encodeKeyFile, type KeyFile, openSeed, type Protection, parseKeyFile } from './key-format.ts';
 import { parsePasswordCandidates } from './password-file.ts';
 

@@ -7,11 +7,11 @@ import {
   scrypt,
 } from 'node:crypto';
 import * as z from 'zod';
-import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
-import { fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../runtime/errors.ts';
-import { parseJson } from '../runtime/input/text.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { parseJson } from '../../../runtime/input/text.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { addressOf } from '../chain/encoding/address.ts';
+import { fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
 
 /** How a new key file protects its seed. Unencrypted keys are meant for test networks. */
 export type Protection = { readonly password: string } | { readonly unencrypted: true };

@@ -1,10 +1,10 @@
 import { createDecipheriv, randomBytes, type ScryptOptions, scryptSync } from 'node:crypto';
 import { secretbox } from '@noble/ciphers/salsa.js';
 import * as z from 'zod';
-import { equalBytes, fromHex, normalizeHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../runtime/errors.ts';
-import { parseJson } from '../runtime/input/text.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { parseJson } from '../../../runtime/input/text.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { equalBytes, fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
 import { openSeed, parseKeyFile } from './key-format.ts';
 
 /** Forms in which earlier Pocket clients import and export keys: `json` is encrypted, `raw` is the key in hex. */
