@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import type { Session } from '../http/session-api.ts';
+import type { Session } from '../actors/pocket/node-api/session-api.ts';
 import { formatColumns } from './columns.ts';
 import {
   parseAddressArgument,

@@ -1,5 +1,5 @@
-import { NodeApi } from '../../http/node-api.ts';
-import { fetchSession, type Session } from '../../http/session-api.ts';
+import { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
+import { fetchSession, type Session } from '../../actors/pocket/node-api/session-api.ts';
 import { usageError } from '../terminal.ts';
 
 /** Runs `use` with a client of the node at `url`, and closes the client afterwards. */

@@ -1,10 +1,10 @@
-import { ChainView } from '../../../http/chain-view.ts';
-import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
 import { openResources } from '../../../runtime/resources.ts';
 import { loadKeys } from '../keys/keystore.ts';
+import { ChainView } from '../node-api/chain-view.ts';
+import { NodeApi } from '../node-api/node-api.ts';
 import type { GatewayStart } from './config.ts';
 import { Clients } from './core/clients.ts';
 import { BatchSender } from './io/batch-sender.ts';

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import type { Session } from '../../../http/session-api.ts';
 import { RateLimiter } from '../../../net/rate-limiter.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
@@ -9,6 +8,7 @@ import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../chain/relays/relay.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
+import type { Session } from '../node-api/session-api.ts';
 import { ServicerBackoff } from './core/backoff.ts';
 import { classifyRequest, findResponseFault } from './core/json-rpc.ts';
 import { GATEWAY_ERRORS } from './errors.ts';

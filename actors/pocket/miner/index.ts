@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { ChainView } from '../../../http/chain-view.ts';
-import { NodeApi } from '../../../http/node-api.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { openResources } from '../../../runtime/resources.ts';
 import { loadKeys } from '../keys/keystore.ts';
+import { ChainView } from '../node-api/chain-view.ts';
+import { NodeApi } from '../node-api/node-api.ts';
 import { servicerProtocol } from '../servicer/protocol.ts';
 import { Claimer } from './claimer.ts';
 import type { MinerStart } from './config.ts';

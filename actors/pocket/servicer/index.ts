@@ -1,11 +1,11 @@
-import { ChainView } from '../../../http/chain-view.ts';
-import { NodeApi } from '../../../http/node-api.ts';
 import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
 import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
 import { openResources } from '../../../runtime/resources.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';
+import { ChainView } from '../node-api/chain-view.ts';
+import { NodeApi } from '../node-api/node-api.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
 import { Backend } from './io/backend.ts';

@@ -6,11 +6,11 @@ import { ACTOR_APP, ACTOR_SERVICER } from '../../../actors/pocket/chain/state/ac
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { ChainApi } from '../../../actors/pocket/miner/io/chain-api.ts';
+import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
+import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
 import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/test-support/cheats.ts';
 import type { TestKey } from '../../../actors/pocket/utility/test-support/fixtures.ts';
 import { claimOf, type Served, serve } from '../../../actors/pocket/utility/test-support/relays.ts';
-import { NodeApi } from '../../../http/node-api.ts';
-import { fetchSession } from '../../../http/session-api.ts';
 import type { LocalNetwork } from '../../support/local-network.ts';
 
 const SERVICE = '0002';

@@ -1,6 +1,5 @@
 import { HttpClient } from '../../../../http/client.ts';
 import type { AddressGuard } from '../../../../http/guarded-connector.ts';
-import type { Session, SessionServicer } from '../../../../http/session-api.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { hashMany } from '../../../../wasm/hash/hash-many.ts';
@@ -16,6 +15,7 @@ import {
   MAX_RELAYS,
   NONCE_BYTES,
 } from '../../chain/relays/relay.ts';
+import type { Session, SessionServicer } from '../../node-api/session-api.ts';
 import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
 import type { GatewayConfig } from '../config.ts';
 import { toClientResponse } from '../core/client-response.ts';

@@ -1,10 +1,10 @@
-import type { ChainView } from '../../../../http/chain-view.ts';
 import { FailureCache } from '../../../../http/failure-cache.ts';
-import type { NodeApi } from '../../../../http/node-api.ts';
-import { fetchSession, type Session } from '../../../../http/session-api.ts';
 import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { ChainView } from '../../node-api/chain-view.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
+import { fetchSession, type Session } from '../../node-api/session-api.ts';
 
 /** Cached sessions, one per application and service. When the cache is full, the oldest is dropped. */
 const MAX_SESSIONS = 20_000;

@@ -3,8 +3,8 @@ import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import { type AddressRule, isCoveredByRule, isPublicAddress, parseAddressRule } from '../../../../http/ip-address.ts';
-import type { NodeApi } from '../../../../http/node-api.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 
 /** The validators are read at most this often, and only when a servicer has a non-public address. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { NodeApi } from '../../../../http/node-api.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
 
 /** Accepted now, already pending, or already committed. */
 const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { NodeApi } from '../../../../http/node-api.ts';
 import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
 
 /** Session lookups that are allowed without knowing that the application exists. */
 const UNCHECKED_RATE = { perSecond: 20, burst: 50 };

@@ -1,7 +1,4 @@
-import type { ChainView } from '../../../../http/chain-view.ts';
 import { FailureCache } from '../../../../http/failure-cache.ts';
-import type { NodeApi } from '../../../../http/node-api.ts';
-import { fetchSession, type Session } from '../../../../http/session-api.ts';
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
@@ -10,6 +7,9 @@ import type { RelayBatch } from '../../chain/relays/relay.ts';
 import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { MinerProtocol } from '../../miner/protocol.ts';
+import type { ChainView } from '../../node-api/chain-view.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
+import { fetchSession, type Session } from '../../node-api/session-api.ts';
 import { createServicerError, ServedSession, type SessionTerms } from '../core/served-session.ts';
 import type { ServicerErrorCode } from '../errors.ts';
 import { ApplicationFilter } from './application-filter.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import type { Clock } from '../runtime/clock.ts';
-import { toErrorRecord } from '../runtime/errors.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { NodeApi } from './node-api.ts';
 
 const healthSchema = z
