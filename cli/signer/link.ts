@@ -1,4 +1,4 @@
-import { loadNodeKey } from '../../net/node-key.ts';
+import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
 import { systemRandom } from '../../runtime/random.ts';
 
 /** The peer id by which this home is known at the other end of a signer's connection; its key is made on first use. */

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { RateLimiter } from '../../../net/rate-limiter.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { RateLimiter } from '../../../runtime/libp2p/rate-limiter.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';

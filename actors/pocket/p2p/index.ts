@@ -1,5 +1,5 @@
-import { loadNodeKey } from '../../../net/node-key.ts';
 import { defineActor, listen } from '../../../runtime/actor.ts';
+import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { signerProtocol } from '../signer/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';

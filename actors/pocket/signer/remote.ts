@@ -1,5 +1,5 @@
-import { loadNodeKey } from '../../../net/node-key.ts';
 import type { Behaviour, Context } from '../../../runtime/actor.ts';
+import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import type { SignerStart } from './config.ts';
 import { RemoteClient } from './io/remote-client.ts';
 import { SignerIdentityCache } from './io/signer-identity-cache.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { FRAME_HEADER_BYTES, FrameReader } from '../../../../net/frame.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { FRAME_HEADER_BYTES, FrameReader } from '../../../../runtime/libp2p/frame.ts';
 import { findAddressProblem } from './address.ts';
 import { BATCH_BYTES, BATCH_DELAY_MS, Batcher, batchLimits } from './batcher.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';

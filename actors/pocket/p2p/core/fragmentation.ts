@@ -1,5 +1,5 @@
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../net/frame.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
 import { FRAME_PART } from './frame-kinds.ts';
 
 /** A fragment frame is as large as a full frame of small messages. */

@@ -1,4 +1,4 @@
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../net/frame.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
 import { encodeFragment } from './fragmentation.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
 import { LENGTH_BYTES, listBytes, writeList } from './list.ts';

@@ -1,12 +1,12 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, describe, it } from 'node:test';
 import type { Connection, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { encodeFrame, type Frame, FrameReader } from '../../../../net/frame.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/libp2p/frame.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
 import { stranger } from '../../../../test/support/stranger.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';

@@ -1,13 +1,13 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { createHash } from 'node:crypto';
 import { type GossipSub, gossipsub, StrictNoSign } from '@libp2p/gossipsub';
 import { type Identify, identify } from '@libp2p/identify';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
-import { createEncrypter } from '../../../../net/encrypter.ts';
-import { listenError } from '../../../../net/listen-error.ts';
-import { createMuxer } from '../../../../net/muxer.ts';
+import { createEncrypter } from '../../../../runtime/libp2p/encrypter.ts';
+import { listenError } from '../../../../runtime/libp2p/listen-error.ts';
+import { createMuxer } from '../../../../runtime/libp2p/muxer.ts';
 import type { P2pConfig } from '../config.ts';
 import { dialableFrom } from '../core/reach.ts';
 import { MAX_PENDING } from './connections/gater.ts';

@@ -1,9 +1,9 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
-import { createEncrypter } from '../../../../net/encrypter.ts';
-import { createMuxer } from '../../../../net/muxer.ts';
+import { createEncrypter } from '../../../../runtime/libp2p/encrypter.ts';
+import { createMuxer } from '../../../../runtime/libp2p/muxer.ts';
 
 /** For a dial, the Noise handshake, the negotiation of a stream: far above a slow round trip. */
 export const LINK_TIMEOUT_MS = 5_000;

@@ -1,9 +1,9 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import { encodeFrame, type Frame } from '../../../../net/frame.ts';
-import { FramedStream } from '../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { encodeFrame, type Frame } from '../../../../runtime/libp2p/frame.ts';
+import { FramedStream } from '../../../../runtime/libp2p/framed-stream.ts';
 import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 
 /** Frames that may wait for the line: an end that takes none of them is as good as gone. */

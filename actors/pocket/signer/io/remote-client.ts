@@ -1,11 +1,11 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../net/backoff.ts';
-import type { Frame } from '../../../../net/frame.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { backoffMs } from '../../../../runtime/libp2p/backoff.ts';
+import type { Frame } from '../../../../runtime/libp2p/frame.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {

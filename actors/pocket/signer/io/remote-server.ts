@@ -1,11 +1,11 @@
-import '../../../../net/promise-with-resolvers.ts';
+import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, ConnectionGater, Libp2p, PeerId, PrivateKey, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Frame } from '../../../../net/frame.ts';
-import { listenError } from '../../../../net/listen-error.ts';
-import { RateLimiter } from '../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { Frame } from '../../../../runtime/libp2p/frame.ts';
+import { listenError } from '../../../../runtime/libp2p/listen-error.ts';
+import { RateLimiter } from '../../../../runtime/libp2p/rate-limiter.ts';
 import {
   decodeRequest,
   encodeResponse,

@@ -1,4 +1,4 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
 import type { PeerInfo } from '../../protocol.ts';

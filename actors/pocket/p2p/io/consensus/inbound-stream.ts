@@ -1,8 +1,8 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
-import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { MessageReassembler } from '../../core/fragmentation.ts';

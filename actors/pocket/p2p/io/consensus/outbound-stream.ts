@@ -1,9 +1,9 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import { backoffMs } from '../../../../../net/backoff.ts';
-import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
-import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
+import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';

@@ -1,8 +1,8 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { RateLimiter } from '../../../../../runtime/libp2p/rate-limiter.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, fromHex } from '../../../chain/encoding/hex.ts';

@@ -1,4 +1,4 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { Peer } from '../../../../../runtime/actor.ts';

@@ -1,11 +1,11 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../../net/backoff.ts';
-import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
+import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
+import { RateLimiter } from '../../../../../runtime/libp2p/rate-limiter.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { type KnownPeer, MET_BEFORE_START_MS, PeerBook } from '../../core/peer-book.ts';

@@ -1,8 +1,8 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import { encodeFrame } from '../../../../../net/frame.ts';
-import { FramedStream } from '../../../../../net/framed-stream.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';
 import { decodeList, encodeList } from '../../core/list.ts';
 import { MAX_RECORD_BYTES } from './peer-entry.ts';

@@ -1,4 +1,4 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { GossipSub } from '@libp2p/gossipsub';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 

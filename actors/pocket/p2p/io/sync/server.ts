@@ -1,12 +1,12 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import { encodeFrame, type Frame } from '../../../../../net/frame.ts';
-import { FramedStream } from '../../../../../net/framed-stream.ts';
-import { RateLimiter } from '../../../../../net/rate-limiter.ts';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
+import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { RateLimiter } from '../../../../../runtime/libp2p/rate-limiter.ts';
 import {
   decodeSyncRequest,
   encodeSyncResponse,

@@ -1,4 +1,4 @@
-import '../../../../../net/promise-with-resolvers.ts';
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { noise } from '@libp2p/noise';
@@ -6,10 +6,10 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { encodeFrame } from '../../../../../net/frame.ts';
 import type { Peer } from '../../../../../runtime/actor.ts';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import {
   decodeSyncResponse,
   encodeSyncRequest,

@@ -1,7 +1,7 @@
 import './promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
-import type { Clock } from '../runtime/clock.ts';
-import { hasCode } from '../runtime/errors.ts';
+import type { Clock } from '../clock.ts';
+import { hasCode } from '../errors.ts';
 import { type Frame, FrameReader } from './frame.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../errors.ts';
 
 /**
  * Converts a libp2p listen failure into an error that names the port.

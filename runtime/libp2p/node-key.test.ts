@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys';
-import { seededRandom } from '../runtime/random.ts';
+import { seededRandom } from '../random.ts';
 import { loadNodeKey } from './node-key.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-net-'));

@@ -4,12 +4,12 @@ import { mkdir, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
-import { CodedError, hasCode } from '../runtime/errors.ts';
-import { readBytes } from '../runtime/input/file.ts';
-import { protectSecret } from '../runtime/input/secret-access.ts';
-import { decodeText } from '../runtime/input/text.ts';
-import type { Random } from '../runtime/random.ts';
-import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
+import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
+import { CodedError, hasCode } from '../errors.ts';
+import { readBytes } from '../input/file.ts';
+import { protectSecret } from '../input/secret-access.ts';
+import { decodeText } from '../input/text.ts';
+import type { Random } from '../random.ts';
 
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;
 const INVALID = 'NODE_KEY_INVALID';
