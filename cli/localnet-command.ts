@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { parseDatabaseUrl } from '../sql/url.ts';
+import { parseDatabaseUrl } from '../runtime/postgres/url.ts';
 import { CHAOS_MODES, type ChaosMode } from './localnet/chaos-plan.ts';
 import { type NodeCommand, sendNodeCommand } from './localnet/control.ts';
 import { localnetLayout } from './localnet/files.ts';

@@ -13,7 +13,7 @@ import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { parseJson } from '../../runtime/input/text.ts';
-import { clearLibpqEnvironment } from '../../sql/parameters.ts';
+import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import { lockHome } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { resolveHome, type TargetFlags } from '../resolve-node.ts';

@@ -1,5 +1,5 @@
 import type { Behaviour, Context } from '../../../runtime/actor.ts';
-import { parseDatabaseUrl } from '../../../sql/url.ts';
+import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';
 import type { ProofLimits } from './core/recent-states.ts';

@@ -1,8 +1,8 @@
 import postgres from 'postgres';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { Refusal } from '../../../../sql/errors.ts';
-import { Pool } from '../../../../sql/pool.ts';
+import { Refusal } from '../../../../runtime/postgres/errors.ts';
+import { Pool } from '../../../../runtime/postgres/pool.ts';
 import { Limiter } from '../core/limiter.ts';
 import type { RpcMetrics } from '../metrics.ts';
 

@@ -15,7 +15,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { MIN_POSTGRES_VERSION } from '../../../../../sql/session.ts';
+import { MIN_POSTGRES_VERSION } from '../../../../../runtime/postgres/session.ts';
 import { prepareStateDirectory } from './location.ts';
 import type { Identity } from './program.ts';
 

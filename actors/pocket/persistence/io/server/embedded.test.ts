@@ -471,7 +471,7 @@ function copyCode(): string {
   const modules = readdirSync(join(DIST, io))
     .filter((name) => name.endsWith('.js') && !name.endsWith('.test.js'))
     .map((name) => `${io}/${name}`)
-    .concat('sql/session.js');
+    .concat('runtime/postgres/session.js');
   const shared = ['errors', 'file-lock', 'process-identity', 'whole-file'].map((name) => `runtime/${name}.js`);
   for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(folder, 'dist', path));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');

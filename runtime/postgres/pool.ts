@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../clock.ts';
 import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
 import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';

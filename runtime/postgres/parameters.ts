@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../errors.ts';
 
 /** Connection parameters by their libpq names. */
 export type Parameters = ReadonlyMap<string, string>;

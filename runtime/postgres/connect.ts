@@ -1,4 +1,4 @@
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../clock.ts';
 import { Connection, type ConnectionOptions, type TypeMap } from './connection.ts';
 import { LostConnection, poolModeRefusal, Refusal, standbyRefusal } from './errors.ts';
 import { MIN_POSTGRES_VERSION, type SessionOptions, sessionSetupSql } from './session.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { hasCode } from '../runtime/errors.ts';
+import { hasCode } from '../errors.ts';
 import { parseDatabaseUrl } from './url.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-url-'));
