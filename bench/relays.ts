@@ -20,7 +20,7 @@ import {
 import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { percentile } from '../cli/localnet/report.ts';
 import { homeLayout } from '../config/home.ts';
-import { HttpClient } from '../http/client.ts';
+import { HttpClient } from '../runtime/http/client.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';
 import { sha256 } from '../wasm/hash/hash.ts';

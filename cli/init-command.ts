@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { httpUrl } from '../runtime/listen.ts';
+import { httpUrl } from '../runtime/http/listen.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './init/genesis.ts';
 import { initializeHome } from './init/home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './init/peers.ts';

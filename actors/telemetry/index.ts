@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
 import { type Behaviour, type Context, defineActor } from '../../runtime/actor.ts';
-import { closeHttp } from '../../runtime/listen.ts';
+import { closeHttp } from '../../runtime/http/listen.ts';
 import { mainProtocol } from '../../runtime/main-protocol.ts';
 import type { TelemetryConfig } from './config.ts';
 import { CheckpointStore } from './io/checkpoint-store.ts';

@@ -3,9 +3,9 @@
  * and does nothing else. Prints its URL once it listens.
  */
 
-import { HttpClient } from '../../http/client.ts';
-import { createRelayServer, type ServerReply } from '../../http/server.ts';
-import { listenHttp } from '../../runtime/listen.ts';
+import { HttpClient } from '../../runtime/http/client.ts';
+import { listenHttp } from '../../runtime/http/listen.ts';
+import { createRelayServer, type ServerReply } from '../../runtime/http/server.ts';
 import { createLog } from '../../runtime/logging.ts';
 
 const LIMITS = { max_connections: 4_096, max_body_bytes: 2 ** 20, max_buffered_bytes: 2 ** 28 };

@@ -1,6 +1,6 @@
 import type { ByronNode, ByronNodeOptions } from '../../actors/nodes/byron.ts';
 import { type ByronConfig, loadByronConfig } from '../../config/byron.ts';
-import { httpUrl } from '../../runtime/listen.ts';
+import { httpUrl } from '../../runtime/http/listen.ts';
 import { type NodeKind, readPublishedUrl } from '../node-process.ts';
 
 /** The Byron node kind. @param start passed in because actors/nodes/byron.ts is slow to load */

@@ -7,9 +7,9 @@ import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
 import type { Session, SessionServicer } from '../../actors/pocket/node-api/session-api.ts';
-import { parseAddressRule } from '../../http/ip-address.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { parseAddressArgument } from '../resolve-node.ts';
 import { usageError } from '../terminal.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseAddressRule } from '../../../http/ip-address.ts';
+import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 
 const applicationSchema = z.strictObject({
   address: z

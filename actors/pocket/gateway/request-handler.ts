@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
-import type { ServerReply } from '../../../http/server.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import type { ServerReply } from '../../../runtime/http/server.ts';
 import { filterRequestHeaders, findRequestProblem } from '../chain/relays/http-policy.ts';
 import { decodeHttpRequest, encodeHttpRequest, type HttpHeader, type HttpRequest } from '../chain/relays/relay.ts';
 import type { Clients } from './core/clients.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { NodeApi } from './node-api.ts';
 import { fetchSession } from './session-api.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { HttpClient } from '../../../http/client.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { HttpClient } from '../../../runtime/http/client.ts';
 
 /** Large enough for a session with a thousand servicers or a page of claims. */
 const MAX_ANSWER_BYTES = 16 * 2 ** 20;

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
-import type { ServerReply } from '../../../http/server.ts';
 import type { Peer } from '../../../runtime/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import type { ServerReply } from '../../../runtime/http/server.ts';
 import { hashMany } from '../../../wasm/hash/hash-many.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { leafSignature, type SignedBatch, signBatch, unverifiedBatch } from '../chain/relays/batch-signature.ts';

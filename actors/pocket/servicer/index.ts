@@ -1,6 +1,6 @@
-import { createRelayServer } from '../../../http/server.ts';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
-import { closeHttp, listenHttp } from '../../../runtime/listen.ts';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { createRelayServer } from '../../../runtime/http/server.ts';
 import { openResources } from '../../../runtime/resources.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from 'pino';
-import { listenHttp } from '../../../runtime/listen.ts';
+import { listenHttp } from '../../../runtime/http/listen.ts';
 import type { TelemetryConfig } from '../config.ts';
 import { EXPOSITION_TYPE } from '../core/exposition.ts';
 import { TELEMETRY_ERRORS } from '../errors.ts';

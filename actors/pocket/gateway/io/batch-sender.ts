@@ -1,6 +1,6 @@
-import { HttpClient } from '../../../../http/client.ts';
-import type { AddressGuard } from '../../../../http/guarded-connector.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { HttpClient } from '../../../../runtime/http/client.ts';
+import type { AddressGuard } from '../../../../runtime/http/guarded-connector.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { signBatch, verifyBatch } from '../../chain/relays/batch-signature.ts';

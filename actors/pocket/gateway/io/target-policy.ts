@@ -2,8 +2,13 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { type AddressRule, isCoveredByRule, isPublicAddress, parseAddressRule } from '../../../../http/ip-address.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
+import {
+  type AddressRule,
+  isCoveredByRule,
+  isPublicAddress,
+  parseAddressRule,
+} from '../../../../runtime/http/ip-address.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 

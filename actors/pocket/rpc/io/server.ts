@@ -4,7 +4,7 @@ import type { Logger } from 'pino';
 import type * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/listen.ts';
+import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import { Limiter } from '../core/limiter.ts';

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { HttpClient } from '../../../../http/client.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { HttpClient } from '../../../../runtime/http/client.ts';
 import {
   filterRequestHeaders,
   filterResponseHeaders,

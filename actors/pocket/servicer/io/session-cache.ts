@@ -1,7 +1,7 @@
-import { FailureCache } from '../../../../http/failure-cache.ts';
 import type { Peer } from '../../../../runtime/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayBatch } from '../../chain/relays/relay.ts';
 import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
-import { listenError } from '../../../../../runtime/listen.ts';
+import { listenError } from '../../../../../runtime/http/listen.ts';
 import type { NetworkConfig } from '../../config.ts';
 import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../core/address.ts';
 import { type Action, Governor, type PeerStatus } from '../../core/governor.ts';

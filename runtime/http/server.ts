@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { UnsentResponses } from './unsent-responses.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import pino from 'pino';
-import { closeHttp, listenHttp } from '../runtime/listen.ts';
+import { closeHttp, listenHttp } from './listen.ts';
 import { createRelayServer, type Handler, type ServerTimeouts } from './server.ts';
 
 /** More than the kernel buffers for a client that does not read. */

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { Pool } from 'undici';
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { type AddressGuard, createGuardedConnector } from './guarded-connector.ts';
 

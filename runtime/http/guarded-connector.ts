@@ -2,7 +2,7 @@ import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
 import { buildConnector } from 'undici';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../errors.ts';
 
 /** Decides whether a connection to an IP address may be opened. */
 export type AddressGuard = (address: string, port: number) => Promise<boolean>;

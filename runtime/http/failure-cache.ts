@@ -1,4 +1,4 @@
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../errors.ts';
 
 /** When the cache is full, the oldest entry is dropped. */
 const MAX_ENTRIES = 20_000;
