@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { findActor, waitUntilRunning } from '../cli/actor/wait.ts';
 import { AdminClient } from '../cli/admin.ts';
 import { percentile } from '../cli/localnet/report.ts';
-import { FAULTS, type Fault } from '../runtime/child-spec.ts';
+import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 

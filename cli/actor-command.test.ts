@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
-import type { ActorStatus, Fault } from '../runtime/child-spec.ts';
-import type { CrashReport } from '../runtime/crash-report.ts';
 import { CodedError } from '../runtime/errors.ts';
+import type { ActorStatus, Fault } from '../runtime/supervision/child-spec.ts';
+import type { CrashReport } from '../runtime/supervision/crash-report.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
 import type { ControlServer } from './control-socket.ts';
 

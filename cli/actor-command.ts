@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { FAULTS, type Fault } from '../runtime/child-spec.ts';
+import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import { formatActorList, formatActorTree, formatDuration, toActorJson } from './actor/format-status.ts';
 import { deadLettersCommand, reportCommand } from './actor/record-commands.ts';
 import { findActor, waitUntilRunning } from './actor/wait.ts';

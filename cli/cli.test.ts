@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { hasCode } from '../runtime/errors.ts';
-import { identityOf } from '../runtime/process-identity.ts';
+import { identityOf } from '../runtime/files/process-identity.ts';
 import { acquireLock } from './lock.ts';
 import { NodeClient } from './node-client.ts';
 import { program } from './program.ts';

@@ -2,9 +2,9 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { HomeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { lockHolder, takeFileLock } from '../runtime/file-lock.ts';
-import { leaseHolder, takeLease } from '../runtime/lease.ts';
-import { identityOf, isInSight, type ProcessIdentity } from '../runtime/process-identity.ts';
+import { lockHolder, takeFileLock } from '../runtime/files/file-lock.ts';
+import { leaseHolder, takeLease } from '../runtime/files/lease.ts';
+import { identityOf, isInSight, type ProcessIdentity } from '../runtime/files/process-identity.ts';
 import { EXIT_FAILED, note, reportError } from './terminal.ts';
 
 /**

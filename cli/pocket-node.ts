@@ -3,8 +3,8 @@ import type { NodeOptions, RunningNode } from '../actors/nodes/pocket.ts';
 import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import type { NodeConfig } from '../config/schema.ts';
-import { protectSecret } from '../runtime/input/secret-access.ts';
-import { withoutPassword } from '../runtime/secrets.ts';
+import { protectSecret } from '../runtime/files/secret-access.ts';
+import { withoutPassword } from '../runtime/logging/secrets.ts';
 import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';
 import { programName } from './terminal.ts';
 

@@ -9,7 +9,7 @@ import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError, fromErrorRecord } from '../runtime/errors.ts';
 import { httpUrl } from '../runtime/http/listen.ts';
-import { withoutPassword } from '../runtime/secrets.ts';
+import { withoutPassword } from '../runtime/logging/secrets.ts';
 import { localnetLayout, type NodeStatus, readStatus } from './localnet/files.ts';
 import { type Unlocked, unlockWithPassword } from './password.ts';
 import { usageError } from './terminal.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { logTo } from '../runtime/logging.ts';
+import { logTo } from '../runtime/logging/logging.ts';
 import { selectField } from './json-text.ts';
 import { LiveTable } from './localnet/table.ts';
 

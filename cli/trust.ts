@@ -6,7 +6,7 @@ import { parseStateProof } from '../actors/pocket/chain/state/parse-state-proof.
 import { type StateProof, type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
 import { readGenesis } from '../config/genesis-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { decodeText, parseJson } from '../runtime/input/text.ts';
+import { decodeText, parseJson } from '../runtime/files/text.ts';
 import { nodeErrorSchema } from './node-client.ts';
 import { usageError } from './terminal.ts';
 

@@ -1,8 +1,8 @@
 import type { Genesis } from '../actors/pocket/chain/state/genesis.ts';
 import { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { readText } from '../runtime/input/file.ts';
-import { parseJson } from '../runtime/input/text.ts';
+import { readText } from '../runtime/files/file.ts';
+import { parseJson } from '../runtime/files/text.ts';
 
 /** A genesis of a million accounts has about 100 MB, twice that in UTF-16. */
 const GENESIS_BYTES_MAX = 256 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { writeFileAtomically } from '../runtime/atomic-write.ts';
 import { CodedError } from '../runtime/errors.ts';
+import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
 import type { NodeConfigInput } from './schema.ts';
 
 /** The paths inside a node home. All paths are absolute. */

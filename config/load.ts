@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { readText } from '../runtime/input/file.ts';
-import { lineOf, parseJson } from '../runtime/input/text.ts';
-import { shownValue } from '../runtime/secrets.ts';
+import { readText } from '../runtime/files/file.ts';
+import { lineOf, parseJson } from '../runtime/files/text.ts';
+import { shownValue } from '../runtime/logging/secrets.ts';
 import { homeLayout } from './home.ts';
 import { type NodeConfig, nodeConfigSchema } from './schema.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineActor, type Listener, listen, type Peer } from './actor.ts';
-import { defineProtocol } from './protocol.ts';
+import { defineActor, type Listener, listen, type Peer } from './actor/actor.ts';
+import { defineProtocol } from './messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from './single-thread.ts';
 import caller from './test-actors/caller.ts';
 import echo from './test-actors/echo.ts';

@@ -15,7 +15,7 @@ const ENTRIES = {
   main: 'cli/main.ts',
   'load-worker': 'cli/load/load-worker.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
-  'compiled-code': 'runtime/compiled-code.ts',
+  'compiled-code': 'runtime/actor/compiled-code.ts',
   'light-client': 'actors/pocket/chain/library.ts',
 };
 
@@ -41,7 +41,7 @@ const BUNDLE = {
 /** ES modules with shared chunks. */
 export const PARTS = { ...BUNDLE, splitting: true, format: 'esm', banner: { js: REQUIRE } };
 
-/** A single script, which V8's code cache can store. See runtime/compiled-code.ts, which defines `moduleUrl`. */
+/** A single script, which V8's code cache can store. See runtime/actor/compiled-code.ts, which defines `moduleUrl`. */
 const SCRIPT = {
   ...BUNDLE,
   format: 'cjs',
@@ -76,7 +76,7 @@ export function writtenEntries(textOf) {
 
 /** An actor's entry point, which serves its definition. */
 const actorEntries = writtenEntries(
-  (path) => `import { serveActor } from './runtime/serve-actor.ts';
+  (path) => `import { serveActor } from './runtime/actor/serve-actor.ts';
 serveActor(() => import('./${path}/index.ts'), keepCode);`,
 );
 

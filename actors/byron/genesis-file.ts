@@ -1,4 +1,4 @@
-import { readParsed } from '../../runtime/input/file.ts';
+import { readParsed } from '../../runtime/files/file.ts';
 import { type Genesis, readGenesis } from './chain/genesis.ts';
 
 /** The mainnet genesis file is 1 MB. */

@@ -1,6 +1,6 @@
 import type { ByronConfig } from '../../config/byron.ts';
-import type { ActorStatus, Fault, GroupSpec } from '../../runtime/child-spec.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import type { ActorStatus, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { ForgeStart } from '../byron/forge/config.ts';

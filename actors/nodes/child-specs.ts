@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { BUILT } from '../../runtime/built.ts';
-import type { ChildSpec, GroupSpec } from '../../runtime/child-spec.ts';
+import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 
 /** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));

@@ -1,7 +1,7 @@
 import { type HomeLayout, homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import type { GroupSpec } from '../../runtime/child-spec.ts';
 import type { CodedError } from '../../runtime/errors.ts';
+import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
 import type { MinerStart } from '../pocket/miner/config.ts';

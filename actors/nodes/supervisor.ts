@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import type { Logger } from 'pino';
 import { homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import type { GroupSpec } from '../../runtime/child-spec.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { LogForwarder } from '../../runtime/log-forwarder.ts';
+import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { systemRandom } from '../../runtime/random.ts';
+import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
 

@@ -6,7 +6,7 @@
 import { HttpClient } from '../../runtime/http/client.ts';
 import { listenHttp } from '../../runtime/http/listen.ts';
 import { createRelayServer, type ServerReply } from '../../runtime/http/server.ts';
-import { createLog } from '../../runtime/logging.ts';
+import { createLog } from '../../runtime/logging/logging.ts';
 
 const LIMITS = { max_connections: 4_096, max_body_bytes: 2 ** 20, max_buffered_bytes: 2 ** 28 };
 const JSON_TYPE = ['content-type', 'application/json'];

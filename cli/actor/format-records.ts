@@ -1,6 +1,6 @@
-import type { CrashReport } from '../../runtime/crash-report.ts';
-import type { StoredEntry } from '../../runtime/records.ts';
+import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
 import type { DeadLetter } from '../../runtime/supervision/dead-letters.ts';
+import type { StoredEntry } from '../../runtime/supervision/records.ts';
 import { formatColumns } from '../columns.ts';
 import { formatDuration, formatMegabytes } from './format-status.ts';
 

@@ -1,4 +1,4 @@
-import type { ActorStatus } from '../../runtime/child-spec.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 import { formatColumns } from '../columns.ts';
 
 const COLUMNS = [

@@ -6,7 +6,7 @@ import {
   readRecord,
   readRecords,
   type StoredEntry,
-} from '../../runtime/records.ts';
+} from '../../runtime/supervision/records.ts';
 import { resolveHome, type TargetFlags, withNode } from '../resolve-node.ts';
 import { note, print, printJson } from '../terminal.ts';
 import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';

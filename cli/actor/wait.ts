@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ActorStatus } from '../../runtime/child-spec.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 import type { AdminClient } from '../admin.ts';
 
 const POLL_MS = 100;

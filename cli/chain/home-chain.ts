@@ -12,7 +12,7 @@ import type { HomeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
-import { parseJson } from '../../runtime/input/text.ts';
+import { parseJson } from '../../runtime/files/text.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import { lockHome } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';

@@ -7,7 +7,7 @@ import {
   portableKey,
   readPortableKey,
 } from '../../actors/pocket/keys/portable-key.ts';
-import { readText } from '../../runtime/input/file.ts';
+import { readText } from '../../runtime/files/file.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../password.ts';
 import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../resolve-node.ts';
 import { note, print, printJson, usageError } from '../terminal.ts';

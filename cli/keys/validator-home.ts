@@ -6,7 +6,7 @@ import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
-import type { ProcessIdentity } from '../../runtime/process-identity.ts';
+import type { ProcessIdentity } from '../../runtime/files/process-identity.ts';
 import { findRecordHolder, formatProcess, remoteHostName } from '../lock.ts';
 import { note } from '../terminal.ts';
 

@@ -1,5 +1,5 @@
-import type { Fault } from '../../runtime/child-spec.ts';
 import { type Random, seededRandom } from '../../runtime/random.ts';
+import type { Fault } from '../../runtime/supervision/child-spec.ts';
 
 /** Every kind of actor that a node has. */
 export const CHAOS_ACTORS = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'] as const;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ActorStatus } from '../../runtime/child-spec.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 import { formatDuration } from '../actor/format-status.ts';
 import { findActor } from '../actor/wait.ts';
 import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './chaos-plan.ts';

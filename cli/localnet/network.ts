@@ -11,9 +11,9 @@ import { createHome, type HomeLayout, homeLayout, writeConfig } from '../../conf
 import { parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { readText } from '../../runtime/input/file.ts';
-import { parseJson } from '../../runtime/input/text.ts';
-import { withoutPassword } from '../../runtime/secrets.ts';
+import { readText } from '../../runtime/files/file.ts';
+import { parseJson } from '../../runtime/files/text.ts';
+import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
 import { loadAccounts } from '../load/accounts.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ActorStatus } from '../../runtime/child-spec.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 import { AdminClient } from '../admin.ts';
 import { latestHeight } from '../block-hashes.ts';
 import { NodeClient } from '../node-client.ts';

@@ -1,4 +1,4 @@
-import { printable } from '../../runtime/printable.ts';
+import { printable } from '../../runtime/logging/printable.ts';
 import { formatColumns } from '../columns.ts';
 import { terminalText } from '../terminal.ts';
 import type { NodeView } from './node-observer.ts';

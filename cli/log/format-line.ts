@@ -1,4 +1,4 @@
-import { printable } from '../../runtime/printable.ts';
+import { printable } from '../../runtime/logging/printable.ts';
 
 /** A line of the log as a thread writes it: JSON with a few fixed fields. */
 export interface LogLine {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
-import { LogForwarder } from '../../runtime/log-forwarder.ts';
-import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging.ts';
+import { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
+import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging/logging.ts';
 import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';
 

@@ -7,7 +7,7 @@ import { signerMetrics } from '../../actors/pocket/signer/metrics.ts';
 import { Signer } from '../../actors/pocket/signer/signer.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
-import { createLog, reopenLog } from '../../runtime/logging.ts';
+import { createLog, reopenLog } from '../../runtime/logging/logging.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { onHangup } from '../hangup.ts';
 import { passwordsFromFile, promptPassword } from '../password.ts';

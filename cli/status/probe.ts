@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import type { HomeLayout } from '../../config/home.ts';
-import type { ActorStatus, LastDeath } from '../../runtime/child-spec.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
-import { leaseHolder } from '../../runtime/lease.ts';
+import { leaseHolder } from '../../runtime/files/lease.ts';
+import type { ActorStatus, LastDeath } from '../../runtime/supervision/child-spec.ts';
 import { AdminClient } from '../admin.ts';
 import { sumMetric } from '../localnet/node-observer.ts';
 import { remoteHostName } from '../lock.ts';

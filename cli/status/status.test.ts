@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { getAdvice, SECTIONS } from '../../actors/pocket/rpc/core/advice.ts';
-import type { ActorStatus } from '../../runtime/child-spec.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 import type { Health, NodeProbe } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 

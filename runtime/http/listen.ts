@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
-import { writeFileAtomically } from '../atomic-write.ts';
 import { CodedError } from '../errors.ts';
+import { writeFileAtomically } from '../files/atomic-write.ts';
 
 /** Where an actor wants to listen and which configuration says so. */
 export interface ListenAddress {

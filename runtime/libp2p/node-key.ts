@@ -6,9 +6,9 @@ import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { CodedError, hasCode } from '../errors.ts';
-import { readBytes } from '../input/file.ts';
-import { protectSecret } from '../input/secret-access.ts';
-import { decodeText } from '../input/text.ts';
+import { readBytes } from '../files/file.ts';
+import { protectSecret } from '../files/secret-access.ts';
+import { decodeText } from '../files/text.ts';
 import type { Random } from '../random.ts';
 
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;

@@ -1,7 +1,7 @@
-import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from '../child-spec.ts';
-import type { DeclaredActor } from '../control.ts';
-import { readThreadStats } from '../flight-recorder.ts';
+import type { DeclaredActor } from '../actor/control.ts';
+import { readThreadStats } from '../actor/flight-recorder.ts';
 import type { Random } from '../random.ts';
+import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
 import { RestartBudget } from './restart-budget.ts';
 import type { ActorThread } from './thread.ts';
 import { Watchdog } from './watchdog.ts';

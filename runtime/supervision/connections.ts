@@ -1,8 +1,8 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { DeclaredPeers, PortBinding } from '../control.ts';
+import type { DeclaredPeers, PortBinding } from '../actor/control.ts';
+import { BIND_DEADLINE_MS } from '../actor/host.ts';
 import { hasCode } from '../errors.ts';
-import { BIND_DEADLINE_MS } from '../host.ts';
-import { areLinked, type Party, protocolsBetween } from '../topology.ts';
+import { areLinked, type Party, protocolsBetween } from '../messaging/topology.ts';
 import type { Child } from './child.ts';
 import type { Incarnation } from './incarnation.ts';
 

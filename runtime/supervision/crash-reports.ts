@@ -1,10 +1,10 @@
+import type { DeclaredActor } from '../actor/control.ts';
+import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../actor/flight-recorder.ts';
 import type { Clock } from '../clock.ts';
-import type { DeclaredActor } from '../control.ts';
-import type { CrashReport } from '../crash-report.ts';
-import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../flight-recorder.ts';
-import { fileTime, RetainedFiles } from '../retained-files.ts';
-import { OP } from '../wire.ts';
+import { fileTime, RetainedFiles } from '../files/retained-files.ts';
+import { OP } from '../messaging/wire.ts';
 import type { Child } from './child.ts';
+import type { CrashReport } from './crash-report.ts';
 import type { FatalRequest } from './dead-letters.ts';
 import type { ActorThread, Death } from './thread.ts';
 

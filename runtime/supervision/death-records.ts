@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
-import type { LastDeath } from '../child-spec.ts';
+import type { Notice, Quarantined } from '../actor/control.ts';
 import type { Clock } from '../clock.ts';
-import type { Notice, Quarantined } from '../control.ts';
+import type { LastDeath } from './child-spec.ts';
 import { buildCrashReport, CrashReports } from './crash-reports.ts';
 import { DeadLetters, type FatalRequest } from './dead-letters.ts';
 import type { Incarnation } from './incarnation.ts';

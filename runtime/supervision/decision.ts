@@ -1,6 +1,6 @@
-import type { RestartPolicy } from '../child-spec.ts';
 import { CodedError } from '../errors.ts';
 import type { Child } from './child.ts';
+import type { RestartPolicy } from './child-spec.ts';
 import type { Death } from './thread.ts';
 
 /** The response to a death, with a description for logs and reports. */

@@ -1,8 +1,8 @@
-import type { Behaviour } from '../actor.ts';
-import type { ActorStatus } from '../child-spec.ts';
-import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol } from '../main-protocol.ts';
-import type { Protocol } from '../protocol.ts';
+import type { Behaviour } from '../actor/actor.ts';
+import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol } from '../actor/main-protocol.ts';
+import type { Protocol } from '../messaging/protocol.ts';
 import type { Child } from './child.ts';
+import type { ActorStatus } from './child-spec.ts';
 
 /** The main thread's handlers for `mainProtocol`. It keeps one note per actor. */
 export function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {

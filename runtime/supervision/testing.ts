@@ -1,10 +1,10 @@
 import { pino } from 'pino';
-import type { ChildSpec, GroupSpec } from '../child-spec.ts';
-import type { DeclaredActor, PortBinding } from '../control.ts';
+import type { DeclaredActor, PortBinding } from '../actor/control.ts';
+import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
-import { createRecorderMemory, FlightRecorder } from '../flight-recorder.ts';
 import { seededRandom } from '../random.ts';
 import { VirtualClock } from '../virtual-clock.ts';
+import type { ChildSpec, GroupSpec } from './child-spec.ts';
 import { Supervisor } from './supervisor.ts';
 import { type ActorThread, type Death, raceWithDeath, type ThreadFactory, type ThreadStart } from './thread.ts';
 

@@ -2,8 +2,6 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { type Remote, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
-import type { Fault } from '../child-spec.ts';
-import { afterAwake, type Clock } from '../clock.ts';
 import {
   type DeclaredActor,
   isNotice,
@@ -12,10 +10,12 @@ import {
   type PortBinding,
   type WorkerControl,
   type WorkerStart,
-} from '../control.ts';
+} from '../actor/control.ts';
+import { createRecorderMemory } from '../actor/flight-recorder.ts';
+import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
-import { createRecorderMemory } from '../flight-recorder.ts';
-import type { LogLevel } from '../logging.ts';
+import type { LogLevel } from '../logging/logging.ts';
+import type { Fault } from './child-spec.ts';
 
 /** This file's own extension: `.js` when compiled, `.ts` where Node runs the sources. */
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));

@@ -1,6 +1,6 @@
-import type { ThreadLimits } from '../child-spec.ts';
+import type { RecorderReading } from '../actor/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
-import type { RecorderReading } from '../flight-recorder.ts';
+import type { ThreadLimits } from './child-spec.ts';
 
 /** The interval of heartbeats and watchdog checks. Short enough for limits of seconds, and cheap for 28 threads. */
 export const WATCH_MS = 500;

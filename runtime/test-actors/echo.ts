@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { defineActor } from '../actor.ts';
+import { defineActor } from '../actor/actor.ts';
 import { CodedError } from '../errors.ts';
 import { echoProtocol } from './protocols.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { NodeClient } from '../../cli/node-client.ts';
 import { BUILT } from '../../runtime/built.ts';
-import type { Fault } from '../../runtime/child-spec.ts';
+import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { ChainAudit } from '../support/chain-audit.ts';
 import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';

@@ -11,7 +11,7 @@ import { sumMetric } from '../../cli/localnet/node-observer.ts';
 import type { LocalnetReport } from '../../cli/localnet/report.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../config/home.ts';
-import { isRunning } from '../../runtime/process-identity.ts';
+import { isRunning } from '../../runtime/files/process-identity.ts';
 import type { Span } from '../../runtime/tracing/span.ts';
 import { potoroo } from '../support/command.ts';
 import { databaseProcesses } from '../support/database-processes.ts';

@@ -9,7 +9,7 @@ import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/
 import { prepareNetwork } from '../../cli/localnet/network.ts';
 import { homeLayout } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import { createLog } from '../../runtime/logging.ts';
+import { createLog } from '../../runtime/logging/logging.ts';
 
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;

@@ -4,7 +4,7 @@ import type { Registry } from 'prom-client';
 import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
 import p2p from '../../actors/pocket/p2p/index.ts';
 import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
-import { defineActor } from '../../runtime/actor.ts';
+import { defineActor } from '../../runtime/actor/actor.ts';
 import type { EndLine, RecordLine } from './record-line.ts';
 import { readMessage } from './statement.ts';
 

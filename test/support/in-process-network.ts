@@ -15,8 +15,8 @@ import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import type { Fault } from '../../runtime/child-spec.ts';
-import { createLog } from '../../runtime/logging.ts';
+import { createLog } from '../../runtime/logging/logging.ts';
+import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { assertOneChain, loadOn } from './load.ts';
 
 /** A loaded machine of two cores needs tens of seconds for what takes five. */

@@ -9,11 +9,11 @@ import { silent, type TestServer } from '../../actors/pocket/persistence/testing
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
-import type { Behaviour, Envelope, Peer } from '../../runtime/actor.ts';
+import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { Protocol } from '../../runtime/protocol.ts';
+import type { Protocol } from '../../runtime/messaging/protocol.ts';
+import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
 import { systemRandom } from '../../runtime/random.ts';
-import { type Frame, frameCodec } from '../../runtime/wire.ts';
 
 const codec = frameCodec([persistenceProtocol]);
 

@@ -8,7 +8,7 @@ import { p2pConfigSchema } from '../../actors/pocket/p2p/config.ts';
 import { Network } from '../../actors/pocket/p2p/io/network.ts';
 import { testSigner, testTip } from '../../actors/pocket/p2p/io/testing.ts';
 import type { PersistenceProtocol, StoredBlock } from '../../actors/pocket/persistence/protocol.ts';
-import type { Peer } from '../../runtime/actor.ts';
+import type { Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { systemRandom } from '../../runtime/random.ts';

@@ -9,7 +9,7 @@ import { silent, startActor, type TestActor } from '../../actors/pocket/persiste
 import { type UtilityStart, utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
-import type { Behaviour, Context, Envelope, Peer } from '../../runtime/actor.ts';
+import type { Behaviour, Context, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { systemRandom } from '../../runtime/random.ts';
 

@@ -9,9 +9,9 @@ import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import miner from '../../actors/pocket/miner/index.ts';
 import { type ServicerConfig, servicerConfigSchema } from '../../actors/pocket/servicer/config.ts';
 import servicer from '../../actors/pocket/servicer/index.ts';
-import type { Behaviour } from '../../runtime/actor.ts';
+import type { Behaviour } from '../../runtime/actor/actor.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
-import type { Protocol } from '../../runtime/protocol.ts';
+import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { StandInNode, type TestKey, testKey } from './relay-node.ts';
 import { startActor } from './start-actor.ts';
 

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { serveAdmin } from '../../cli/admin.ts';
 import { CHAOS_ACTORS } from '../../cli/localnet/chaos-plan.ts';
 import { homeLayout } from '../../config/home.ts';
-import type { ActorStatus } from '../../runtime/child-spec.ts';
+import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 
 const BLOCK_MS = 100;
 const RECOVERY_MS = 20;

@@ -1,8 +1,8 @@
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import type { ActorDefinition, Behaviour, Peer } from '../../runtime/actor.ts';
+import type { ActorDefinition, Behaviour, Peer } from '../../runtime/actor/actor.ts';
 import { type Clock, systemClock } from '../../runtime/clock.ts';
-import type { Protocol } from '../../runtime/protocol.ts';
+import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../runtime/random.ts';
 
 /** Runs one actor in this thread, with the behaviours of others as its peers. */

@@ -1,4 +1,4 @@
-import type { CrashReport } from '../../runtime/crash-report.ts';
+import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
 import { useQuery } from '../data/api.ts';
 import type { Route } from '../data/route.ts';
 import { Facts } from '../parts/facts.tsx';

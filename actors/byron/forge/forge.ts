@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
-import type { Peer } from '../../../runtime/actor.ts';
+import type { Peer } from '../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';

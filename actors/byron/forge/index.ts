@@ -1,4 +1,4 @@
-import { defineActor } from '../../../runtime/actor.ts';
+import { defineActor } from '../../../runtime/actor/actor.ts';
 import { storageProtocol } from '../storage/protocol.ts';
 import type { ForgeStart } from './config.ts';
 import { Forge } from './forge.ts';

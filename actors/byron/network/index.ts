@@ -1,4 +1,4 @@
-import { defineActor, listen } from '../../../runtime/actor.ts';
+import { defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { storageProtocol } from '../storage/protocol.ts';
 import type { NetworkStart } from './config.ts';
 import { Network } from './io/network.ts';

@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
 
 export interface ByronPeer {
   /** `host:port`. For an inbound peer, the source address of its connection. */

@@ -1,4 +1,4 @@
-import { defineActor } from '../../../runtime/actor.ts';
+import { defineActor } from '../../../runtime/actor/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { buildBlockTemplate } from './block-template.ts';

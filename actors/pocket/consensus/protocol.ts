@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 
 export interface ConsensusState {
   /** The height being decided: the last committed height + 1. */

@@ -1,4 +1,4 @@
-import { defineProtocol } from '../../../runtime/protocol.ts';
+import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
 
 /** The gateway relays plain HTTP requests to servicers. It receives no messages from other actors. */
 export const gatewayProtocol = defineProtocol('gateway', {});

@@ -1,4 +1,4 @@
-import { decodeText } from '../../../runtime/input/text.ts';
+import { decodeText } from '../../../runtime/files/text.ts';
 
 /**
  * The password in a file, for a new key: the first line, without spaces at its end, which editors and shells add.

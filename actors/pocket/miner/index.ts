@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { type Behaviour, type Context, defineActor } from '../../../runtime/actor.ts';
+import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
+import { openResources } from '../../../runtime/actor/resources.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { openResources } from '../../../runtime/resources.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';

@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
 
 /** Identifies a relay log and its claim: one servicer, application, service and session. */
 export interface RelayLogId {

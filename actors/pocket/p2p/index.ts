@@ -1,4 +1,4 @@
-import { defineActor, listen } from '../../../runtime/actor.ts';
+import { defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { signerProtocol } from '../signer/protocol.ts';

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 
 export interface PeerInfo {
   peerId: string;

@@ -1,4 +1,4 @@
-import { defineActor } from '../../../runtime/actor.ts';
+import { defineActor } from '../../../runtime/actor/actor.ts';
 import type { PersistenceStart } from './config.ts';
 import { Committer } from './handlers/commit.ts';
 import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';

@@ -1,4 +1,4 @@
-import type { Behaviour, Context } from '../../../runtime/actor.ts';
+import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';

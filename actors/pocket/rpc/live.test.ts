@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
-import type { ActorStatus } from '../../../runtime/child-spec.ts';
-import type { ActorEvent } from '../../../runtime/main-protocol.ts';
+import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
+import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
 import {

@@ -1,10 +1,10 @@
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import type { Behaviour, Context, Peer } from '../../../runtime/actor.ts';
+import type { Behaviour, Context, Peer } from '../../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../../runtime/actor/main-protocol.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { MainProtocol } from '../../../runtime/main-protocol.ts';
-import type { Protocol } from '../../../runtime/protocol.ts';
+import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import type { ConsensusProtocol } from '../consensus/protocol.ts';
 import type { P2pProtocol } from '../p2p/protocol.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
-import type { Peer } from '../../../runtime/actor.ts';
+import type { Peer } from '../../../runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { ServerReply } from '../../../runtime/http/server.ts';
 import { hashMany } from '../../../wasm/hash/hash-many.ts';

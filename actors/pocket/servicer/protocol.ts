@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
 import type { RelayLogId } from '../miner/protocol.ts';
 
 /** The codes with which a servicer rejects a whole batch. Gateways need them too. */

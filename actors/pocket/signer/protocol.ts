@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
 
 /** The fields of a consensus message. The signer encodes the signed bytes itself, so they cannot differ from these. */
 export interface SignRequest {

@@ -1,4 +1,4 @@
-import type { Behaviour, Context } from '../../../runtime/actor.ts';
+import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import type { SignerStart } from './config.ts';
 import { RemoteClient } from './io/remote-client.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../runtime/protocol.ts';
+import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { LruMap } from '../../../wasm/lru.ts';

@@ -1,4 +1,4 @@
-import { defineActor, listen } from '../../../runtime/actor.ts';
+import { defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';

@@ -1,6 +1,6 @@
-import type { Context } from '../../../runtime/actor.ts';
+import type { Context } from '../../../runtime/actor/actor.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import type { MessageOf } from '../../../runtime/protocol.ts';
+import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { addressHex } from '../chain/encoding/address.ts';
 import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';

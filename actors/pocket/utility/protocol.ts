@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/protocol.ts';
+import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 
 export interface SubmitResult {
   /** 0: accepted. 35: already in the mempool. 95: already committed. Other codes are rejections. */

@@ -1,4 +1,4 @@
-import type { Peer } from '../../../runtime/actor.ts';
+import type { Peer } from '../../../runtime/actor/actor.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';

@@ -1,5 +1,5 @@
 import { Registry } from 'prom-client';
-import type { Observation } from '../../../runtime/actor.ts';
+import type { Observation } from '../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { TelemetryConfig } from '../config.ts';
 import { formatExposition } from '../core/exposition.ts';

@@ -7,8 +7,8 @@ import { type GenesisDelegation, makeGenesis } from '../../../actors/byron/chain
 import { addressOfKey } from '../../../actors/byron/chain/make-transaction.ts';
 import { formatKeyFile } from '../../../actors/byron/forge/io/keys.ts';
 import { homeLayout } from '../../../config/home.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 import { chooseAdditionalPorts, reusePort } from '../../localnet/ports.ts';

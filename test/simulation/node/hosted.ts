@@ -16,9 +16,9 @@ import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol
 import type { SignerStart } from '../../../actors/pocket/signer/config.ts';
 import signer from '../../../actors/pocket/signer/index.ts';
 import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
-import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor.ts';
+import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { defineProtocol } from '../../../runtime/protocol.ts';
+import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
 import { unasked } from '../../../runtime/test-actors/unasked.ts';
 import { Disk, GENESIS_MS } from './disk.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { readText } from '../../../../runtime/input/file.ts';
+import { readText } from '../../../../runtime/files/file.ts';
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { publicKeyOf, verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { blob, join, record, uint } from '../../chain/cbor-writer.ts';

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
-import type { Peer } from '../../../../runtime/actor.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { readParsed } from '../../../../runtime/input/file.ts';
+import { readParsed } from '../../../../runtime/files/file.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';

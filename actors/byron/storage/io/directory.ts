@@ -2,9 +2,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readSync, rmS
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../runtime/file-lock.ts';
+import { writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
+import { takeFileLock } from '../../../../runtime/files/file-lock.ts';
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { type Header, headerOf } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';

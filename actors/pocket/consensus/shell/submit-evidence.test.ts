@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
-import type { Peer } from '../../../../runtime/actor.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';

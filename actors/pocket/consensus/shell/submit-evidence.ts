@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../runtime/actor.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';

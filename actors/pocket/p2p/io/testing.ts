@@ -4,7 +4,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import type { Peer } from '../../../../runtime/actor.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';

@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { joinHashes } from '../../chain/encoding/hash-list.ts';

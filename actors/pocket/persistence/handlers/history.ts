@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { encodeBlock } from '../../chain/blocks/block.ts';
 import { readBlock, readBlocks, readHeaders, readValidatorSetChanges } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';

@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import type { Request, Store } from '../store.ts';
 
 export async function addToJournal(

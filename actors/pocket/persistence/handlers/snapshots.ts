@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { buildChainState } from '../io/open-chain.ts';
 import { readExtent } from '../io/read-chain.ts';
 import type { Tip } from '../protocol.ts';

@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';

@@ -1,4 +1,4 @@
-import type { Envelope } from '../../../../runtime/actor.ts';
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../chain/state/actor.ts';

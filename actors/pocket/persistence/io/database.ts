@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
+import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
 import { LostConnection } from '../../../../runtime/postgres/errors.ts';
 import { searchPath } from '../../../../runtime/postgres/session.ts';
-import { withoutPassword } from '../../../../runtime/secrets.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import postgres from 'postgres';
 import { Registry } from 'prom-client';
-import type { Behaviour, Context, Envelope } from '../../../../runtime/actor.ts';
+import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';

@@ -1,4 +1,4 @@
-import type { ActorHealth } from '../../../../runtime/main-protocol.ts';
+import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { HealthResponse } from './responses.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';

@@ -1,4 +1,4 @@
-import { withoutPassword } from '../../../../runtime/secrets.ts';
+import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
 
 /** Replaces a possible secret. */
 const HIDDEN = '***';

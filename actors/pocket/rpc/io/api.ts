@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../runtime/actor.ts';
-import type { MainProtocol } from '../../../../runtime/main-protocol.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';

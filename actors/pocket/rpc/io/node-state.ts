@@ -1,7 +1,7 @@
-import type { Peer } from '../../../../runtime/actor.ts';
+import type { Peer } from '../../../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { MainProtocol } from '../../../../runtime/main-protocol.ts';
 import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../runtime/file-lock.ts';
+import { takeFileLock } from '../../../../runtime/files/file-lock.ts';
 
 /**
  * Takes the lock of a safety record; returns how to release it.

@@ -1,6 +1,6 @@
-import { defineActor, listen, type Peer } from '../../../../runtime/actor.ts';
+import { defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../../runtime/protocol.ts';
+import type { ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../../runtime/single-thread.ts';
 import { unasked } from '../../../../runtime/test-actors/unasked.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';

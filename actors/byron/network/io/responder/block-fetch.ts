@@ -1,4 +1,4 @@
-import type { ReplyOf } from '../../../../../runtime/protocol.ts';
+import type { ReplyOf } from '../../../../../runtime/messaging/protocol.ts';
 import type { Point, StorageProtocol, StoredBlock } from '../../../storage/protocol.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import type { NetworkContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';

@@ -1,7 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';

@@ -1,7 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';

@@ -24,7 +24,7 @@ import { after, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { isRunning } from '../../../../../runtime/process-identity.ts';
+import { isRunning } from '../../../../../runtime/files/process-identity.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { connect, silent } from '../../testing/harness.ts';
 import { startEmbedded } from './embedded.ts';
@@ -472,7 +472,9 @@ function copyCode(): string {
     .filter((name) => name.endsWith('.js') && !name.endsWith('.test.js'))
     .map((name) => `${io}/${name}`)
     .concat('runtime/postgres/session.js');
-  const shared = ['errors', 'file-lock', 'process-identity', 'whole-file'].map((name) => `runtime/${name}.js`);
+  const shared = ['errors', 'files/file-lock', 'files/process-identity', 'files/atomic-write'].map(
+    (name) => `runtime/${name}.js`,
+  );
   for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(folder, 'dist', path));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../../runtime/file-lock.ts';
+import { takeFileLock } from '../../../../../runtime/files/file-lock.ts';
 import { findBinaries, findConfiguredBinaries } from './binaries.ts';
 import { DATABASE_NAME, DATABASE_USER, makeCluster } from './cluster.ts';
 import { prepareDataDirectory } from './data-directory.ts';

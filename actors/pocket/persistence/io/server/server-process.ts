@@ -4,7 +4,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { isRunning } from '../../../../../runtime/process-identity.ts';
+import { isRunning } from '../../../../../runtime/files/process-identity.ts';
 
 /** True if `pid` is a PostgreSQL server on this data directory: process ids are reused, also after a reboot. */
 export function isServerOn(pid: number, data: string): boolean {

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import type { ActorEvent } from '../../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import type { ActorEvent } from '../../../../../runtime/main-protocol.ts';
 import type { ConsensusProtocol } from '../../../consensus/protocol.ts';
 import type { EventName, LiveEvent } from '../../core/live/events.ts';
 import type { Subscription } from '../../core/live/subscription.ts';

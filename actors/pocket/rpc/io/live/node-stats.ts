@@ -1,7 +1,7 @@
-import type { Peer } from '../../../../../runtime/actor.ts';
-import type { ActorStatus } from '../../../../../runtime/child-spec.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import type { MainProtocol } from '../../../../../runtime/main-protocol.ts';
+import type { ActorStatus } from '../../../../../runtime/supervision/child-spec.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { cached } from '../../core/cached.ts';

@@ -1,4 +1,4 @@
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { P2pProtocol } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';

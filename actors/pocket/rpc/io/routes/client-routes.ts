@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Tracer } from '../../../../../runtime/tracing/span.ts';

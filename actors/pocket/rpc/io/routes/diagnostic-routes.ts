@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/records.ts';
+import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { buildCommit } from '../../../../../runtime/build-commit.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { P2pProtocol, PeerInfo } from '../../../p2p/protocol.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { sessionKey } from '../../../chain/state/session-start.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { paginate } from '../../core/paging.ts';
 import { renderBlock, renderIndexed, renderTransaction, upokt } from '../../core/render.ts';

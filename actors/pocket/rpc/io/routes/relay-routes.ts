@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor.ts';
+import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';

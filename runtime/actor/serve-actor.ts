@@ -5,20 +5,20 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { expose } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import type { Logger } from 'pino';
+import { systemClock } from '../clock.ts';
+import { toErrorRecord, withCode } from '../errors.ts';
+import { forwardedLog } from '../logging/log-forwarder.ts';
+import { createLog, logTo, reopenLog } from '../logging/logging.ts';
+import { portChannel } from '../messaging/channel.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import { systemRandom } from '../random.ts';
+import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { ActorDefinition } from './actor.ts';
-import { portChannel } from './channel.ts';
-import { systemClock } from './clock.ts';
 import { declaredActor, type Notice, type Outcome, type WorkerControl, type WorkerStart } from './control.ts';
-import { toErrorRecord, withCode } from './errors.ts';
 import { injectFault } from './fault.ts';
 import { FlightRecorder } from './flight-recorder.ts';
 import { ActorHost } from './host.ts';
 import { threadCpuSeconds, threadMetrics } from './host-metrics.ts';
-import { forwardedLog } from './log-forwarder.ts';
-import { createLog, logTo, reopenLog } from './logging.ts';
-import type { Protocol } from './protocol.ts';
-import { systemRandom } from './random.ts';
-import type { SpanRecorder } from './tracing/recorder.ts';
 
 /** CPU time is read from a file: every so many beats are enough. */
 const BEATS_PER_CPU_READING = 4;
@@ -130,7 +130,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
 /** Its code is loaded where traces are recorded. */
 async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder | undefined> {
   if (tracing === undefined) return undefined;
-  const { SpanRecorder } = await import('./tracing/recorder.ts');
+  const { SpanRecorder } = await import('../tracing/recorder.ts');
   return new SpanRecorder(name, systemClock, randomBytes(4).toString('hex'), tracing);
 }
 

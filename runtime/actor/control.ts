@@ -1,10 +1,10 @@
 import type { MessagePort } from 'node:worker_threads';
+import type { ErrorRecord } from '../errors.ts';
+import type { LogLevel, LogOptions } from '../logging/logging.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import type { Fault } from '../supervision/child-spec.ts';
+import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
-import type { Fault } from './child-spec.ts';
-import type { ErrorRecord } from './errors.ts';
-import type { LogLevel, LogOptions } from './logging.ts';
-import type { Protocol } from './protocol.ts';
-import type { TracingOptions } from './tracing/span.ts';
 
 /** A request that killed former lives of the actor: this one does not touch it. */
 export interface Quarantined {

@@ -1,5 +1,5 @@
-import type { Fault } from './child-spec.ts';
-import { CodedError } from './errors.ts';
+import { CodedError } from '../errors.ts';
+import type { Fault } from '../supervision/child-spec.ts';
 
 /** Memory taken at a time, and how often: the limit of a gigabyte is reached within a second or two. */
 const GULP_BYTES = 32 << 20;

@@ -1,21 +1,21 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
+import { afterAwake, type Clock } from '../clock.ts';
+import { CodedError, isTrap, toErrorRecord } from '../errors.ts';
+import type { Channel } from '../messaging/channel.ts';
+import { Link } from '../messaging/link.ts';
+import { Mailbox } from '../messaging/mailbox.ts';
+import type { Lane, Protocol } from '../messaging/protocol.ts';
+import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from '../messaging/wire.ts';
+import type { Random } from '../random.ts';
+import type { SpanRecorder } from '../tracing/recorder.ts';
+import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Envelope, Observation, Peer } from './actor.ts';
-import type { Channel } from './channel.ts';
-import { afterAwake, type Clock } from './clock.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { CodedError, isTrap, toErrorRecord } from './errors.ts';
 import { fingerprint } from './fingerprint.ts';
 import { type BoxedMessage, createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
-import { Link } from './link.ts';
-import { Mailbox } from './mailbox.ts';
-import type { Lane, Protocol } from './protocol.ts';
 import { Quarantine } from './quarantine.ts';
-import type { Random } from './random.ts';
-import type { SpanRecorder } from './tracing/recorder.ts';
-import type { Recorded, Tracer } from './tracing/span.ts';
-import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /** The environment of an actor host. It is the only difference between a worker thread and the single-thread host. */
 export interface HostEnvironment {

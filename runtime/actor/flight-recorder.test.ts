@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { OP } from '../messaging/wire.ts';
 import { createRecorderMemory, FlightRecorder, readBlamed, readMessages, readThreadStats } from './flight-recorder.ts';
-import { OP } from './wire.ts';
 
 const NAMES = ['main', 'rpc', 'p2p'];
 const message = (type: number, from = 'rpc') => ({ from, op: OP.ask, type, fingerprint: 1_000 + type });

@@ -1,5 +1,5 @@
-import type { ActorPhase, ActorStatus } from './child-spec.ts';
-import { defineProtocol, message, question } from './protocol.ts';
+import { defineProtocol, message, question } from '../messaging/protocol.ts';
+import type { ActorPhase, ActorStatus } from '../supervision/child-spec.ts';
 
 /** State of one actor, as other actors see it. */
 export interface ActorHealth {

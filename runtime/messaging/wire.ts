@@ -1,5 +1,5 @@
 import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
-import { CodedError, type ErrorRecord } from './errors.ts';
+import { CodedError, type ErrorRecord } from '../errors.ts';
 import type { Protocol } from './protocol.ts';
 
 /**

@@ -1,5 +1,5 @@
+import type { Protocol } from '../messaging/protocol.ts';
 import type { Context } from './actor.ts';
-import type { Protocol } from './protocol.ts';
 
 /** What an actor has opened: files, keys, a port. */
 interface Opened {

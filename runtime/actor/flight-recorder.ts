@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import type { Op } from './wire.ts';
+import type { Op } from '../messaging/wire.ts';
 
 /**
  * What a thread keeps in shared memory: the beat of its event loop, its figures, and the last messages it began

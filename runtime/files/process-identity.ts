@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { hasCode } from './errors.ts';
+import { hasCode } from '../errors.ts';
 
 const PS_TIMEOUT_MS = 2_000;
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { hasCode } from './errors.ts';
+import { hasCode } from '../errors.ts';
 import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
 /** What came of trying to take a lock. */
@@ -17,7 +17,7 @@ export function lockHolder(path: string): number | null {
 /**
  * Takes the lock at `path` for this process. A lock of a dead process is taken over, and so is one of this very
  * process: an actor's former life, which the supervisor ended before it started this one. A process of another container
- * or machine is taken for dead: what these may share is guarded by a lease (lease.ts) first.
+ * or machine is taken for dead: what these may share is guarded by a lease (files/lease.ts) first.
  */
 export function takeFileLock(path: string): LockAttempt {
   const text = JSON.stringify(identityOf(process.pid));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import { LANES, type Lane } from './protocol.ts';
+import { LANES, type Lane } from '../messaging/protocol.ts';
 
 /** What the runtime itself counts about one actor. Telemetry adds the label `actor`. */
 export interface HostMetrics {

@@ -1,6 +1,6 @@
 import { Packr } from 'msgpackr/pack';
+import { CodedError } from '../errors.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { CodedError } from './errors.ts';
 import type { BoxedMessage } from './flight-recorder.ts';
 
 /** A block has 4 MB: what is larger is cut, and says so by its length. */

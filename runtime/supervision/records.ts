@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { CodedError, hasCode, toErrorRecord } from '../errors.ts';
 import type { CrashReport } from './crash-report.ts';
-import { CodedError, hasCode, toErrorRecord } from './errors.ts';
-import type { DeadLetter } from './supervision/dead-letters.ts';
+import type { DeadLetter } from './dead-letters.ts';
 
 /** The largest is a dead letter with a block of 8 MB, in base64 and in readable text. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;

@@ -1,6 +1,6 @@
+import type { Clock } from '../clock.ts';
+import { CodedError, type ErrorRecord, fromErrorRecord } from '../errors.ts';
 import type { Channel } from './channel.ts';
-import type { Clock } from './clock.ts';
-import { CodedError, type ErrorRecord, fromErrorRecord } from './errors.ts';
 import { LANES, type Lane } from './protocol.ts';
 import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 

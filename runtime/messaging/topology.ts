@@ -1,4 +1,4 @@
-import type { DeclaredPeers } from './control.ts';
+import type { DeclaredPeers } from '../actor/control.ts';
 
 /** An actor as far as connections are concerned. */
 export interface Party {

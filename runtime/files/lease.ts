@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasCode } from './errors.ts';
+import { hasCode } from '../errors.ts';
 import { placeLock, readLock, removeLock } from './file-lock.ts';
 import { identityOf, isAlive, isInSight, type ProcessIdentity, parseIdentity } from './process-identity.ts';
 

@@ -12,7 +12,7 @@ const TURN_MESSAGES = 64;
 /**
  * Serves the lanes of one actor: highest lane first, messages of a lane started in order, at most
  * `parallel[lane]` in hand. It holds no bound of its own: what may be in it is bounded by the windows that
- * links give to their senders (link.ts).
+ * links give to their senders (messaging/link.ts).
  */
 export class Mailbox {
   readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], consensus: [], sync: [], bulk: [] };

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client';
-import type { Clock } from './clock.ts';
-import type { Lane, MessageOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
-import type { Random } from './random.ts';
-import type { Tracer } from './tracing/span.ts';
+import type { Clock } from '../clock.ts';
+import type { Lane, MessageOf, Protocol, ReplyOf, RequestOf } from '../messaging/protocol.ts';
+import type { Random } from '../random.ts';
+import type { Tracer } from '../tracing/span.ts';
 
 /** The metadata of a message. */
 export interface Envelope {

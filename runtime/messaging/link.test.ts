@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { echoProtocol } from '../test-actors/protocols.ts';
+import { VirtualClock } from '../virtual-clock.ts';
 import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';
-import { echoProtocol } from './test-actors/protocols.ts';
-import { VirtualClock } from './virtual-clock.ts';
 import { frameCodec, OP, type WireEnvelope } from './wire.ts';
 
 const LANE: Lane = 'bulk';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '../clock.ts';
+import type { Protocol } from '../messaging/protocol.ts';
 import type { Context } from './actor.ts';
-import { systemClock } from './clock.ts';
-import type { Protocol } from './protocol.ts';
 import { openResources } from './resources.ts';
 
 /** All of a context that is used here. */
