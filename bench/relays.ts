@@ -19,7 +19,7 @@ import {
 } from '../actors/pocket/chain/relays/relay.ts';
 import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { percentile } from '../cli/localnet/report.ts';
-import { homeLayout } from '../config/home.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { HttpClient } from '../runtime/http/client.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { StandInNode, testKey } from '../test/support/relay-node.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { homeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
-import { homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { httpUrl } from '../runtime/http/listen.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './init/genesis.ts';
 import { initializeHome } from './init/home.ts';

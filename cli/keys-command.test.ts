@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { fromHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { createKey, loadKey } from '../actors/pocket/keys/keystore.ts';
 import { RecordFile } from '../actors/pocket/signer/io/record-file.ts';
-import { homeLayout } from '../config/home.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { potoroo } from '../test/support/command.ts';
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { HomeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { lockHolder, takeFileLock } from '../runtime/files/file-lock.ts';
+import type { HomeLayout } from '../runtime/files/home-layout.ts';
 import { leaseHolder, takeLease } from '../runtime/files/lease.ts';
 import { identityOf, isInSight, type ProcessIdentity } from '../runtime/files/process-identity.ts';
 import { EXIT_FAILED, note, reportError } from './terminal.ts';

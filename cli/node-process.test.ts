@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { homeLayout } from '../config/home.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { BIN, until } from '../test/support/command.ts';
 import { editConfig } from '../test/support/edit-config.ts';
 import { localnetLayout } from './localnet/files.ts';

@@ -1,9 +1,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { type HomeLayout, homeLayout } from '../config/home.ts';
 import type { NodeConfig } from '../config/schema.ts';
 import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
+import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../runtime/logging/log-forwarder.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
 import type { ControlServer } from './control-socket.ts';

@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../actors/nodes/pocket.ts';
-import { type HomeLayout, homeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import type { NodeConfig } from '../config/schema.ts';
+import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
 import { protectSecret } from '../runtime/files/secret-access.ts';
 import { withoutPassword } from '../runtime/logging/secrets.ts';
 import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { readKeyInfo } from '../actors/pocket/keys/keystore.ts';
-import type { HomeLayout } from '../config/home.ts';
 import { loadConfig } from '../config/load.ts';
 import { CodedError } from '../runtime/errors.ts';
+import type { HomeLayout } from '../runtime/files/home-layout.ts';
 import { type TargetFlags, withNode } from './resolve-node.ts';
 import { note, print, printJson } from './terminal.ts';
 

@@ -11,7 +11,7 @@ import { createKey } from '../actors/pocket/keys/keystore.ts';
 import { COMPLETE } from '../actors/pocket/signer/core/guard.ts';
 import type { RecordContent, RecordOwner } from '../actors/pocket/signer/core/record.ts';
 import { RecordFile } from '../actors/pocket/signer/io/record-file.ts';
-import { type HomeLayout, homeLayout } from '../config/home.ts';
+import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
 import { localnetLayout } from './localnet/files.ts';
 import { prepareNetwork } from './localnet/network.ts';
 

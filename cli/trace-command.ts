@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import * as z from 'zod';
 import { transactionTrace } from '../actors/pocket/chain/transactions/trace.ts';
-import type { HomeLayout } from '../config/home.ts';
 import { CodedError } from '../runtime/errors.ts';
+import type { HomeLayout } from '../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../runtime/tracing/span.ts';
 import { NodeClient } from './node-client.ts';
 import { notRunningError, parseHashArgument, resolveHome, type TargetFlags, withNode } from './resolve-node.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { ForgeStart } from '../actors/byron/forge/config.ts';
 import { type NetworkConfig, networkConfigSchema } from '../actors/byron/network/config.ts';
 import { type TelemetryConfig, telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import type { HomeLayout } from './home.ts';
+import type { HomeLayout } from '../runtime/files/home-layout.ts';
 import { loadConfigFile } from './load.ts';
 import { logSchema, type NodeConfig, section, supervisionSchema } from './schema.ts';
 

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import { createHome, homeLayout } from './home.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
+import { createHome } from './home.ts';
 import { loadConfig, parseConfig } from './load.ts';
 import { configJsonSchema } from './schema.ts';
 

@@ -1,76 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { CodedError } from '../runtime/errors.ts';
 import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
+import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
 import type { NodeConfigInput } from './schema.ts';
-
-/** The paths inside a node home. All paths are absolute. */
-export interface HomeLayout {
-  readonly home: string;
-  readonly config: string;
-  readonly genesis: string;
-  /** Directory of keys, 0700. */
-  readonly keys: string;
-  readonly validatorKey: string;
-  readonly signer: string;
-  readonly logs: string;
-  /** Crash reports. Only the newest are kept. */
-  readonly crashes: string;
-  /** Requests that killed an actor twice. */
-  readonly deadLetters: string;
-  /** Snapshots of the state, for nodes that are far behind. */
-  readonly snapshots: string;
-  /** Files that are valid only while the node runs. */
-  readonly run: string;
-  /** Lock that one process at a time holds. */
-  readonly lock: string;
-  /** Process id and addresses of the running node, for people and tools. */
-  readonly nodeFile: string;
-  readonly rpcAddress: string;
-  readonly metricsAddress: string;
-  /** Keys of this home's servicers and gateway. */
-  readonly servicerKeys: string;
-  readonly gatewayKeys: string;
-  /** Unsettled relays, and the earnings. */
-  readonly relays: string;
-  readonly relaysAddress: string;
-  readonly gatewayAddress: string;
-  /** For a servicer or gateway that runs as a separate process. */
-  partMetricsAddress(part: string): string;
-  partLock(part: string): string;
-  /** Unix socket of `potoroo actor`, 0600; if this path is too long for a socket, the node file has the actual path. */
-  readonly adminSocket: string;
-}
-
-export function homeLayout(directory: string): HomeLayout {
-  const home = resolve(directory);
-  const run = join(home, 'run');
-  return {
-    home,
-    config: join(home, 'config.json'),
-    genesis: join(home, 'genesis.json'),
-    keys: join(home, 'keys'),
-    validatorKey: join(home, 'keys', 'validator.json'),
-    signer: join(home, 'signer'),
-    logs: join(home, 'logs'),
-    crashes: join(home, 'crashes'),
-    deadLetters: join(home, 'dead-letters'),
-    snapshots: join(home, 'snapshots'),
-    run,
-    lock: join(run, 'node.lock'),
-    nodeFile: join(run, 'node.json'),
-    rpcAddress: join(run, 'rpc.url'),
-    metricsAddress: join(run, 'metrics.url'),
-    servicerKeys: join(home, 'keys', 'servicer'),
-    gatewayKeys: join(home, 'keys', 'gateway'),
-    relays: join(home, 'relays'),
-    relaysAddress: join(run, 'relays.url'),
-    gatewayAddress: join(run, 'gateway.url'),
-    partMetricsAddress: (part) => join(run, `${part}-metrics.url`),
-    partLock: (part) => join(run, `${part}.lock`),
-    adminSocket: join(run, 'admin.sock'),
-  };
-}
 
 /** @param genesis the text of the new home's genesis file @throws HOME_EXISTS */
 export function requireNoHome(layout: HomeLayout, genesis: string): void {

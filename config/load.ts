@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/files/file.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import { lineOf, parseJson } from '../runtime/files/text.ts';
 import { shownValue } from '../runtime/logging/secrets.ts';
-import { homeLayout } from './home.ts';
 import { type NodeConfig, nodeConfigSchema } from './schema.ts';
 
 /** A configuration with a few hundred peers is about 10 kB. */

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type GenesisFile, readGenesis } from '../../config/genesis-file.ts';
-import { homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';

@@ -1,6 +1,6 @@
-import { type HomeLayout, homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import type { CodedError } from '../../runtime/errors.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';

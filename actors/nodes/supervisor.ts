@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { Logger } from 'pino';
-import { homeLayout } from '../../config/home.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';

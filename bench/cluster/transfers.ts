@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import type { SignedTransaction } from '../../cli/load/transactions.ts';
 import type { LocalnetLayout } from '../../cli/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 
 /** What the load generator needs to know of a network. */
 export interface Accounts {

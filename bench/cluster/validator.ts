@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LocalnetStatus, NodeStatus } from '../../cli/localnet/files.ts';
 import { LocalNode } from '../../cli/localnet/local-node.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN } from '../../test/support/command.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
 import { goProgram } from '../go-program.ts';

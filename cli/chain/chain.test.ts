@@ -17,7 +17,8 @@ import {
   testServer,
   VALIDATOR,
 } from '../../actors/pocket/persistence/testing/harness.ts';
-import { createHome, homeLayout } from '../../config/home.ts';
+import { createHome } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { type Outcome, potoroo } from '../../test/support/command.ts';
 import { lockHome } from '../lock.ts';
 

@@ -1,8 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import type { KeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { createHome, type HomeLayout, requireNoHome } from '../../config/home.ts';
+import { createHome, requireNoHome } from '../../config/home.ts';
 import { parseConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { choosePorts, type NodePorts } from '../localnet/ports.ts';
 import { usageError } from '../terminal.ts';
 import { isLocalAddress, parsePeerAddress } from './peers.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../actors/pocket/keys/keystore.ts';
-import type { HomeLayout } from '../../config/home.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { usageError } from '../terminal.ts';
 
 /** How the validator key is kept; the node reads the file at each start. */

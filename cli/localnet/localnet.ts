@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../../config/home.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { NodeClient } from '../node-client.ts';
 import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';

@@ -1,6 +1,6 @@
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { homeLayout } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { readEarnings } from '../relays/earnings-command.ts';
 import type { LocalRelays } from './files.ts';
 

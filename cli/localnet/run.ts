@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { homeLayout } from '../../config/home.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { Load } from '../load/load.ts';
 import { acquireLock } from '../lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../signals.ts';

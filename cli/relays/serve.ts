@@ -1,7 +1,7 @@
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
-import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { onHangup } from '../hangup.ts';
 import { acquireLock } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';

@@ -3,10 +3,10 @@ import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
 import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import type { RecordOwner } from '../../actors/pocket/signer/core/record.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { type HomeLayout, homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { resolveHome, type TargetFlags } from '../resolve-node.ts';
 
 /** The home of a signer, of a node or on its own, as the commands need it. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import type { HomeLayout } from '../../config/home.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { leaseHolder } from '../../runtime/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../runtime/supervision/child-spec.ts';
 import { AdminClient } from '../admin.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import type { HomeLayout } from '../../config/home.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './probe.ts';
 import { subscribeToEvents } from './subscribe.ts';
 

@@ -10,7 +10,7 @@ import { localnetLayout } from '../../cli/localnet/files.ts';
 import { sumMetric } from '../../cli/localnet/node-observer.ts';
 import type { LocalnetReport } from '../../cli/localnet/report.ts';
 import { NodeClient } from '../../cli/node-client.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { isRunning } from '../../runtime/files/process-identity.ts';
 import type { Span } from '../../runtime/tracing/span.ts';
 import { potoroo } from '../support/command.ts';

@@ -5,7 +5,7 @@ import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { sumMetric } from '../../cli/localnet/node-observer.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 import { LyingPeer } from '../support/lying-peer.ts';

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { type EmbeddedDatabase, startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/localnet/files.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
-import { homeLayout } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));

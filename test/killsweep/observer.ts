@@ -6,9 +6,9 @@
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
 import { localnetLayout, readStatus } from '../../cli/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
-import { homeLayout } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import type { ChildSpec } from '../../runtime/supervision/child-spec.ts';

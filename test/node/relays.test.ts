@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 

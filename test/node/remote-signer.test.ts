@@ -10,7 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { localnetLayout } from '../../cli/localnet/files.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
-import { type HomeLayout, homeLayout } from '../../config/home.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from '../support/command.ts';
 import { MovedSigner, NOBODY } from '../support/moved-signer.ts';
 import { RunningCommand } from '../support/running-command.ts';

@@ -10,7 +10,7 @@ import { ClaimTrie } from '../../actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
 import { NodeClient } from '../../cli/node-client.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { potoroo } from '../support/command.ts';
 import type { ServicerHome } from './deployment.ts';

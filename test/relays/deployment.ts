@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, order } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';

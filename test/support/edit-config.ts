@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type HomeLayout, writeConfig } from '../../config/home.ts';
+import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 
 /** Replaces the configuration of a home by what `change` makes of it. */
 export function editConfig(home: HomeLayout, change: (config: NodeConfigInput) => NodeConfigInput): void {

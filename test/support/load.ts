@@ -7,7 +7,7 @@ import { isSettled } from '../../cli/load/transaction-tracker.ts';
 import type { LocalnetLayout } from '../../cli/localnet/files.ts';
 import { verifyChain } from '../../cli/localnet/verify.ts';
 import type { NodeClient } from '../../cli/node-client.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from './command.ts';
 
 /** Sends transactions to nodes of a local network and keeps the books in this process. */

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../config/home.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from './command.ts';
 import { editConfig } from './edit-config.ts';
 import { RunningCommand } from './running-command.ts';

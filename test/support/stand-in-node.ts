@@ -10,7 +10,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { serveAdmin } from '../../cli/admin.ts';
 import { CHAOS_ACTORS } from '../../cli/localnet/chaos-plan.ts';
-import { homeLayout } from '../../config/home.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 
 const BLOCK_MS = 100;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashKey } from '../../../actors/byron/chain/hashes.ts';
 import { leaderAt } from '../../../actors/byron/ledger/core/delegation.ts';
-import { homeLayout } from '../../../config/home.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { formatColumns } from '../../columns.ts';
 import { sumMetric } from '../../localnet/node-observer.ts';
 import type { LiveTable } from '../../localnet/table.ts';

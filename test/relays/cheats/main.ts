@@ -14,7 +14,7 @@ import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.t
 import { loadAccounts } from '../../../cli/load/accounts.ts';
 import { localnetLayout } from '../../../cli/localnet/files.ts';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { homeLayout } from '../../../config/home.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { order, potoroo } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';

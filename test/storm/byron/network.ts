@@ -7,7 +7,7 @@ import { ByronLocalnet, type LocalnetNode } from '../../../cli/byron/localnet/ne
 import { type NetworkPlan, prepareNetwork } from '../../../cli/byron/localnet/prepare.ts';
 import { localnetLayout } from '../../../cli/localnet/files.ts';
 import { loadByronConfig } from '../../../config/byron.ts';
-import { homeLayout } from '../../../config/home.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../support/command.ts';
 import { type BlockSummary, readStoredChain } from './stored-chain.ts';
 

@@ -6,7 +6,7 @@ import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chai
 import { startNode } from '../../../actors/byron/testing.ts';
 import { LocalNode, type ManagedNode } from '../../../cli/localnet/local-node.ts';
 import { sumMetric } from '../../../cli/localnet/node-observer.ts';
-import { homeLayout } from '../../../config/home.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { BIN, until } from '../../support/command.ts';
 import { filesByKind, truncateFile } from './files.ts';
