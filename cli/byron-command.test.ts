@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { readGenesis } from '../actors/byron/chain/genesis.ts';
-import { boundaryBlock, genesisText, mainBlock } from '../actors/byron/chain/testing.ts';
+import { boundaryBlock, genesisText, mainBlock } from '../actors/byron/chain/testing/fixtures.ts';
 import { potoroo } from '../test/support/command.ts';
 import { toHex } from '../wasm/bytes.ts';
 

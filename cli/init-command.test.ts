@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { testGenesis, testValidators } from '../actors/pocket/chain/testing.ts';
+import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from '../config/genesis-file.ts';
 import { loadConfig } from '../config/load.ts';
 import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';

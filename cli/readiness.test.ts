@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { healthyPeers, startNode } from '../actors/pocket/rpc/test-node.ts';
+import { healthyPeers, startNode } from '../actors/pocket/rpc/testing/node.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { awaitCommit } from './await-commit.ts';
 import { NodeClient } from './node-client.ts';

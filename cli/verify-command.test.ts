@@ -21,7 +21,7 @@ import {
   testHeader,
   testQc,
   testValidators,
-} from '../actors/pocket/chain/testing.ts';
+} from '../actors/pocket/chain/testing/fixtures.ts';
 import { sha3_256 } from '../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../wasm/trie/trie.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { genesisJson } from '../actors/pocket/chain/state/genesis.ts';
 import { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
-import { testGenesis, testValidators } from '../actors/pocket/chain/testing.ts';
+import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from './genesis-file.ts';
 
 test('a genesis file is the same genesis however it was saved, and what is wrong is named with the file', (context) => {

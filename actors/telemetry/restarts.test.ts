@@ -7,7 +7,7 @@ import { Counter } from 'prom-client';
 import { defineActor } from '../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../runtime/actor/main-protocol.ts';
 import { defineProtocol } from '../../runtime/messaging/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../runtime/single-thread.ts';
+import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single-thread.ts';
 import { telemetryConfigSchema } from './config.ts';
 import definition from './index.ts';
 

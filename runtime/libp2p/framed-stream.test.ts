@@ -2,7 +2,7 @@ import './promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface';
-import { VirtualClock } from '../virtual-clock.ts';
+import { VirtualClock } from '../testing/virtual-clock.ts';
 import { encodeFrame } from './frame.ts';
 import { FramedStream } from './framed-stream.ts';
 

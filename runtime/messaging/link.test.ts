@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { echoProtocol } from '../test-actors/protocols.ts';
-import { VirtualClock } from '../virtual-clock.ts';
+import { echoProtocol } from '../testing/actors/protocols.ts';
+import { VirtualClock } from '../testing/virtual-clock.ts';
 import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { callerProtocol, echoProtocol } from '../test-actors/protocols.ts';
+import { callerProtocol, echoProtocol } from '../testing/actors/protocols.ts';
 import { estimateSize, type Frame, frameCodec, linkRecords, OP } from './wire.ts';
 
 const codecs = () => [frameCodec([echoProtocol, callerProtocol]), frameCodec([callerProtocol, echoProtocol])] as const;

@@ -13,7 +13,7 @@ import { systemClock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
 import { LogForwarder } from '../logging/log-forwarder.ts';
 import { systemRandom } from '../random.ts';
-import { callerProtocol } from '../test-actors/protocols.ts';
+import { callerProtocol } from '../testing/actors/protocols.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
@@ -26,7 +26,7 @@ const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
   return {
     name,
-    module: new URL(`../test-actors/${name}${EXTENSION}`, import.meta.url).href,
+    module: new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href,
     config: {},
     restart: 'permanent',
     dependents: [],

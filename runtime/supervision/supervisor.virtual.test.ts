@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { CodedError } from '../errors.ts';
+import { type Conduct, type Script, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
 import type { ChildSpec, RestartPolicy } from './child-spec.ts';
-import { type Conduct, type Script, VirtualNode, virtualChild, virtualGroup } from './testing.ts';
 
 /** The supervisor in virtual time: real decisions, simulated threads. */
 

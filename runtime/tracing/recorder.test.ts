@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../virtual-clock.ts';
+import { VirtualClock } from '../testing/virtual-clock.ts';
 import { SpanRecorder } from './recorder.ts';
 
 const TRACE = '7fffffff00000000000000001234abcd';

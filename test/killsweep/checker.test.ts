@@ -20,7 +20,7 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing.ts';
+import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { findContradictions, Ledger } from './checker.ts';

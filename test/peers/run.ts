@@ -8,9 +8,9 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { record } from '../../actors/byron/chain/cbor-writer.ts';
-import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing.ts';
+import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
-import { startNode } from '../../actors/byron/testing.ts';
+import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
 
 const run = promisify(execFile);

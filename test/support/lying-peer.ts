@@ -6,7 +6,7 @@ import { decodeQc, encodeQc } from '../../actors/pocket/chain/consensus/consensu
 import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
 import { p2pConfigSchema } from '../../actors/pocket/p2p/config.ts';
 import { Network } from '../../actors/pocket/p2p/io/network.ts';
-import { testSigner, testTip } from '../../actors/pocket/p2p/io/testing.ts';
+import { testSigner, testTip } from '../../actors/pocket/p2p/testing/network.ts';
 import type { PersistenceProtocol, StoredBlock } from '../../actors/pocket/persistence/protocol.ts';
 import type { Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { join as joinBytes } from '../../actors/byron/chain/cbor-writer.ts';
-import { genesisText } from '../../actors/byron/chain/testing.ts';
+import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { encodeFrame, FrameReader } from '../../actors/byron/network/core/frame.ts';
-import { startNode } from '../../actors/byron/testing.ts';
+import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { readVectors } from './read.ts';
 

@@ -6,7 +6,7 @@ import { join } from './cbor-writer.ts';
 import { checkBlocks } from './checked-block.ts';
 import { readGenesis } from './genesis.ts';
 import { signedByDelegate } from './signing.ts';
-import { delegateOf, genesisText, MAGIC, mainBlock } from './testing.ts';
+import { delegateOf, genesisText, MAGIC, mainBlock } from './testing/fixtures.ts';
 
 const block = decodeBlock(mainBlock({ previous: new Uint8Array(32), slot: 0n, number: 1n }).bytes) as MainBlock;
 

@@ -6,7 +6,7 @@ import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519
 import { headerOf } from '../chain/block.ts';
 import { latin1 } from '../chain/hashes.ts';
 import { slotStartMs } from '../chain/slots.ts';
-import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing.ts';
+import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import type { Point, TaggedHeader } from './protocol.ts';

@@ -6,7 +6,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { record } from '../chain/cbor-writer.ts';
 import { makeTransaction } from '../chain/make-transaction.ts';
-import { addressOf, MAGIC, RICH, RICH_INPUT } from '../chain/testing.ts';
+import { addressOf, MAGIC, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { MempoolAdmission } from './mempool-admission.ts';
 import { storageMetrics } from './metrics.ts';

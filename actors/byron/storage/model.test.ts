@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { toHex } from '../../../wasm/bytes.ts';
-import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing.ts';
+import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { replay } from '../ledger/core/replay.ts';
 import { saveState } from '../ledger/core/state-json.ts';

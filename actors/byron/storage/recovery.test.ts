@@ -9,7 +9,7 @@ import { pino } from 'pino';
 import { toHex } from '../../../wasm/bytes.ts';
 import { headerOf } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
-import { genesisText, K } from '../chain/testing.ts';
+import { genesisText, K } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryDirectory } from './testing/chains.ts';

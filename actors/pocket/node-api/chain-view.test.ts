@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import pino from 'pino';
-import { VirtualClock } from '../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { ChainView } from './chain-view.ts';
 
 /** Blocks come so often. */

@@ -13,8 +13,8 @@ import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
 import { parseGenesis } from '../chain/state/parse-genesis.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';
-import { addressOfValidator, freePort, seedOf, testGenesis, testSigner, until } from './io/testing.ts';
 import type { P2pProtocol } from './protocol.ts';
+import { addressOfValidator, freePort, seedOf, testGenesis, testSigner, until } from './testing/network.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-p2p-'));
 const stops: (() => unknown)[] = [];

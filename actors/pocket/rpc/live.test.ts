@@ -23,7 +23,7 @@ import {
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
 import { historyResponse } from './core/node-responses.ts';
-import { call, healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { call, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
 type Event = any;

@@ -4,7 +4,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:ht
 import { afterEach, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import type { RpcConfig } from './config.ts';
-import { healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 /** The web page that the build made, as browsers get it. */
 

@@ -18,7 +18,7 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { type Answer, healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { type Answer, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 /** Blocks of the chain; the state of the last three can be proven. */
 const HEIGHT = 7n;

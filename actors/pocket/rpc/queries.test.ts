@@ -14,7 +14,7 @@ import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../persistence/io/server/embedded.ts';
 import type { RpcConfig } from './config.ts';
 import * as answers from './core/responses.ts';
-import { healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const SILENT = pino({ level: 'silent' });
 const SEED = new Uint8Array(32).fill(7);

@@ -6,8 +6,8 @@ import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, send, testKey } from '../utility/test-support/fixtures.ts';
-import { healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { genesisText, send, testKey } from '../utility/testing/fixtures.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const [ACTORS, CLAIMS, BLOCKS] = [20_000, 24_000, 10_000];
 /** The schema version of the last release without these indexes. */

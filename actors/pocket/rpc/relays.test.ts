@@ -5,10 +5,10 @@ import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/state/parse-state-proof.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from '../utility/test-support/fixtures.ts';
-import { claimOf, serve } from '../utility/test-support/relays.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from '../utility/testing/fixtures.ts';
+import { claimOf, serve } from '../utility/testing/relays.ts';
 import * as answers from './core/responses.ts';
-import { healthyPeers, startNode, type TestNode } from './test-node.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const STAKE = 15_000_000_000n;
 const [validator, app, servicer, other] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];

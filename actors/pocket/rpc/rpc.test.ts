@@ -10,7 +10,7 @@ import { afterEach, beforeEach, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
-import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './test-node.ts';
+import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './testing/node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const BATCH = '/v1/client/broadcast_txs_sync';

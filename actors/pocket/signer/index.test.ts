@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
+import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
 import { sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { blockHash as blockHashOf, encodeHeader } from '../chain/blocks/block.ts';
 import {
@@ -19,7 +19,7 @@ import {
   STEP_PREPARE,
 } from '../chain/consensus/consensus.ts';
 import { type Validator, validatorSet, validatorSetHash } from '../chain/consensus/validators.ts';
-import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing.ts';
+import { TEST_NETWORK, testHeader, testQc, testValidators } from '../chain/testing/fixtures.ts';
 import { createKey } from '../keys/keystore.ts';
 import type { SignerStart } from './config.ts';
 import signer from './index.ts';

@@ -4,9 +4,9 @@ import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { decodeTransaction, transactionHash } from '../chain/transactions/transaction.ts';
-import { doubleSign } from './test-support/chain.ts';
-import { genesisText, send, signedAgain, testKey } from './test-support/fixtures.ts';
-import { World } from './test-support/world.ts';
+import { doubleSign } from './testing/chain.ts';
+import { genesisText, send, signedAgain, testKey } from './testing/fixtures.ts';
+import { World } from './testing/world.ts';
 
 const [alice, bob, carol, leader] = [1, 2, 3, 4].map(testKey) as [
   ReturnType<typeof testKey>,

@@ -7,8 +7,8 @@ import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { actorMessageOf, doubleSign, stakeOf } from './test-support/chain.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from './test-support/fixtures.ts';
+import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from './testing/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
 const MAX_AGE = 3n;

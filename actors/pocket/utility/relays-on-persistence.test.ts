@@ -14,8 +14,8 @@ import { Database } from '../persistence/io/database.ts';
 import { checkChain } from '../persistence/io/repair/check-chain.ts';
 import { rollBack } from '../persistence/io/repair/rollback.ts';
 import { connect, silent, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from './test-support/fixtures.ts';
-import { claimOf, serve } from './test-support/relays.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from './testing/fixtures.ts';
+import { claimOf, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const [validator, app, servicer, owner] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];

@@ -5,17 +5,9 @@ import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { doubleSign, editOf } from './test-support/chain.ts';
-import {
-  genesisText,
-  NETWORK,
-  SHORT_SESSIONS,
-  send,
-  stakedEntry,
-  type TestKey,
-  testKey,
-} from './test-support/fixtures.ts';
-import { claimOf, type Served, serve } from './test-support/relays.ts';
+import { doubleSign, editOf } from './testing/chain.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, send, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
+import { claimOf, type Served, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const BALANCE = 1_000_000n;

@@ -4,7 +4,7 @@ import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
 import { utilityMetrics } from './metrics.ts';
-import { send, testKey } from './test-support/fixtures.ts';
+import { send, testKey } from './testing/fixtures.ts';
 import { Verifier } from './verifier.ts';
 
 /** Thirty payments, the eighth with a signature that does not fit. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
-import { genesisText, RICH } from '../../../actors/byron/chain/testing.ts';
+import { genesisText, RICH } from '../../../actors/byron/chain/testing/fixtures.ts';
 import { Ledger } from '../../../actors/byron/ledger/core/ledger.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { Transfers } from './transfers.ts';

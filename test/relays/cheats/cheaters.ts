@@ -8,9 +8,9 @@ import { signTransaction } from '../../../actors/pocket/chain/transactions/trans
 import { ChainApi } from '../../../actors/pocket/miner/io/chain-api.ts';
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
-import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/test-support/cheats.ts';
-import type { TestKey } from '../../../actors/pocket/utility/test-support/fixtures.ts';
-import { claimOf, type Served, serve } from '../../../actors/pocket/utility/test-support/relays.ts';
+import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/testing/cheats.ts';
+import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';
 import type { LocalNetwork } from '../../support/local-network.ts';
 
 const SERVICE = '0002';

@@ -19,8 +19,8 @@ import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
 import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../../runtime/single-thread.ts';
-import { unasked } from '../../../runtime/test-actors/unasked.ts';
+import { unasked } from '../../../runtime/testing/actors/unasked.ts';
+import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { NETWORK_ID } from './keys.ts';
 

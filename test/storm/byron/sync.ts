@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { genesisText } from '../../../actors/byron/chain/testing.ts';
+import { genesisText } from '../../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
-import { startNode } from '../../../actors/byron/testing.ts';
+import { startNode } from '../../../actors/byron/testing/node.ts';
 import { LocalNode, type ManagedNode } from '../../../cli/localnet/local-node.ts';
 import { sumMetric } from '../../../cli/localnet/node-observer.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';

@@ -23,7 +23,7 @@ import {
   RICH_INPUT,
   signer,
   voteFor,
-} from '../../chain/testing.ts';
+} from '../../chain/testing/fixtures.ts';
 import { Ledger } from './ledger.ts';
 import { replay } from './replay.ts';
 import { loadState, saveState } from './state-json.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CborReader } from '../../chain/cbor-reader.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import { readProposal } from '../../chain/governance.ts';
-import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing.ts';
+import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing/fixtures.ts';
 import { initialUpdateState, registerProposal } from './updates.ts';
 
 test('a proposal that changes nothing is refused, but for two that a test network has', () => {

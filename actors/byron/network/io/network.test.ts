@@ -5,9 +5,9 @@ import { after, describe, it } from 'node:test';
 import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { record } from '../../chain/cbor-writer.ts';
-import { addressOf, delegateOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../chain/testing.ts';
+import { addressOf, delegateOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../storage/testing/chains.ts';
-import { startNode, type TestNode, type TestNodeOptions } from '../../testing.ts';
+import { startNode, type TestNode, type TestNodeOptions } from '../../testing/node.ts';
 import { encodeFrame } from '../core/frame.ts';
 
 const nodes = new Set<TestNode>();

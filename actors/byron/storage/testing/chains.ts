@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { readGenesis } from '../../chain/genesis.ts';
-import { boundaryBlock, type Draft, type ForgedBlock, genesisText, K, mainBlock } from '../../chain/testing.ts';
+import {
+  boundaryBlock,
+  type Draft,
+  type ForgedBlock,
+  genesisText,
+  K,
+  mainBlock,
+} from '../../chain/testing/fixtures.ts';
 import { ChainDb, type ChainDbOptions } from '../chain-db.ts';
 
 export const genesis = readGenesis(genesisText());

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
-import { testHeader } from '../testing.ts';
+import { testHeader } from '../testing/fixtures.ts';
 import {
   type Block,
   blockHash,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeQc, STEP_COMMIT, STEP_PREPARE } from '../consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../consensus/validators.ts';
-import { TEST_NETWORK, type TestValidator, testHeaders, testQc, testValidators } from '../testing.ts';
+import { TEST_NETWORK, type TestValidator, testHeaders, testQc, testValidators } from '../testing/fixtures.ts';
 import { blockHash, type Header } from './block.ts';
 import { trustHeader, verifyDecided, verifyHeader } from './light-client.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import type { Actor } from '../state/actor.ts';
-import { testValidators } from '../testing.ts';
+import { testValidators } from '../testing/fixtures.ts';
 import {
   activeValidators,
   isAboveFaultThreshold,

@@ -13,7 +13,7 @@ import {
   STEP_PREPARE,
 } from '../consensus/consensus.ts';
 import { CHAIN_ERRORS } from '../errors.ts';
-import { TEST_NETWORK, testHeader, testQc, testValidators } from '../testing.ts';
+import { TEST_NETWORK, testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import { decodeTransaction, encodeTransaction, signTransaction } from '../transactions/transaction.ts';
 import { equalBytes } from './hex.ts';
 

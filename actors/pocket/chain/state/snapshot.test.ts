@@ -7,7 +7,7 @@ import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts
 import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
-import { testHeader, testQc, testValidators } from '../testing.ts';
+import { testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,

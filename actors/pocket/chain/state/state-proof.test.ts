@@ -8,7 +8,7 @@ import { trustHeader } from '../blocks/light-client.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
-import { TEST_NETWORK, testGenesis, testHeader, testQc, testValidators } from '../testing.ts';
+import { TEST_NETWORK, testGenesis, testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import { encodeAccount } from './account.ts';
 import { encodeActor } from './actor.ts';
 import { claimKey, encodeClaim } from './claim.ts';

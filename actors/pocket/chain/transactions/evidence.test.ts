@@ -14,7 +14,7 @@ import {
   STEP_PREPARE,
 } from '../consensus/consensus.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
-import { TEST_NETWORK, testValidators } from '../testing.ts';
+import { TEST_NETWORK, testValidators } from '../testing/fixtures.ts';
 import { type Evidence, evidenceOf, findEvidenceProblem, verifyEvidence } from './evidence.ts';
 import {
   decodeTransaction,

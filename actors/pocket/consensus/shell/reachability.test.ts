@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { member } from '../testing/chain.ts';
 import { Reachability } from './reachability.ts';

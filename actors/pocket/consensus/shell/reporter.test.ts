@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { SyncStatus } from '../protocol.ts';
 import { Reporter } from './reporter.ts';

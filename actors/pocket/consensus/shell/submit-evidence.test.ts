@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pino } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';

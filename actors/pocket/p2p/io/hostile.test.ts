@@ -15,9 +15,6 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { decodeVerdict, encodeHello, type Hello, P2P_VERSION, type Verdict } from '../core/handshake.ts';
 import { encodeList } from '../core/list.ts';
-import { CONSENSUS_PROTOCOL } from './consensus/outbound-stream.ts';
-import { gossipTopic } from './gossip/gossip.ts';
-import { SYNC_PROTOCOL } from './sync/client.ts';
 import {
   addressOfValidator,
   freePort,
@@ -28,7 +25,10 @@ import {
   testNode,
   testSigner,
   until,
-} from './testing.ts';
+} from '../testing/network.ts';
+import { CONSENSUS_PROTOCOL } from './consensus/outbound-stream.ts';
+import { gossipTopic } from './gossip/gossip.ts';
+import { SYNC_PROTOCOL } from './sync/client.ts';
 
 const VIOLATIONS = 'potoroo_p2p_violations_total';
 const cleanups: (() => unknown)[] = [];

@@ -13,7 +13,7 @@ import {
   testNode,
   testSigner,
   until,
-} from './testing.ts';
+} from '../testing/network.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const listened = (address: string): string => address.replace(/\/p2p\/.*$/, '');

@@ -5,7 +5,7 @@ import { type SlowLine, slowLine } from '../../../../test/support/slow-line.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import { addressOfValidator, testGenesis, testNode, testPersistence, until } from './testing.ts';
+import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */
 const LINE = 250_000;

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { testValidators } from '../../chain/testing.ts';
+import { testValidators } from '../../chain/testing/fixtures.ts';
 import { ChainState } from './chain-state.ts';
 import { ReplayWindow } from './replay-window.ts';
 import { StateTries } from './tries.ts';

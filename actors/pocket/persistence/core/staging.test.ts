@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { BLOCK_VERSION } from '../../chain/blocks/block.ts';
-import { testValidators } from '../../chain/testing.ts';
+import { testValidators } from '../../chain/testing/fixtures.ts';
 import { type StagedBlock, StagingTree } from './staging.ts';
 import { StateTries } from './tries.ts';
 import { Validators } from './validators.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { blockHash, encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { TEST_NETWORK, testHeaders, testQc, testValidators } from '../../chain/testing.ts';
+import { TEST_NETWORK, testHeaders, testQc, testValidators } from '../../chain/testing/fixtures.ts';
 import type { ShownHeader } from '../protocol.ts';
 import { applyValidatorChange, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
 import { formatVoters, parseVoters } from './voters-format.ts';

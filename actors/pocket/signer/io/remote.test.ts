@@ -17,7 +17,7 @@ import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
-import { TEST_NETWORK, testValidators } from '../../chain/testing.ts';
+import { TEST_NETWORK, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';

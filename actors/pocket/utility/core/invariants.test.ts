@@ -5,8 +5,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
-import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../test-support/chain.ts';
-import { genesisText, type TestKey, testKey } from '../test-support/fixtures.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
+import { genesisText, type TestKey, testKey } from '../testing/fixtures.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 
 const POOL = toHex(POOL_VALIDATOR_STAKE);

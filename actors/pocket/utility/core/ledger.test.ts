@@ -5,7 +5,7 @@ import { hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import { genesisText, NETWORK, send, testKey } from '../test-support/fixtures.ts';
+import { genesisText, NETWORK, send, testKey } from '../testing/fixtures.ts';
 import { applyBlock, type LedgerBlock, selectTransactions } from './ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { encodeFrame } from '../../core/frame.ts';
 import { handshake } from '../../core/protocols/handshake.ts';
 import { keepAlive } from '../../core/protocols/keep-alive.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
 import { stranger } from '../../../../../test/support/stranger.ts';
-import { until } from '../testing.ts';
+import { until } from '../../testing/network.ts';
 import { prunePeerStore } from './prune-peer-store.ts';
 
 it('forgets who came and went, and whom it could not reach; not who is connected', async () => {

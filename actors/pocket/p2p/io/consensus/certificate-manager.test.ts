@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { pino } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { seededRandom } from '../../../../../runtime/random.ts';
-import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import type { SignerProtocol } from '../../../signer/protocol.ts';
 import { CertificateManager } from './certificate-manager.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
+import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { addressOfValidator } from '../../testing/network.ts';
 import type { Session } from '../connections/session.ts';
-import { addressOfValidator } from '../testing.ts';
 import { Forwarding, type ForwardingOptions } from './forwarding.ts';
 
 test('a peer that changes its wishes all the time, and wants strangers, costs consensus next to nothing', () => {

@@ -19,7 +19,7 @@ import {
   testNode,
   testTip,
   until,
-} from '../testing.ts';
+} from '../../testing/network.ts';
 
 /** Validators 0 and 1 of the genesis; 2 is none yet. */
 const GENESIS = parseGenesis(testGenesis(2));

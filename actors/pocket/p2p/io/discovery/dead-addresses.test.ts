@@ -6,8 +6,8 @@ import { describe, it, type TestContext } from 'node:test';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import { p2pConfigSchema } from '../../config.ts';
+import { freePort, testNode, until } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
-import { freePort, testNode, until } from '../testing.ts';
 
 /** Starts a listener that accepts connections and never answers. */
 async function listenSilently(t: TestContext): Promise<{ address: string; accepted: () => number }> {

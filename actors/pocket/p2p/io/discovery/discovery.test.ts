@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { slowLine } from '../../../../../test/support/slow-line.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { addressOfValidator, freePort, seedOf, type TestNode, testNode, testSigner, until } from '../testing.ts';
+import {
+  addressOfValidator,
+  freePort,
+  seedOf,
+  type TestNode,
+  testNode,
+  testSigner,
+  until,
+} from '../../testing/network.ts';
 import { openEntry } from './peer-entry.ts';
 
 /** Peers in such a file. */

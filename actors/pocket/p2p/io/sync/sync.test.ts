@@ -23,7 +23,6 @@ import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_HELLO, FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
-import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
 import {
   addressOfValidator,
   seedOf,
@@ -33,7 +32,8 @@ import {
   testSigner,
   testTip,
   until,
-} from '../testing.ts';
+} from '../../testing/network.ts';
+import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
 import { SYNC_PROTOCOL } from './client.ts';
 
 const GENESIS = parseGenesis(testGenesis(4));

@@ -6,10 +6,10 @@ import { readUnitSum } from '../../../chain/relays/relay-path.ts';
 import { ACTOR_SERVICER, isActive } from '../../../chain/state/actor.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../test-support/chain.ts';
-import { CHEATS } from '../../test-support/cheats.ts';
-import { genesisText, type TestKey, testKey } from '../../test-support/fixtures.ts';
-import { claimOf, serve } from '../../test-support/relays.ts';
+import { TestChain } from '../../testing/chain.ts';
+import { CHEATS } from '../../testing/cheats.ts';
+import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { claimOf, serve } from '../../testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const SESSIONS = 100n;

@@ -8,10 +8,10 @@ import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../test-support/chain.ts';
-import { genesisText, type TestKey, testKey } from '../../test-support/fixtures.ts';
-import { PlainRelays, type Verdict } from '../../test-support/relay-model.ts';
-import { claimOf, type Served, serve } from '../../test-support/relays.ts';
+import { TestChain } from '../../testing/chain.ts';
+import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { PlainRelays, type Verdict } from '../../testing/relay-model.ts';
+import { claimOf, type Served, serve } from '../../testing/relays.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 
 const BALANCE = 30_000_000n;

@@ -9,9 +9,9 @@ import { claimKey } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../test-support/chain.ts';
-import { genesisText, type TestKey, testKey } from '../../test-support/fixtures.ts';
-import { claimOf, type Served, serve } from '../../test-support/relays.ts';
+import { TestChain } from '../../testing/chain.ts';
+import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { claimOf, type Served, serve } from '../../testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const FEE = 10_000n;

@@ -3,10 +3,16 @@ import type { DeclaredActor, PortBinding } from '../actor/control.ts';
 import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
-import { VirtualClock } from '../virtual-clock.ts';
-import type { ChildSpec, GroupSpec } from './child-spec.ts';
-import { Supervisor } from './supervisor.ts';
-import { type ActorThread, type Death, raceWithDeath, type ThreadFactory, type ThreadStart } from './thread.ts';
+import type { ChildSpec, GroupSpec } from '../supervision/child-spec.ts';
+import { Supervisor } from '../supervision/supervisor.ts';
+import {
+  type ActorThread,
+  type Death,
+  raceWithDeath,
+  type ThreadFactory,
+  type ThreadStart,
+} from '../supervision/thread.ts';
+import { VirtualClock } from './virtual-clock.ts';
 
 /** What one life of an actor does when it is asked to; by default all goes well and at once. */
 export interface Script {

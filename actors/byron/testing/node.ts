@@ -2,19 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { type ActorDefinition, defineActor, type Peer } from '../../runtime/actor/actor.ts';
-import { declaredPeers } from '../../runtime/actor/control.ts';
-import { ActorHost } from '../../runtime/actor/host.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import { defineProtocol, type Protocol } from '../../runtime/messaging/protocol.ts';
-import { systemRandom } from '../../runtime/random.ts';
-import { bindPair } from '../../runtime/single-thread.ts';
-import { genesisText } from './chain/testing.ts';
-import { networkConfigSchema } from './network/config.ts';
-import network from './network/index.ts';
-import { type NetworkProtocol, networkProtocol } from './network/protocol.ts';
-import storage from './storage/index.ts';
-import { type StorageProtocol, storageProtocol } from './storage/protocol.ts';
+import { type ActorDefinition, defineActor, type Peer } from '../../../runtime/actor/actor.ts';
+import { declaredPeers } from '../../../runtime/actor/control.ts';
+import { ActorHost } from '../../../runtime/actor/host.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
+import { systemRandom } from '../../../runtime/random.ts';
+import { bindPair } from '../../../runtime/testing/single-thread.ts';
+import { genesisText } from '../chain/testing/fixtures.ts';
+import { networkConfigSchema } from '../network/config.ts';
+import network from '../network/index.ts';
+import { type NetworkProtocol, networkProtocol } from '../network/protocol.ts';
+import storage from '../storage/index.ts';
+import { type StorageProtocol, storageProtocol } from '../storage/protocol.ts';
 
 export interface TestNodeOptions {
   /** Nodes on this machine that it dials, by their ports. */

@@ -17,7 +17,7 @@ import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import { p2pConfigSchema } from '../config.ts';
-import { Network } from './network.ts';
+import { Network } from '../io/network.ts';
 
 /** Seeds of test validators. */
 export const seedOf = (index: number): Uint8Array => new Uint8Array(32).fill(index + 1);

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../messaging/protocol.ts';
+import { defineProtocol, message, question } from '../../messaging/protocol.ts';
 
 /** Two small actors that tests of the runtime run: one that does odd things on demand, one that talks to it. */
 export const echoProtocol = defineProtocol('echo', {

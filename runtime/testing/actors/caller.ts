@@ -1,6 +1,6 @@
-import { defineActor, listen } from '../actor/actor.ts';
-import { mainProtocol } from '../actor/main-protocol.ts';
-import { toErrorRecord } from '../errors.ts';
+import { defineActor, listen } from '../../actor/actor.ts';
+import { mainProtocol } from '../../actor/main-protocol.ts';
+import { toErrorRecord } from '../../errors.ts';
 import { callerProtocol, echoProtocol } from './protocols.ts';
 
 interface CallerConfig {

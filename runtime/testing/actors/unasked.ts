@@ -1,5 +1,5 @@
-import type { Behaviour } from '../actor/actor.ts';
-import type { Protocol } from '../messaging/protocol.ts';
+import type { Behaviour } from '../../actor/actor.ts';
+import type { Protocol } from '../../messaging/protocol.ts';
 
 /** Answers of an actor's stand-in to all that its test does not expect it to be asked: each says so. */
 export function unasked<P extends Protocol>({ name, ask }: P): Behaviour<P>['ask'] {

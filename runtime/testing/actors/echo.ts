@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { defineActor } from '../actor/actor.ts';
-import { CodedError } from '../errors.ts';
+import { defineActor } from '../../actor/actor.ts';
+import { CodedError } from '../../errors.ts';
 import { echoProtocol } from './protocols.ts';
 
 /** A kernel that does one thing: `unreachable`. */

@@ -1,8 +1,8 @@
 import { defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
-import { type HostedActor, SingleThreadHost } from '../../../../runtime/single-thread.ts';
-import { unasked } from '../../../../runtime/test-actors/unasked.ts';
+import { unasked } from '../../../../runtime/testing/actors/unasked.ts';
+import { type HostedActor, SingleThreadHost } from '../../../../runtime/testing/single-thread.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';

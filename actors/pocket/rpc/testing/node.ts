@@ -1,18 +1,18 @@
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import type { Behaviour, Context, Peer } from '../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../runtime/actor/main-protocol.ts';
-import { systemClock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { Protocol } from '../../../runtime/messaging/protocol.ts';
-import { systemRandom } from '../../../runtime/random.ts';
-import type { ConsensusProtocol } from '../consensus/protocol.ts';
-import type { P2pProtocol } from '../p2p/protocol.ts';
-import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import type { UtilityProtocol } from '../utility/protocol.ts';
-import { type RpcConfig, type RpcStart, rpcConfigSchema } from './config.ts';
-import definition from './index.ts';
-import type { RpcProtocol } from './protocol.ts';
+import type { Behaviour, Context, Peer } from '../../../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
+import { systemRandom } from '../../../../runtime/random.ts';
+import type { ConsensusProtocol } from '../../consensus/protocol.ts';
+import type { P2pProtocol } from '../../p2p/protocol.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { type RpcConfig, type RpcStart, rpcConfigSchema } from '../config.ts';
+import definition from '../index.ts';
+import type { RpcProtocol } from '../protocol.ts';
 
 /** What the tests answer in place of the actors that rpc uses. */
 export interface Peers {

@@ -1,13 +1,13 @@
-import { publicKeyOf, sign } from '../../../wasm/ed25519/ed25519.ts';
-import { encodeAddress, magicAttributes, VERIFICATION_KEY } from './address.ts';
-import { blob, head, join, record, uint } from './cbor-writer.ts';
-import type { Version } from './governance.ts';
-import { addressHashes, addressRootInput, digest } from './hashes.ts';
-import { type ForgedBlock, makeBlock, makeBoundaryBlock, type SignedTransaction } from './make-block.ts';
-import { type GenesisDelegation, makeCertificate, makeGenesis } from './make-genesis.ts';
-import { makeTransaction } from './make-transaction.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { encodeAddress, magicAttributes, VERIFICATION_KEY } from '../address.ts';
+import { blob, head, join, record, uint } from '../cbor-writer.ts';
+import type { Version } from '../governance.ts';
+import { addressHashes, addressRootInput, digest } from '../hashes.ts';
+import { type ForgedBlock, makeBlock, makeBoundaryBlock, type SignedTransaction } from '../make-block.ts';
+import { type GenesisDelegation, makeCertificate, makeGenesis } from '../make-genesis.ts';
+import { makeTransaction } from '../make-transaction.ts';
 
-export type { ForgedBlock } from './make-block.ts';
+export type { ForgedBlock } from '../make-block.ts';
 
 /** A network of seven makers of blocks with k = 50, for tests: whatever it signs is made here, by the rules of the formats. */
 export const MAGIC = 459_045_235;

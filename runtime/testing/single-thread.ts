@@ -1,12 +1,12 @@
 import { pino } from 'pino';
-import type { ActorDefinition } from './actor/actor.ts';
-import { declaredPeers } from './actor/control.ts';
-import { ActorHost } from './actor/host.ts';
-import { CodedError } from './errors.ts';
-import { memoryChannels } from './messaging/channel.ts';
-import type { Protocol } from './messaging/protocol.ts';
-import { areLinked, type Party, protocolsBetween } from './messaging/topology.ts';
-import { seededRandom } from './random.ts';
+import type { ActorDefinition } from '../actor/actor.ts';
+import { declaredPeers } from '../actor/control.ts';
+import { ActorHost } from '../actor/host.ts';
+import { CodedError } from '../errors.ts';
+import { memoryChannels } from '../messaging/channel.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import { areLinked, type Party, protocolsBetween } from '../messaging/topology.ts';
+import { seededRandom } from '../random.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** An actor to be run, and the configuration it gets. It is known by its protocol's name, once per host. */

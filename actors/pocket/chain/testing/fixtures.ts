@@ -1,10 +1,10 @@
-import { publicKeyOf, sign } from '../../../wasm/ed25519/ed25519.ts';
-import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from './blocks/block.ts';
-import { type QuorumCertificate, voteSignBytes } from './consensus/consensus.ts';
-import { type Validator, validatorSet, validatorSetHash } from './consensus/validators.ts';
-import { addressOf } from './encoding/address.ts';
-import { compareBytes, toHex } from './encoding/hex.ts';
-import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from './state/actor.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../blocks/block.ts';
+import { type QuorumCertificate, voteSignBytes } from '../consensus/consensus.ts';
+import { type Validator, validatorSet, validatorSetHash } from '../consensus/validators.ts';
+import { addressOf } from '../encoding/address.ts';
+import { compareBytes, toHex } from '../encoding/hex.ts';
+import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../state/actor.ts';
 
 /** Samples for tests, of this folder and of the actors. */
 

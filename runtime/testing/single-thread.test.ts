@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineActor, type Listener, listen, type Peer } from './actor/actor.ts';
-import { defineProtocol } from './messaging/protocol.ts';
+import { defineActor, type Listener, listen, type Peer } from '../actor/actor.ts';
+import { defineProtocol } from '../messaging/protocol.ts';
+import caller from './actors/caller.ts';
+import echo from './actors/echo.ts';
+import { callerProtocol, echoProtocol } from './actors/protocols.ts';
 import { type HostedActor, SingleThreadHost } from './single-thread.ts';
-import caller from './test-actors/caller.ts';
-import echo from './test-actors/echo.ts';
-import { callerProtocol, echoProtocol } from './test-actors/protocols.ts';
 
 /** The test as an actor of the host. */
 async function hosted(seed = 1n): Promise<{ host: SingleThreadHost; peer: Peer<typeof callerProtocol> }> {
