@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { multiaddr } from '@multiformats/multiaddr';
 import { encodeList } from '../../actors/pocket/p2p/core/list.ts';
 import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/gossip.ts';
-import { stranger } from '../../test/support/stranger.ts';
+import { stranger } from '../../test/support/faults/stranger.ts';
 
 const BURST_MS = 10;
 /** Before it comes back. */

@@ -5,12 +5,12 @@ import { after, before, test } from 'node:test';
 import { NodeClient } from '../../cli/node-client.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { ChainAudit } from '../support/chain-audit.ts';
+import { ChainAudit } from '../support/checks/chain-audit.ts';
+import { PatientClients } from '../support/checks/patient-clients.ts';
+import { SafetyWatch } from '../support/checks/safety-watch.ts';
+import { Scraper } from '../support/checks/scraper.ts';
 import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
-import { PatientClients } from '../support/patient-clients.ts';
-import { SafetyWatch } from '../support/safety-watch.ts';
-import { Scraper } from '../support/scraper.ts';
 
 /**
  * Two real nodes in this process, under load. On one of them, every actor dies in every way: the node goes on committing, which

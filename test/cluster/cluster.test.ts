@@ -13,13 +13,13 @@ import { NodeClient } from '../../cli/node-client.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { isRunning } from '../../runtime/files/process-identity.ts';
 import type { Span } from '../../runtime/tracing/span.ts';
+import { assertNothingLost, loadOn } from '../support/checks/load.ts';
 import { potoroo } from '../support/command.ts';
 import { databaseProcesses } from '../support/database-processes.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { eventually } from '../support/eventually.ts';
-import { assertNothingLost, loadOn } from '../support/load.ts';
+import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { MovedSigner } from '../support/moved-signer.ts';
 
 /**
  * One network of four real nodes under load. People give it orders. Then nodes are away or all killed at once, databases die or

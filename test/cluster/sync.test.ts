@@ -7,8 +7,8 @@ import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { sumMetric } from '../../cli/localnet/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { eventually } from '../support/eventually.ts';
+import { LyingPeer } from '../support/faults/lying-peer.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
-import { LyingPeer } from '../support/lying-peer.ts';
 
 /** A node that has lost all its blocks catches up with a network that goes on under load; among liars, too. */
 

@@ -10,11 +10,11 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { BrokenHome } from '../support/broken-home.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
+import { BrokenHome } from '../support/faults/broken-home.ts';
+import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
+import { stranger } from '../support/faults/stranger.ts';
 import { exchange, OneNode } from '../support/one-node.ts';
-import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/raw-transaction.ts';
-import { stranger } from '../support/stranger.ts';
 
 /**
  * Everything that can be given to a node and must be refused: with a code, at the border, and without a change.

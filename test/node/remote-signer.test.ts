@@ -12,7 +12,7 @@ import { localnetLayout } from '../../cli/localnet/files.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from '../support/command.ts';
-import { MovedSigner, NOBODY } from '../support/moved-signer.ts';
+import { MovedSigner, NOBODY } from '../support/faults/moved-signer.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
 let directory: string;

@@ -21,9 +21,9 @@ import { Localnet } from '../../cli/localnet/localnet.ts';
 import { prepareNetwork } from '../../cli/localnet/network.ts';
 import { loadConfig } from '../../config/load.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { loadOn } from '../support/checks/load.ts';
+import { SafetyWatch } from '../support/checks/safety-watch.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
-import { loadOn } from '../support/load.ts';
-import { SafetyWatch } from '../support/safety-watch.ts';
 import { type PlannedFault, planFaults } from './plan.ts';
 
 const NODES = 4;

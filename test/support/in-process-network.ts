@@ -17,7 +17,7 @@ import type { NodeConfig } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { assertOneChain, loadOn } from './load.ts';
+import { assertOneChain, loadOn } from './checks/load.ts';
 
 /** A loaded machine of two cores needs tens of seconds for what takes five. */
 const LIMIT_MS = 60_000;

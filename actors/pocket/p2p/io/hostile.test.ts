@@ -8,7 +8,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/libp2p/frame.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
-import { stranger } from '../../../../test/support/stranger.ts';
+import { stranger } from '../../../../test/support/faults/stranger.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { type SlowLine, slowLine } from '../../../../test/support/slow-line.ts';
+import { type SlowLine, slowLine } from '../../../../test/support/faults/slow-line.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { stranger } from '../../../../../test/support/stranger.ts';
+import { stranger } from '../../../../../test/support/faults/stranger.ts';
 import { until } from '../../testing/network.ts';
 import { prunePeerStore } from './prune-peer-store.ts';
 

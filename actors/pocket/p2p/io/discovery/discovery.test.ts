@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { slowLine } from '../../../../../test/support/slow-line.ts';
+import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import {
   addressOfValidator,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GossipSub } from '@libp2p/gossipsub';
-import { stranger } from '../../../../../test/support/stranger.ts';
+import { stranger } from '../../../../../test/support/faults/stranger.ts';
 import { until } from '../../testing/network.ts';
 import { limitGossipsub } from './gossipsub-limits.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import postgres from 'postgres';
-import { blockHash, bodyRoot, decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
-import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
+import { blockHash, bodyRoot, decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
+import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 
 interface BlockRow {
   readonly height: string;

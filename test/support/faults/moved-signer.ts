@@ -1,9 +1,9 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
-import { potoroo } from './command.ts';
-import { editConfig } from './edit-config.ts';
-import { RunningCommand } from './running-command.ts';
+import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { potoroo } from '../command.ts';
+import { editConfig } from '../edit-config.ts';
+import { RunningCommand } from '../running-command.ts';
 
 /** A peer that is never there. */
 export const NOBODY = '12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { MESSAGE_VOTE } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { decodeRecord, SLOT_BYTES } from '../../actors/pocket/signer/core/record.ts';
+import { MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeRecord, SLOT_BYTES } from '../../../actors/pocket/signer/core/record.ts';
 
 /**
  * Reads a signer's safety record while it is in use, and notices two different messages signed in one place. Every

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
-import { latestHeight } from '../../cli/block-hashes.ts';
-import { LoadDriver } from '../../cli/load/driver.ts';
-import { isSettled } from '../../cli/load/transaction-tracker.ts';
-import type { LocalnetLayout } from '../../cli/localnet/files.ts';
-import { verifyChain } from '../../cli/localnet/verify.ts';
-import type { NodeClient } from '../../cli/node-client.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { until } from './command.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { latestHeight } from '../../../cli/block-hashes.ts';
+import { LoadDriver } from '../../../cli/load/driver.ts';
+import { isSettled } from '../../../cli/load/transaction-tracker.ts';
+import type { LocalnetLayout } from '../../../cli/localnet/files.ts';
+import { verifyChain } from '../../../cli/localnet/verify.ts';
+import type { NodeClient } from '../../../cli/node-client.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { until } from '../command.ts';
 
 /** Sends transactions to nodes of a local network and keeps the books in this process. */
 export function loadOn(layout: LocalnetLayout, urls: readonly string[], rate: number): LoadDriver {

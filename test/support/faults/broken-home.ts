@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import type { OneNode } from './one-node.ts';
+import type { NodeConfigInput } from '../../../config/schema.ts';
+import type { OneNode } from '../one-node.ts';
 
 /**
  * Homes of nodes that must refuse to start. They have keys and genesis of a running node, and unless told
