@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '../cli/localnet/report.ts';
+import { percentile } from '../cli/commands/localnet/report.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 
 /** Heights of one tx_hashes request. */

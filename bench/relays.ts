@@ -18,7 +18,7 @@ import {
   encodeRelayMeta,
 } from '../actors/pocket/chain/relays/relay.ts';
 import { createKey } from '../actors/pocket/keys/keystore.ts';
-import { percentile } from '../cli/localnet/report.ts';
+import { percentile } from '../cli/commands/localnet/report.ts';
 import { homeLayout } from '../runtime/files/home-layout.ts';
 import { HttpClient } from '../runtime/http/client.ts';
 import { BIN, until } from '../test/support/command.ts';

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
-import { sumMetric } from '../cli/localnet/node-observer.ts';
+import { sumMetric } from '../cli/commands/localnet/node-observer.ts';
 import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
 import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 

@@ -10,7 +10,7 @@ import { CodedError, fromErrorRecord } from '../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
 import { httpUrl } from '../runtime/http/listen.ts';
 import { withoutPassword } from '../runtime/logging/secrets.ts';
-import { localnetLayout, type NodeStatus, readStatus } from './localnet/files.ts';
+import { localnetLayout, type NodeStatus, readStatus } from './commands/localnet/files.ts';
 import { type Unlocked, unlockWithPassword } from './password.ts';
 import { usageError } from './terminal.ts';
 

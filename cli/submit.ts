@@ -15,10 +15,10 @@ import type { LoadedKey } from '../actors/pocket/keys/keystore.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
 import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';
+import { slashWarning } from './commands/staking/slash-warning.ts';
 import { NodeClient } from './node-client.ts';
 import { waitUntilReady } from './readiness.ts';
 import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
-import { slashWarning } from './staking/slash-warning.ts';
 import { note, print, printJson, usageError } from './terminal.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */

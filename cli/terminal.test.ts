@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { logTo } from '../runtime/logging/logging.ts';
+import { LiveTable } from './commands/localnet/table.ts';
 import { selectField } from './json-text.ts';
-import { LiveTable } from './localnet/table.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 const ADDRESS = 'ab'.repeat(20);

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
+import type { LocalnetLayout } from '../../cli/commands/localnet/files.ts';
 import type { SignedTransaction } from '../../cli/load/transactions.ts';
-import type { LocalnetLayout } from '../../cli/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 

@@ -1,4 +1,4 @@
-import { formatDuration } from '../actor/format-status.ts';
+import { formatDuration } from '../commands/actor/format-status.ts';
 import { abbreviate, type LogLine } from './format-line.ts';
 
 /** The line of a block that was committed. */

@@ -4,7 +4,7 @@
  * Tells its parent when they all run; ends when it is told to, or its parent is gone.
  */
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
-import { localnetLayout, readStatus } from '../../cli/localnet/files.ts';
+import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from '../support/command.ts';

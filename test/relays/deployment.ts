@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../cli/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, order } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';

@@ -9,7 +9,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { serveAdmin } from '../../cli/admin.ts';
-import { CHAOS_ACTORS } from '../../cli/localnet/chaos-plan.ts';
+import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos-plan.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 

@@ -1,0 +1,38 @@
+import { Command } from 'commander';
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { parseAddressArgument } from '../../resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../submit.ts';
+
+export function accountCommand(): Command {
+  return new Command('account')
+    .description('Transfer funds between accounts')
+    .addHelpText('after', '\nExample:\n  $ potoroo account send alice 00c7… 1000 --wait\n')
+    .addCommand(sendCommand());
+}
+
+function sendCommand(): Command {
+  return withSubmit(new Command('send'))
+    .description('Transfer uPOKT. Prints the transaction hash once the node has stored the transaction')
+    .argument('<from>', 'key name, address, or path of a key file')
+    .argument('<to>', 'recipient address, 40 hex digits')
+    .argument('<amount>', 'amount in uPOKT, a whole number')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo account send alice 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait
+  $ potoroo account send 0554f492a74730076d738a63bf7a4a8e581dbc15 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1 --dir ./localnet
+`,
+    )
+    .action(send);
+}
+
+async function send(from: string, to: string, amount: string, flags: SubmitFlags): Promise<void> {
+  const recipient = parseAddressArgument(to);
+  const uPOKT = parseAmount(amount);
+  await submitMessage(from, flags, (key) => ({
+    message: { type: 'utility.MessageSend', from: Buffer.from(key.address, 'hex'), to: recipient, amount: uPOKT },
+    shown: { from: key.address, to: toHex(recipient), amount: uPOKT },
+  }));
+}

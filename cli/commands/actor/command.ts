@@ -1,0 +1,125 @@
+import { Command, Option } from 'commander';
+import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
+import { AdminClient } from '../../admin.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
+import { print, printJson } from '../../terminal.ts';
+import { formatActorList, formatActorTree, formatDuration, toActorJson } from './format-status.ts';
+import { deadLettersCommand, reportCommand } from './record-commands.ts';
+import { findActor, waitUntilRunning } from './wait.ts';
+
+/** The slowest recovery: a group that rests, or a state trie that is built anew. */
+const SERVING_LIMIT_MS = 120_000;
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+interface KillFlags extends Flags {
+  by: Fault;
+  wait: boolean;
+}
+
+export function actorCommand(): Command {
+  return new Command('actor')
+    .description('Inspect, kill and restart the actors of a node, and read their crash reports')
+    .addHelpText('after', '\nExample:\n  $ potoroo actor list --node 1\n')
+    .addCommand(listCommand())
+    .addCommand(treeCommand())
+    .addCommand(killCommand())
+    .addCommand(restartCommand())
+    .addCommand(reportCommand())
+    .addCommand(deadLettersCommand());
+}
+
+function listCommand(): Command {
+  return withNode(new Command('list'))
+    .description('List the actors of a running node with their state, restarts, last crash and memory')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExamples:\n  $ potoroo actor list --node 1\n  $ potoroo actor list --home ./node --json\n')
+    .action(async (flags: Flags) => {
+      const actors = await client(flags).status();
+      if (flags.json) printJson(actors.map(toActorJson));
+      else for (const line of formatActorList(actors)) print(line);
+    });
+}
+
+function treeCommand(): Command {
+  return withNode(new Command('tree'))
+    .description('Show the supervision tree of a running node: groups, actors and their dependents')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo actor tree --node 1\n')
+    .action(async (flags: Flags) => {
+      const actors = await client(flags).status();
+      if (flags.json) printJson(actors.map(({ name, group, dependents }) => ({ name, group, dependents })));
+      else for (const line of formatActorTree(actors)) print(line);
+    });
+}
+
+function killCommand(): Command {
+  return withNode(new Command('kill'))
+    .description('Kill an actor to test that the node restarts it')
+    .argument('<actor>', 'name of the actor')
+    .addOption(
+      new Option('--by <fault>', 'how to kill it: terminate its thread, or inject a fault')
+        .choices(FAULTS)
+        .default('terminate'),
+    )
+    .option('--wait', 'wait until it is running again', false)
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo actor kill consensus --node 2 --wait
+  $ potoroo actor kill persistence --by loop --wait --home ./node
+`,
+    )
+    .action(kill);
+}
+
+async function kill(name: string, flags: KillFlags): Promise<void> {
+  const admin = client(flags);
+  const { incarnation: before } = findActor(await admin.status(), name);
+  const orderedMs = performance.now();
+  await admin.kill(name, flags.by);
+  if (!flags.wait) {
+    if (flags.json) printJson({ actor: name, by: flags.by, incarnation: before });
+    else print(`${name}, incarnation ${before}: sent ${flags.by}. Use --wait to wait for the restart`);
+    return;
+  }
+  const actor = await waitUntilRunning(admin, name, { after: before, limitMs: SERVING_LIMIT_MS });
+  const afterMs = Math.round(performance.now() - orderedMs);
+  const { incarnation, recovery_ms, lastDeath } = actor;
+  if (flags.json) {
+    printJson({
+      actor: name,
+      by: flags.by,
+      incarnation,
+      after_ms: afterMs,
+      recovery_ms,
+      code: lastDeath?.code ?? null,
+    });
+  } else {
+    print(`${name} died by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
+    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after its death`;
+    print(`incarnation ${incarnation} is running ${formatDuration(afterMs)} after the command${since}`);
+  }
+}
+
+function restartCommand(): Command {
+  return withNode(new Command('restart'))
+    .description('Restart an actor and its dependents gracefully, and wait until they are running')
+    .argument('<actor>', 'name of the actor')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo actor restart rpc --home ./node\n')
+    .action(async (name: string, flags: Flags) => {
+      const admin = client(flags);
+      await admin.restart(name);
+      const { incarnation } = findActor(await admin.status(), name);
+      if (flags.json) printJson({ actor: name, incarnation });
+      else print(`${name} is running again, incarnation ${incarnation}`);
+    });
+}
+
+function client(flags: Flags): AdminClient {
+  return new AdminClient(resolveHome(flags).home);
+}

@@ -1,0 +1,85 @@
+import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { formatColumns } from '../../columns.ts';
+
+const COLUMNS = [
+  'actor',
+  'group',
+  'state',
+  'restarts',
+  'uptime',
+  'last death',
+  'recovery',
+  'silent',
+  'CPU',
+  'heap',
+  'external',
+];
+const WORDS = ['actor', 'group', 'state', 'last death'].map((name) => COLUMNS.indexOf(name));
+
+/** A table of actors, one line each. */
+export function formatActorList(actors: readonly ActorStatus[]): string[] {
+  return formatColumns([COLUMNS, ...actors.map(cells)], WORDS);
+}
+
+function cells(actor: ActorStatus): string[] {
+  return [
+    actor.name,
+    actor.group,
+    actor.phase,
+    String(actor.restarts),
+    formatDuration(actor.uptime_ms),
+    actor.lastDeath?.code ?? '-',
+    formatDuration(actor.recovery_ms),
+    formatDuration(actor.silent_ms),
+    formatDuration(actor.cpu_s === null ? null : actor.cpu_s * 1_000),
+    formatMegabytes(actor.heap_bytes),
+    formatMegabytes(actor.external_bytes),
+  ];
+}
+
+/** Groups, their actors in start order, and below each who is replaced with it. */
+export function formatActorTree(actors: readonly ActorStatus[]): string[] {
+  const groups = new Map<string, ActorStatus[]>();
+  for (const actor of actors) groups.set(actor.group, [...(groups.get(actor.group) ?? []), actor]);
+  return [...groups].flatMap(([group, members]) => [
+    group,
+    ...members.flatMap((actor, index) => branch(actor, index === members.length - 1)),
+  ]);
+}
+
+function branch(actor: ActorStatus, isLast: boolean): string[] {
+  const restarts = actor.restarts === 0 ? '' : `, ${actor.restarts} ${actor.restarts === 1 ? 'restart' : 'restarts'}`;
+  const below = isLast ? '   ' : '│  ';
+  return [
+    `${isLast ? '└─' : '├─'} ${actor.name}: ${actor.phase}${restarts}`,
+    ...actor.dependents.map(
+      (name, index) => `${below}${index === actor.dependents.length - 1 ? '└─' : '├─'} ${name} is replaced with it`,
+    ),
+  ];
+}
+
+/** Three digits and a unit; a dash for what is not known. */
+export function formatDuration(valueMs: number | null): string {
+  if (valueMs === null) return '-';
+  if (valueMs < 1_000) return `${Math.round(valueMs)} ms`;
+  const seconds = valueMs / 1_000;
+  if (seconds < 100) return `${seconds.toFixed(1)} s`;
+  if (seconds < 6_000) return `${Math.round(seconds / 60)} min`;
+  return seconds < 360_000 ? `${(seconds / 3_600).toFixed(1)} h` : `${(seconds / 86_400).toFixed(1)} d`;
+}
+
+export function formatMegabytes(bytes: number | null): string {
+  return bytes === null ? '-' : `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
+}
+
+/** As `--json` says it. */
+export function toActorJson({ phase, lastDeath, ...actor }: ActorStatus) {
+  const death = lastDeath && {
+    time: new Date(lastDeath.at_ms).toISOString(),
+    code: lastDeath.code,
+    message: lastDeath.message,
+    self_inflicted: lastDeath.selfInflicted,
+    report: lastDeath.report,
+  };
+  return { ...actor, state: phase, last_death: death };
+}

@@ -1,0 +1,92 @@
+import { Command } from 'commander';
+import { CodedError } from '../../../runtime/errors.ts';
+import {
+  crashReportSchema,
+  deadLetterSchema,
+  readRecord,
+  readRecords,
+  type StoredEntry,
+} from '../../../runtime/supervision/records.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
+import { note, print, printJson } from '../../terminal.ts';
+import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+interface ReportFlags extends Flags {
+  id?: string;
+}
+
+export function reportCommand(): Command {
+  return withNode(new Command('report'))
+    .description("List crash reports, or show an actor's newest one. The node may be stopped")
+    .argument('[actor]', 'show the newest report of this actor')
+    .option('--id <file>', 'show the report with this id')
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo actor report --node 1                list all reports, newest first
+  $ potoroo actor report consensus --node 1      show the newest report of consensus
+`,
+    )
+    .action(showReports);
+}
+
+function showReports(actor: string | undefined, flags: ReportFlags): void {
+  const { crashes } = resolveHome(flags);
+  const single = (filed: Parameters<typeof formatCrashReport>[0]): void =>
+    show(filed, formatCrashReport(filed), flags.json);
+  if (flags.id !== undefined) {
+    single(readRecord(crashes, flags.id, crashReportSchema));
+    return;
+  }
+  const records = readable(crashes, crashReportSchema);
+  if (actor !== undefined) {
+    const newest = records.find(({ content }) => content.actor === actor);
+    if (newest === undefined) throw new CodedError('REPORT_MISSING', `${crashes} has no report of ${actor}`);
+    single(newest);
+  } else if (flags.json) {
+    printJson(
+      records.map(({ id, content: { time, incarnation, reason, decision, actor: name } }) => {
+        return { id, time, actor: name, incarnation, code: reason.code, message: reason.message, decision };
+      }),
+    );
+  } else for (const line of formatCrashList(records)) print(line);
+}
+
+export function deadLettersCommand(): Command {
+  return withNode(new Command('dead-letters'))
+    .description('List requests that were quarantined for crashing an actor twice, or show one with its body')
+    .argument('[id]', 'show the dead letter with this id')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo actor dead-letters --node 1\n')
+    .action((id: string | undefined, flags: Flags) => {
+      const { deadLetters } = resolveHome(flags);
+      if (id !== undefined) {
+        const letter = readRecord(deadLetters, id, deadLetterSchema);
+        show(letter, formatDeadLetter(letter), flags.json);
+        return;
+      }
+      const letters = readable(deadLetters, deadLetterSchema);
+      if (!flags.json) for (const line of formatDeadLetterList(letters)) print(line);
+      else printJson(letters.map(({ id, content: { body: _body, text: _text, ...rest } }) => ({ ...rest, id })));
+    });
+}
+
+/** Those that can be read; the others are named. */
+function readable<T extends { time: string }>(
+  directory: string,
+  schema: Parameters<typeof readRecords<T>>[1],
+): StoredEntry<T>[] {
+  const { records, broken } = readRecords(directory, schema);
+  for (const { code, message } of broken) note(`warning ${code}: ${message}`);
+  return records;
+}
+
+function show<T extends object>({ id, content }: StoredEntry<T>, lines: readonly string[], json: boolean): void {
+  if (json) printJson({ ...content, id });
+  else for (const line of lines) print(line);
+}

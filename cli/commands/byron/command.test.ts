@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
+import { boundaryBlock, genesisText, mainBlock } from '../../../actors/byron/chain/testing/fixtures.ts';
+import { potoroo } from '../../../test/support/command.ts';
+import { toHex } from '../../../wasm/bytes.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Writes a file and names it. */
+function file(name: string, ...parts: readonly (Uint8Array | string)[]): string {
+  const path = join(folder, name);
+  writeFileSync(path, Buffer.concat(parts.map((part) => Buffer.from(part))));
+  return path;
+}
+
+const genesis = file('genesis.json', genesisText());
+const first = boundaryBlock(readGenesis(genesisText()).hash, 0n, 0n);
+const second = mainBlock({ previous: first.hash, slot: 0n, number: 1n });
+const third = mainBlock({ previous: second.hash, slot: 3n, number: 2n });
+
+test('blocks in several files, and from a saved state, come to the same ledger', async () => {
+  const start = file('start', first.bytes, second.bytes);
+  const end = file('end', third.bytes);
+  const whole = await potoroo('byron', 'validate', start, end, '--genesis', genesis, '--json');
+  assert.equal(whole.code, 0, whole.stderr);
+  const { time_ms: _, ...facts } = JSON.parse(whole.stdout);
+  const expected = { entries: 1, lovelace: '1000000000000', slot: 3, block: 2, hash: toHex(third.hash) };
+  assert.deepEqual(facts, { valid: true, objects: 3, ...expected });
+
+  const state = join(folder, 'state.json');
+  assert.equal((await potoroo('byron', 'validate', start, '--genesis', genesis, '--save', state)).code, 0);
+  const rest = await potoroo('byron', 'validate', end, '--genesis', genesis, '--from', state, '--json');
+  assert.equal(JSON.parse(rest.stdout).hash, toHex(third.hash));
+  const cut = file('cut.json', readFileSync(state, 'utf8').slice(0, -10));
+  const { stderr } = await potoroo('byron', 'validate', end, '--genesis', genesis, '--from', cut);
+  assert(stderr.includes(`BYRON_STATE: ${cut}: `), stderr);
+});
+
+test('a refused block is named, and one that is cut off', async () => {
+  const gap = file('gap', first.bytes, third.bytes);
+  const { code, stdout } = await potoroo('byron', 'validate', gap, '--genesis', genesis, '--json');
+  assert.equal(code, 1);
+  const { message: _, ...answer } = JSON.parse(stdout);
+  assert.deepEqual(answer, { valid: false, code: 'BYRON_PREVIOUS', object: 2 });
+  const cut = file('cut', first.bytes, second.bytes.subarray(0, -10));
+  assert.match((await potoroo('byron', 'validate', cut, '--genesis', genesis)).stderr, /BYRON_MALFORMED: Object 2/);
+});

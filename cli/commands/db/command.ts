@@ -1,0 +1,97 @@
+import { Command } from 'commander';
+import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
+import { type TargetFlags, withNode } from '../../resolve-node.ts';
+import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal.ts';
+
+/** Interval between progress lines. */
+const PROGRESS_MS = 3_000;
+/** Reading years of blocks takes hours. */
+const LIMIT_MS = 24 * 3_600_000;
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+
+export function dbCommand(): Command {
+  return new Command('db')
+    .description("Check a node's database for corruption")
+    .addHelpText('after', '\nExample:\n  $ potoroo db check --home ./node\n')
+    .addCommand(checkCommand());
+}
+
+function checkCommand(): Command {
+  return withNode(new Command('check'))
+    .description('Verify all stored blocks, the transaction index and the state; safe while the node runs')
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Checks that each block matches its header and follows its parent, that each transaction is indexed, and that the stored state matches
+the state hash at every height. The command reads the whole chain and changes nothing.
+
+Examples:
+  $ potoroo db check --home ./node
+  $ potoroo db check --home ./node --json || alert
+
+Exit codes: 0 if the database is intact, 1 if it is damaged or could not be checked.
+`,
+    )
+    .action(async ({ json, ...place }: Flags) => {
+      const [{ withChain }, { checkChain }] = await Promise.all([
+        import('../../chain/home-chain.ts'),
+        import('../../../actors/pocket/persistence/io/repair/check-chain.ts'),
+      ]);
+      await withChain({ ...place, mayRun: true }, async ({ database, layout }) => {
+        const report = await database.transaction(
+          Number.POSITIVE_INFINITY,
+          (tx) => checkChain(tx, progress()),
+          LIMIT_MS,
+        );
+        const advice = adviceFor(report, displayPath(layout.home));
+        const { height, stateFrom, transactions, soundTo, faults } = report;
+        if (json) {
+          const sound = faults.length === 0;
+          printJson({ sound, height, state_from: stateFrom, transactions, sound_to: soundTo, faults, advice });
+        } else print([...lines(report), ...advice]);
+        if (faults.length > 0) process.exitCode = EXIT_FAILED;
+      });
+    });
+}
+
+function progress(): (height: bigint, latest: bigint) => void {
+  let toldMs = performance.now();
+  return (height, latest) => {
+    if (performance.now() - toldMs < PROGRESS_MS) return;
+    toldMs = performance.now();
+    note(`height ${height} of ${latest}`);
+  };
+}
+
+function lines({ height, stateFrom, transactions, faults }: ChainReport): string[] {
+  const range = `heights ${stateFrom} to ${height}, ${transactions} transactions`;
+  if (faults.length === 0) return [`sound: ${range}`];
+  const found = faults.map(({ part, from, to, message }) => {
+    const heights = from === to ? `height ${from}` : `heights ${from} to ${to}`;
+    return `  ${part.padEnd(7)} ${heights}: ${message}`;
+  });
+  return [`damaged: ${range}`, ...found];
+}
+
+/** Advice for the operator; empty for an intact chain. */
+function adviceFor({ height, stateFrom, soundTo, faults }: ChainReport, home: string): string[] {
+  if (faults.length === 0) return [];
+  const disk = 'Check the disk first: the cause of the damage may still be present.';
+  if (soundTo === null) {
+    return [
+      disk,
+      `No height from ${stateFrom} on is intact. Delete the database and sync again (see docs/operate/troubleshooting.md).`,
+    ];
+  }
+  // Any rollback removes rows above the last block.
+  const blocks = height > soundTo ? height - soundTo : 1n;
+  return [
+    disk,
+    `The chain is intact up to height ${soundTo}. Stop the node and roll back; it will sync the later blocks again:`,
+    `  ${programName()} rollback --home ${home} --blocks ${blocks}`,
+  ];
+}

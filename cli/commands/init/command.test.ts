@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { testGenesis, testValidators } from '../../../actors/pocket/chain/testing/fixtures.ts';
+import { readGenesis } from '../../../config/genesis-file.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { filterDialable, parsePeerAddress } from './peers.ts';
+
+const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+
+describe('potoroo init', () => {
+  let directory: string;
+  let genesis: string;
+  let hash: string;
+
+  before(() => {
+    directory = mkdtempSync(join(tmpdir(), 'potoroo-init-'));
+    genesis = join(directory, 'genesis.json');
+    const text = testGenesis(testValidators(1));
+    writeFileSync(genesis, text);
+    hash = createHash('sha256').update(text).digest('hex');
+  });
+  after(() => rmSync(directory, { recursive: true, force: true }));
+
+  const init = (home: string, ...parameters: string[]) => {
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [BIN, 'init', '--home', home, '--genesis', genesis, '--json', ...parameters],
+      { encoding: 'utf8', input: '' },
+    );
+    return { status, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
+  };
+
+  it('makes a home that is complete, and never a second time', () => {
+    const home = join(directory, 'one');
+    const peers = ['--peer', '203.0.113.7:42069', '--peer', 'node.example.org:1'];
+    const { status, stderr, answer } = init(
+      home,
+      '--unencrypted',
+      '--genesis-hash',
+      `0x${hash.toUpperCase()}`,
+      ...peers,
+    );
+    assert.equal(status, 0, stderr);
+    const [, program] = /^Next: (\S+) start --home /m.exec(stderr)!;
+    assert.ok(existsSync(program!), `${program} can be copied`);
+    assert.equal(answer.genesis_sha256, hash);
+    assert.deepEqual(readFileSync(join(home, 'genesis.json')), readFileSync(genesis));
+    const { p2p, rpc, telemetry } = loadConfig(home);
+    assert.deepEqual(p2p.peers, ['/ip4/203.0.113.7/tcp/42069', '/dns/node.example.org/tcp/1']);
+    assert.match(p2p.listen[0]!, /^\/ip4\/127\.0\.0\.1\/tcp\/\d+$/);
+    assert.ok(rpc.port > 0 && telemetry.port > 0 && rpc.port !== telemetry.port);
+    // Its database may run as another user, who must be able to pass.
+    mkdirSync(join(directory, 'ordinary'));
+    assert.equal(statSync(home).mode, statSync(join(directory, 'ordinary')).mode);
+    assert.equal(statSync(join(home, 'keys')).mode & 0o777, 0o700);
+    assert.equal(statSync(join(home, 'keys', 'validator.json')).mode & 0o777, 0o600);
+
+    // It listens on loopback, and its peers are elsewhere: nobody would reach it.
+    const stake = ['validator', 'stake', 'validator', '15000000000', '--home', home];
+    const staked = spawnSync(process.execPath, [BIN, ...stake], { encoding: 'utf8', input: '' });
+    assert.match(staked.stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
+
+    const before = readFileSync(join(home, 'config.json'), 'utf8');
+    assert.match(init(home, '--unencrypted').stderr, /^error HOME_EXISTS: /m);
+    assert.equal(readFileSync(join(home, 'config.json'), 'utf8'), before);
+  });
+
+  it('keeps a validator key that is there, if the node could open it', () => {
+    const home = join(directory, 'two');
+    const password = join(directory, 'password');
+    writeFileSync(password, 'secret\n', { mode: 0o600 });
+    const { status, stderr, answer } = init(home, '--password-file', password, '--announce', 'node.example.org:7');
+    assert.equal(status, 0, stderr);
+    const { signer, p2p } = loadConfig(home);
+    assert.equal(signer.password_file, password);
+    assert.deepEqual(p2p.announce, ['/dns/node.example.org/tcp/7']);
+    assert.match(p2p.listen[0]!, /^\/ip4\/0\.0\.0\.0\/tcp\/\d+$/);
+
+    rmSync(join(home, 'config.json'));
+    assert.match(init(home, '--unencrypted').stderr, /^error KEY_PASSWORD_MISSING: /m);
+    const again = init(home, '--password-file', password);
+    assert.equal(again.answer.validator, answer.validator);
+  });
+
+  it('makes nothing where something is wrong', () => {
+    const home = join(directory, 'three');
+    const wrong: [RegExp, ...string[]][] = [
+      [/^error USAGE: .*--unencrypted/m],
+      [/^error GENESIS_HASH: /m, '--unencrypted', '--genesis-hash', '00'.repeat(32)],
+      [/^error USAGE: .*host:port/m, '--unencrypted', '--peer', 'nowhere'],
+      [/^error USAGE: .*--announce/m, '--unencrypted', '--announce', 'localhost'],
+      [/^error USAGE: .*which network/m, '--unencrypted', '--join', '1'],
+    ];
+    for (const [message, ...parameters] of wrong) assert.match(init(home, ...parameters).stderr, message);
+    assert.equal(existsSync(home), false);
+  });
+});
+
+describe('the address of a node', () => {
+  it('is written as people do', () => {
+    assert.equal(parsePeerAddress('203.0.113.7:42069'), '/ip4/203.0.113.7/tcp/42069');
+    assert.equal(parsePeerAddress('[2001:db8::7]:42069'), '/ip6/2001:db8::7/tcp/42069');
+    assert.equal(parsePeerAddress('/dns/a.example/tcp/1'), '/dns/a.example/tcp/1');
+  });
+
+  it('is taken from another machine unless it leads to this one, or cannot be dialled', () => {
+    const told = [
+      ...['/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip6/::1/tcp/1'],
+      ...['/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip4/203.0.113.7/tcp/1'],
+      ...['/ip4/203.0.113.7/udp/1/quic-v1', '/ip4/203.0.113.7/tcp/1/ws', 'nonsense'],
+    ];
+    assert.deepEqual(filterDialable(told, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
+    assert.deepEqual(filterDialable(told, 'http://[::1]:50832'), [
+      '/ip4/127.0.0.1/tcp/1',
+      '/ip6/::1/tcp/1',
+      '/ip4/203.0.113.7/tcp/1',
+    ]);
+  });
+});
+
+describe('potoroo genesis', () => {
+  const key = (number: number) => toHex(publicKeyOf(new Uint8Array(32).fill(number)));
+  const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000000000';
+  const run = (...parameters: string[]) =>
+    spawnSync(process.execPath, [BIN, 'genesis', ...parameters], { encoding: 'utf8', input: '' });
+
+  it('writes the file that `init` takes, and leaves one that is there', (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
+    t.after(() => rmSync(directory, { recursive: true, force: true }));
+    const file = join(directory, 'genesis.json');
+    const validators = [`${key(1)}@node1.example.org:42069`, `0x${key(2).toUpperCase()}@203.0.113.7:42069`];
+    const flags = [
+      '--chain-id',
+      'example-1',
+      '--account',
+      account,
+      ...validators.flatMap((one) => ['--validator', one]),
+    ];
+    const { status, stdout, stderr } = run(file, ...flags, '--json');
+    assert.equal(status, 0, stderr);
+    const { genesis, text } = readGenesis(file);
+    assert.equal(JSON.parse(stdout).genesis_sha256, createHash('sha256').update(text).digest('hex'));
+    assert.equal(genesis.networkId, 'example-1');
+    assert.deepEqual(genesis.validators.map(({ serviceUrl }) => serviceUrl).sort(), [
+      '203.0.113.7:42069',
+      'node1.example.org:42069',
+    ]);
+    assert.match(run(file, ...flags).stderr, /^error USAGE: .* already exists/);
+    assert.match(
+      run(join(directory, 'other'), ...flags, '--validator', 'abc@here:1').stderr,
+      /^error USAGE: --validator must be/,
+    );
+  });
+});

@@ -1,0 +1,126 @@
+import { Command } from 'commander';
+import { loadConfig } from '../../../config/load.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { httpUrl } from '../../../runtime/http/listen.ts';
+import { NodeClient } from '../../node-client.ts';
+import { defaultHome, resolveNodeUrl, withHome } from '../../resolve-node.ts';
+import { note, print, printJson, programName, usageError } from '../../terminal.ts';
+import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
+import { initializeHome } from './home.ts';
+import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
+import { fetchRelaysStartHeight } from './relays.ts';
+import { parseKeyProtection } from './validator-key.ts';
+
+/** A genesis of a million accounts has about 100 MB. */
+const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
+const GENESIS_TIMEOUT_MS = 300_000;
+
+interface InitFlags {
+  home?: string;
+  join?: string;
+  dir?: string;
+  genesis?: string;
+  genesisHash?: string;
+  peer: string[];
+  announce?: string;
+  passwordFile?: string;
+  unencrypted: boolean;
+  json: boolean;
+}
+
+export function initCommand(): Command {
+  return withHome(new Command('init'))
+    .description('Create the home directory of a new node: genesis, peers, keys and ports')
+    .option('--join <url>', 'join the network of a running node: its RPC URL, or its number in a local network')
+    .option('--dir <directory>', 'directory of that local network (default: localnet)')
+    .option('--genesis <file>', 'genesis file of the network, instead of --join')
+    .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file, from a source you trust')
+    .option('--peer <address>', 'host:port or multiaddr of a peer; repeatable', collect, [])
+    .option('--announce <host>', 'public host or host:port of this node; also makes it listen on all interfaces')
+    .option('--password-file <file>', 'file with the password of the validator key; the node reads it at each start')
+    .option('--unencrypted', 'store the validator key unencrypted', false)
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key.
+
+Examples:
+  $ potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret
+  $ potoroo init --genesis ./genesis.json --peer 203.0.113.7:42069 --home ./node --unencrypted
+  $ potoroo init --join 1 --unencrypted            join the local network in ./localnet
+`,
+    )
+    .action(init);
+}
+
+function collect(one: string, before: string[]): string[] {
+  return [...before, one];
+}
+
+async function init(flags: InitFlags): Promise<void> {
+  const layout = homeLayout(flags.home ?? defaultHome());
+  const protection = parseKeyProtection(flags);
+  const given = flags.peer.map(parsePeerAddress);
+  const { text, genesis, hash, peers, relaysFrom } = await networkOf(flags);
+  if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
+  if (flags.join !== undefined && given.length + peers.length === 0) {
+    const fix = 'Add one with --peer host:port';
+    throw new CodedError(
+      'PEERS_UNKNOWN',
+      `no node of the network announces an address that this machine can reach. ${fix}`,
+    );
+  }
+  const key = await initializeHome(layout, {
+    genesis: text,
+    relaysFrom,
+    peers: [...new Set([...given, ...peers])],
+    announce: flags.announce,
+    protection,
+  });
+  const { rpc, p2p } = loadConfig(layout.home);
+  const made = {
+    home: layout.home,
+    network_id: genesis.networkId,
+    genesis_sha256: hash,
+    validator: key.address,
+    public_key: key.publicKey,
+    peers: p2p.peers.length,
+    listen: p2p.listen[0],
+    rpc_url: httpUrl(rpc.host, rpc.port),
+  };
+  if (flags.json) printJson(made);
+  else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
+  if (flags.genesisHash === undefined) {
+    note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
+  }
+  if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
+  note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
+}
+
+interface Network extends LoadedGenesis {
+  readonly peers: string[];
+  readonly relaysFrom: number | null;
+}
+
+/** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, those of nodes */
+async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Network> {
+  if ((join === undefined) === (file === undefined)) {
+    throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
+  }
+  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], relaysFrom: null };
+  const url = resolveNodeUrl({ node: join, dir });
+  const client = new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
+  try {
+    note(`Fetching the genesis file and peer addresses from ${client.url}`);
+    const found = await fetchGenesis(client);
+    return {
+      ...found,
+      peers: await fetchPeerAddresses(client),
+      relaysFrom: await fetchRelaysStartHeight(client, found.genesis),
+    };
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,55 @@
+import { createHash } from 'node:crypto';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { readGenesis } from '../../../config/genesis-file.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { NodeClient } from '../../node-client.ts';
+import { usageError } from '../../terminal.ts';
+
+/** A validated genesis file. */
+export interface LoadedGenesis {
+  readonly text: string;
+  readonly genesis: Genesis;
+  /** SHA-256 of the text, in hex, as `sha256sum` prints it. */
+  readonly hash: string;
+}
+
+/** @throws GENESIS_UNREADABLE, GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
+export function loadGenesisFile(file: string): LoadedGenesis {
+  const { text, genesis } = readGenesis(file);
+  return { text, genesis, hash: hashGenesisText(text) };
+}
+
+/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, those of nodes */
+export async function fetchGenesis(client: NodeClient): Promise<LoadedGenesis> {
+  const text = await client.get('/v1/genesis');
+  return { text, genesis: parseGenesis(text), hash: hashGenesisText(text) };
+}
+
+/** @throws USAGE, GENESIS_HASH */
+export function requireHash(found: string, wanted: string): void {
+  const hash = normalizeHex(wanted);
+  if (!/^[0-9a-f]{64}$/.test(hash)) throw usageError('--genesis-hash must be 64 hex digits, as sha256sum prints them');
+  if (hash === found) return;
+  throw new CodedError(
+    'GENESIS_HASH',
+    `the SHA-256 of the genesis file is ${found}, not ${hash}. It belongs to another network or was modified. No home was created`,
+    { found, wanted: hash },
+  );
+}
+
+/** The hash that `sha256sum` prints for the file. */
+export function hashGenesisText(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** The default minimum stake of a validator. */
+export const MINIMUM_STAKE_UPOKT = 15_000_000_000n;
+
+/** A genesis entry for a validator that is its own output address. @param publicKey 64 hex digits */
+export function genesisValidator(publicKey: string, serviceUrl: string, stake: string): object {
+  const address = toHex(addressOf(fromHex(publicKey)));
+  return { address, public_key: publicKey, service_url: serviceUrl, staked_amount: stake, output: address };
+}

@@ -1,0 +1,66 @@
+import { mkdirSync } from 'node:fs';
+import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { createHome, requireNoHome } from '../../../config/home.ts';
+import { parseConfig } from '../../../config/load.ts';
+import type { NodeConfigInput } from '../../../config/schema.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { usageError } from '../../terminal.ts';
+import { choosePorts, type NodePorts } from '../localnet/ports.ts';
+import { isLocalAddress, parsePeerAddress } from './peers.ts';
+import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';
+
+/** The documented ports. Firewall rules refer to them, so they are used whenever they are free. */
+const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
+
+export interface HomeOptions {
+  /** Text of the genesis file. */
+  readonly genesis: string;
+  /** As in the configuration; null: left out. */
+  readonly relaysFrom: number | null;
+  readonly peers: readonly string[];
+  /** host, or host:port. */
+  readonly announce: string | undefined;
+  readonly protection: KeyProtection;
+}
+
+/** Creates the home and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
+export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Promise<KeyInfo> {
+  requireNoHome(layout, parts.genesis);
+  // More nodes may join a network that runs on one machine, so each gets its own ports.
+  const isLocal = parts.peers.length > 0 && parts.peers.every(isLocalAddress);
+  const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);
+  const config = configOf(ports!, parts);
+  parseConfig(JSON.stringify(config));
+  // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
+  mkdirSync(layout.home, { recursive: true });
+  const key = await ensureValidatorKey(layout, parts.protection);
+  createHome(layout.home, { config, genesis: parts.genesis });
+  return key;
+}
+
+function configOf(ports: NodePorts, { peers, announce, protection, relaysFrom }: HomeOptions): NodeConfigInput {
+  const listen = `/ip4/${announce === undefined ? '127.0.0.1' : '0.0.0.0'}/tcp/${ports.p2p}`;
+  return {
+    version: 1,
+    ...(relaysFrom === null ? {} : { relays_from_height: relaysFrom }),
+    ...('passwordFile' in protection ? { signer: { password_file: protection.passwordFile } } : {}),
+    p2p: {
+      listen: [listen],
+      ...(announce === undefined ? {} : { announce: [announced(announce, ports.p2p)] }),
+      peers: [...peers],
+    },
+    rpc: { port: ports.rpc },
+    telemetry: { port: ports.metrics },
+  };
+}
+
+/** @throws USAGE */
+function announced(host: string, port: number): string {
+  const hasPort = /^[^:]+:\d+$|\]:\d+$/.test(host);
+  const address = parsePeerAddress(
+    hasPort ? host : `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`,
+  );
+  if (isLocalAddress(address))
+    throw usageError(`--announce must be an address that other machines can reach, but ${host} is local`);
+  return address;
+}

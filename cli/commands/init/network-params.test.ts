@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
+import { slashWarning } from '../staking/slash-warning.ts';
+import { genesisValidator } from './genesis.ts';
+import { NETWORK_PARAMS, RECOMMENDED_STAKE } from './network-params.ts';
+
+const KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
+const genesis = parseGenesis(
+  JSON.stringify({
+    ...{ genesis_time: '2026-01-01T00:00:00Z', chain_id: 'example', relays_from_height: 0, params: NETWORK_PARAMS },
+    validators: [genesisValidator(KEY, 'node.example.org:42069', String(RECOMMENDED_STAKE))],
+  }),
+);
+
+test('the ledger accepts the parameters of a new network, and their periods hold at the fastest block rate', () => {
+  const { maximumMissedBlocks, maxEvidenceAge, staking, relays, txWindowBlocks } = ledgerRules(genesis);
+  const hours = (blocks: bigint): number => Number(blocks) / 7_200;
+  assert.ok(hours(maximumMissedBlocks) >= 6 && hours(maxEvidenceAge) >= 14 * 24);
+  for (const { maxPauseBlocks, unstakingBlocks } of staking.values()) {
+    assert.ok(hours(maxPauseBlocks) >= 7 * 24 && unstakingBlocks > maxEvidenceAge);
+  }
+  for (const window of [relays!.offsets.claimClose, relays!.offsets.proofClose]) {
+    assert.ok(hours(window) * 60 >= 5 && window < txWindowBlocks);
+  }
+});
+
+test('a stake that one slash would unstake gets a warning, with an amount that is safe', () => {
+  assert.equal(slashWarning(RECOMMENDED_STAKE, genesis.params), null);
+  const [, safe] = /at least (\d+)/.exec(slashWarning(15_000_000_000n, genesis.params)!)!;
+  assert.equal(slashWarning(BigInt(safe!), genesis.params), null);
+  assert.notEqual(slashWarning(BigInt(safe!) - 10n, genesis.params), null);
+});

@@ -1,0 +1,54 @@
+import { isIP } from 'node:net';
+import * as z from 'zod';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { NodeClient } from '../../node-client.ts';
+import { usageError } from '../../terminal.ts';
+
+/** The limit of `p2p.peers`. */
+const MAX_PEERS = 1_000;
+/** A TCP multiaddr. The peer ID is dropped, because it would lock out a peer that replaces its node key. */
+const DIALABLE = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d{1,5})(?=\/p2p\/|$)/;
+/** Loopback, unspecified and link-local hosts. */
+const OWN = /^(?:127\.|0\.0\.0\.0$|::1?$|fe80:|localhost$)/i;
+
+const peerSchema = z.object({ connected: z.boolean(), addresses: z.array(z.string()) });
+const peersSchema = z.object({ self: peerSchema, peers: z.array(peerSchema) });
+
+/** The announced addresses of a node and its peers that this machine can dial. @throws NODE_ANSWER, and the other errors of nodes */
+export async function fetchPeerAddresses(client: NodeClient): Promise<string[]> {
+  const answer = peersSchema.safeParse(await client.getJson('/v1/p2p/peers'));
+  if (!answer.success)
+    throw new CodedError('NODE_ANSWER', `${client.url}/v1/p2p/peers returned an unexpected response`);
+  const { self, peers } = answer.data;
+  const told = [self, ...peers].filter(({ connected }) => connected).flatMap(({ addresses }) => addresses);
+  return filterDialable(told, client.url);
+}
+
+/** Keeps the addresses that this machine can dial. @param url of the reporting node; loopback counts only if it is local */
+export function filterDialable(told: readonly string[], url: string): string[] {
+  const isHere = OWN.test(new URL(url).hostname.replace(/^\[|\]$/g, ''));
+  const plain = told.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);
+  return [...new Set(plain)].filter((address) => isHere || !isLocalAddress(address)).slice(0, MAX_PEERS);
+}
+
+/** True for an address that leads to the machine that dials it. */
+export function isLocalAddress(address: string): boolean {
+  return OWN.test(hostAndPort(address)?.host ?? '');
+}
+
+/** Host and port of a multiaddr of TCP. */
+export function hostAndPort(address: string): { host: string; port: string } | null {
+  const [, host, port] = DIALABLE.exec(address) ?? [];
+  return host === undefined || port === undefined ? null : { host, port };
+}
+
+/** The multiaddr of `host:port`; one that is a multiaddr already stays as it is. @throws USAGE */
+export function parsePeerAddress(text: string): string {
+  if (text.startsWith('/')) return text;
+  const [, six, name, port] = /^(?:\[([0-9a-f:]+)\]|([a-z0-9._-]+)):(\d{1,5})$/i.exec(text) ?? [];
+  const host = six ?? name;
+  if (host === undefined || !(Number(port) >= 1 && Number(port) <= 65_535)) {
+    throw usageError(`"${text}" is not a peer address. Use host:port, for example 203.0.113.7:42069`);
+  }
+  return `/${{ 0: 'dns', 4: 'ip4', 6: 'ip6' }[isIP(host)]}/${host}/tcp/${port}`;
+}

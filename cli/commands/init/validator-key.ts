@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { usageError } from '../../terminal.ts';
+
+/** How the validator key is kept; the node reads the file at each start. */
+export type KeyProtection = { readonly passwordFile: string } | { readonly unencrypted: true };
+
+/** @throws USAGE */
+export function parseKeyProtection(flags: { passwordFile?: string; unencrypted: boolean }): KeyProtection {
+  const { passwordFile, unencrypted } = flags;
+  if (unencrypted === (passwordFile !== undefined)) {
+    throw usageError(
+      'choose how to store the validator key: either --password-file <file> (mode 0600, read at each start) or --unencrypted',
+    );
+  }
+  return passwordFile === undefined ? { unencrypted: true } : { passwordFile: resolve(passwordFile) };
+}
+
+/**
+ * Creates the validator key of a new home, or checks the one that is already there.
+ * @throws KEY_FILE_*, KEY_PASSWORD_*
+ */
+export async function ensureValidatorKey(
+  { keys, validatorKey: path }: HomeLayout,
+  protection: KeyProtection,
+): Promise<KeyInfo> {
+  const passwords = 'passwordFile' in protection ? await readPasswords(protection.passwordFile) : [];
+  if (!existsSync(path)) {
+    const kept = 'passwordFile' in protection ? { password: passwords[0]! } : protection;
+    return createKey(keys, { name: 'validator', ...kept });
+  }
+  // Detect a wrong password now, not at the first start.
+  await loadKey(path, ...passwords);
+  return readKeyInfo(path);
+}

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { createKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { potoroo } from '../../../test/support/command.ts';
+
+const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
+const ADDRESS = '56475aa75463474c0285df5dbf2bcab73da65135';
+const RAW = `${Buffer.from(seed).toString('hex')}03a107bff3ce10be1d70dd18e74bc09967e4d6309ba50d5f1ddc8664125531b8`;
+
+let directory: string;
+let keys: string;
+before(() => {
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-keys-'));
+  keys = join(directory, 'keys');
+  file('old', 'old secret\r\n');
+  file('new', '\ufeffnew secret\n');
+});
+after(() => rmSync(directory, { recursive: true, force: true }));
+
+function file(name: string, text: string): string {
+  const path = join(directory, name);
+  writeFileSync(path, text, { mode: 0o600 });
+  return path;
+}
+
+/** The answer of a command on the keys, or the code of its error. */
+async function run(...parameters: string[]): Promise<Record<string, unknown> | string> {
+  const { code, stdout, stderr } = await potoroo('keys', ...parameters, '--keys-dir', keys, '--json');
+  assert.doesNotMatch(stdout + stderr, new RegExp(`${RAW.slice(0, 32)}|secret$`, 'm'));
+  return code === 0 ? JSON.parse(stdout) : (/^error ([A-Z_]+)/m.exec(stderr)?.[1] ?? stderr);
+}
+
+describe('potoroo keys', () => {
+  it('moves a key out and in again, under another password and name', async () => {
+    const raw = file('raw', `0x${RAW.toUpperCase()}\r\n`);
+    const imported = await run('import', raw, '--name', 'alice', '--password-file', join(directory, 'old'));
+    assert.deepEqual(imported, {
+      name: 'alice',
+      address: ADDRESS,
+      public_key: RAW.slice(64),
+      encrypted: true,
+      path: join(keys, 'alice.json'),
+    });
+    assert.equal(await run('import', raw, '--unencrypted'), 'KEY_EXISTS');
+
+    const passwords = ['--password-file', join(directory, 'old'), '--new-password-file', join(directory, 'new')];
+    assert.equal(((await run('passwd', 'alice', ...passwords)) as { encrypted: boolean }).encrypted, true);
+    assert.deepEqual((await loadKey(join(keys, 'alice.json'), 'new secret')).seed, seed);
+    assert.equal(statSync(join(keys, 'alice.json')).mode & 0o777, 0o600);
+    assert.equal(await run('passwd', 'alice', ...passwords), 'KEY_PASSWORD_WRONG');
+
+    const out = join(directory, 'alice-exported');
+    const exporting = ['export', 'alice', '--out', out, '--password-file', join(directory, 'new')];
+    assert.deepEqual(await run(...exporting), { out, format: 'json', address: ADDRESS });
+    assert.equal(statSync(out).mode & 0o777, 0o600);
+    assert.equal(await run(...exporting), 'KEY_EXISTS');
+
+    assert.equal(((await run('rename', 'alice', 'bob')) as { name: string }).name, 'bob');
+    assert.equal(await run('delete', 'bob'), 'USAGE');
+    assert.deepEqual(await run('delete', `0x${ADDRESS}`, '--yes'), { name: 'bob', address: ADDRESS, deleted: true });
+    assert.deepEqual(readdirSync(keys), []);
+
+    const again = await run('import', out, '--password-file', join(directory, 'new'), '--unencrypted');
+    assert.equal((again as { address: string }).address, ADDRESS);
+    const clear = join(directory, 'clear');
+    await run('export', ADDRESS, '--format', 'raw', '--out', clear);
+    assert.equal(readFileSync(clear, 'utf8'), `${RAW}\n`);
+    const child = (await run('derive', ADDRESS, '1', '--unencrypted')) as { public_key: string };
+    assert.equal(child.public_key, 'bc70d210a69bec65469a6c89ce81a246c9b0f31cd7768dd70c4efb1e56483468');
+  });
+
+  it('says what is wrong with the file of a key', async () => {
+    writeFileSync(join(keys, 'half.json'), '{"version": 1,', { mode: 0o600 });
+    assert.equal(await run('show', 'half'), 'KEY_FILE_INVALID');
+    assert.equal(await run('show', 'none'), 'KEY_UNKNOWN');
+  });
+
+  it('does not delete or rename the key of a validator lightly', async () => {
+    const layout = homeLayout(join(directory, 'home'));
+    mkdirSync(layout.home);
+    writeFileSync(layout.config, '{}');
+    keys = layout.keys;
+    const { address } = await createKey(keys, { unencrypted: true, name: 'validator' });
+    await createKey(keys, { unencrypted: true, name: 'other' });
+    assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');
+    assert.equal(await run('rename', 'validator', 'former'), 'KEY_OF_VALIDATOR');
+    assert.equal(((await run('delete', 'other', '--yes')) as { deleted: boolean }).deleted, true);
+
+    const { file: record } = RecordFile.open(join(layout.signer, 'record'), {
+      address: fromHex(address),
+      networkId: 'test',
+    });
+    // This process holds the record, as a node does that signs.
+    assert.equal(await run('delete', 'validator', '--yes', '--validator'), 'KEY_OF_VALIDATOR');
+    record.close();
+    writeFileSync(layout.config, '{"signer": {"key_file": "elsewhere.json"}}');
+    assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');
+    assert.equal(((await run('delete', 'validator', '--yes', '--validator')) as { deleted: boolean }).deleted, true);
+  });
+});

@@ -1,0 +1,80 @@
+import { Command } from 'commander';
+import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
+import { chooseProtection } from '../../password.ts';
+import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../resolve-node.ts';
+import { note, print, printJson, usageError } from '../../terminal.ts';
+import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
+import { keyToJson, showKey } from './show.ts';
+import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+interface CreateFlags extends Flags {
+  name?: string;
+  unencrypted: boolean;
+}
+
+export function keysCommand(): Command {
+  return new Command('keys')
+    .description('Create and manage keys')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo keys create --name alice
+  $ potoroo keys import ./keyfile.json --name bob      from an earlier Pocket client
+`,
+    )
+    .addCommand(createCommand())
+    .addCommand(importCommand())
+    .addCommand(exportCommand())
+    .addCommand(deriveCommand())
+    .addCommand(listCommand())
+    .addCommand(showCommand())
+    .addCommand(passwdCommand())
+    .addCommand(renameCommand())
+    .addCommand(deleteCommand());
+}
+
+function createCommand(): Command {
+  return withKeys(new Command('create'))
+    .description('Create a key. Prompts for a password to encrypt it')
+    .option('--name <name>', 'name of the key file (default: its address)')
+    .option('--password-file <file>', 'file with the password on its first line')
+    .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo keys create --name alice --password-file ./secret\n')
+    .action(async (flags: CreateFlags) => {
+      if (flags.unencrypted && flags.passwordFile !== undefined) {
+        throw usageError('--unencrypted and --password-file cannot be used together');
+      }
+      const protection = await chooseProtection(flags);
+      const named = flags.name === undefined ? {} : { name: flags.name };
+      showKey(await createKey(keysDirectory(flags), { ...protection, ...named }), flags.json);
+    });
+}
+
+function listCommand(): Command {
+  return withKeys(new Command('list'))
+    .description('List the keys in the key directory')
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo keys list --dir ./localnet\n')
+    .action(async (flags: Flags) => {
+      const { keys, broken } = await listKeys(keysDirectory(flags));
+      for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
+      if (flags.json) printJson(keys.map(keyToJson));
+      else for (const key of keys) print(`${key.address}  ${key.encrypted ? 'encrypted' : 'clear    '}  ${key.name}`);
+    });
+}
+
+function showCommand(): Command {
+  return withKeys(new Command('show'))
+    .description('Show the address and public key of a key')
+    .argument('<key>', 'address or name')
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo keys show alice\n')
+    .action(async (wanted: string, flags: Flags) => showKey(await findKey(wanted, flags), flags.json));
+}

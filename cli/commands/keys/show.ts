@@ -1,0 +1,12 @@
+import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { print, printJson } from '../../terminal.ts';
+
+/** What the commands tell of a key, in its JSON form. */
+export function keyToJson({ name, address, publicKey, encrypted, path }: KeyInfo) {
+  return { name, address, public_key: publicKey, encrypted, path };
+}
+
+export function showKey(key: KeyInfo, json: boolean): void {
+  if (json) printJson(keyToJson(key));
+  else for (const [field, value] of Object.entries(keyToJson(key))) print(`${field.padEnd(10)}  ${value}`);
+}

@@ -1,0 +1,61 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import type { ProcessIdentity } from '../../../runtime/files/process-identity.ts';
+import { findRecordHolder, formatProcess, remoteHostName } from '../../lock.ts';
+import { note } from '../../terminal.ts';
+
+/** A home that uses a key as its validator key. */
+export interface ValidatorHome {
+  readonly home: string;
+  /** Last height that the key has signed at; null where it has signed nothing. */
+  readonly height: bigint | null;
+  /** Process that signs with it now. */
+  readonly usedBy: ProcessIdentity | null;
+  /** Where the node finds the password; empty where the key has none, or it is asked for. */
+  readonly passwordFile: string;
+}
+
+/** Null for a key that no home beside it signs with. @throws CONFIG_*, SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO */
+export async function findValidatorHome({ path, address }: KeyInfo): Promise<ValidatorHome | null> {
+  const file = realpathSync(path);
+  const layout = homeLayout(dirname(dirname(file)));
+  if (!existsSync(layout.config)) return null;
+  const { key_file, record_file, password_file, remote } = loadConfig(layout.home).signer;
+  const record = RecordFile.look(record_file)?.stored;
+  const hasSigned = record !== undefined && toHex(record.owner.address) === address;
+  const isConfigured = remote === '' && existsSync(key_file) && realpathSync(key_file) === file;
+  if (!hasSigned && !isConfigured) return null;
+  return {
+    home: layout.home,
+    height: hasSigned ? record.state.height : null,
+    usedBy: await findRecordHolder(record_file, layout),
+    passwordFile: isConfigured ? password_file : '',
+  };
+}
+
+/** Prints a note if the key is a validator key. A damaged home must not block access to the key, so errors are only noted. */
+export async function warnIfValidatorKey(key: KeyInfo, text: (validator: ValidatorHome) => string): Promise<void> {
+  try {
+    const validator = await findValidatorHome(key);
+    if (validator !== null) note(text(validator));
+  } catch (error) {
+    note(`warning: cannot inspect the home of ${key.path}: ${toErrorRecord(error).message}`);
+  }
+}
+
+/** @throws KEY_OF_VALIDATOR where a process signs with the key */
+export function checkUnused({ name }: KeyInfo, validator: ValidatorHome | null): void {
+  const user = validator?.usedBy;
+  if (!user) return;
+  throw new CodedError(
+    'KEY_OF_VALIDATOR',
+    `${formatProcess(user.pid, remoteHostName(user))} signs with ${name} for ${validator.home}: stop it first`,
+    { home: validator.home, pid: user.pid },
+  );
+}

@@ -1,0 +1,169 @@
+import { randomInt } from 'node:crypto';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
+import { wholeNumber } from '../../numbers.ts';
+import { SCRIPT } from '../../script.ts';
+import { print, printJson, usageError } from '../../terminal.ts';
+import { CHAOS_MODES, type ChaosMode } from './chaos-plan.ts';
+import { type NodeCommand, sendNodeCommand } from './control.ts';
+import { localnetLayout } from './files.ts';
+import { type ChaosChoice, runLocalnet } from './run.ts';
+
+/** Each validator has its own process, threads and database; more than this is no longer a local network. */
+const MAX_VALIDATORS = 32;
+const MAX_TPS = 100_000;
+const MAX_SEED = 999_999_999_999_999;
+/** Random seeds are short, so that they are easy to retype. */
+const RANDOM_SEEDS = 1_000_000;
+
+interface Flags {
+  validators?: number;
+  blocks?: number;
+  seconds?: number;
+  load?: number | 'max';
+  dir: string;
+  databaseUrl?: string;
+  genesis?: string;
+  service: Record<string, string>;
+  relays: boolean;
+  chaos?: ChaosMode;
+  seed?: number;
+  json: boolean;
+}
+
+export function localnetCommand(): Command {
+  return new Command('localnet')
+    .description('Run a network of validators on this machine, each in its own process')
+    .option('--validators <n>', 'number of validators of a new network (default: 4)', wholeNumber(1, MAX_VALIDATORS))
+    .option(
+      '--blocks <n>',
+      'stop and verify the chain after every node has committed this many more blocks',
+      wholeNumber(1, 1e9),
+    )
+    .option('--seconds <n>', 'stop and verify the chain after this many seconds', wholeNumber(1, 1e6))
+    .option('--load <tps>', 'send this many transactions per second, or "max"', loadRate)
+    .addOption(
+      new Option('--chaos <targets>', 'kill these targets one at a time, and run until each has been killed').choices(
+        CHAOS_MODES,
+      ),
+    )
+    .option(
+      '--seed <n>',
+      'seed for --chaos; the same seed gives the same plan (default: random)',
+      wholeNumber(0, MAX_SEED),
+    )
+    .option('--dir <directory>', 'directory of the network, created on first use', 'localnet')
+    .option(
+      '--database-url <url>',
+      'PostgreSQL server for all nodes, with one schema per node (default: an embedded server per node)',
+    )
+    .option('--genesis <file>', 'JSON file with genesis entries that override the defaults of a new network')
+    .option(
+      '--service <id=url>',
+      'backend that serves the relays of a service, such as an Ethereum node; repeatable',
+      backend,
+      {},
+    )
+    .option('--no-relays', 'create a network of validators only, without servicers or a gateway')
+    .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo localnet
+  $ potoroo localnet --blocks 30 --load 200 --json
+  $ potoroo localnet --blocks 60 --load 50 --chaos all --seed 7
+  $ echo '{"leader_election": "sortition", "vote_weight": "stake"}' > drawn.json
+  $ potoroo localnet --dir ./drawn --genesis drawn.json
+  $ potoroo localnet node kill 2
+  $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545
+
+Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
+are preserved.
+
+The exit code is 0 only if all nodes have the same blocks and states, and no accepted transaction was lost.
+`,
+    )
+    .action(async (flags: Flags) => {
+      const { dir: directory, databaseUrl } = flags;
+      if (databaseUrl !== undefined) requireDatabaseUrl(databaseUrl);
+      if (!flags.relays && Object.keys(flags.service).length > 0) {
+        throw usageError('--service cannot be used with --no-relays');
+      }
+      process.exitCode = await runLocalnet({
+        directory,
+        validators: flags.validators,
+        databaseUrl,
+        genesis: flags.genesis,
+        services: flags.service,
+        relays: flags.relays,
+        blocks: flags.blocks,
+        seconds: flags.seconds,
+        load: flags.load,
+        chaos: chaosOf(flags),
+        json: flags.json,
+        script: SCRIPT,
+      });
+    })
+    .addCommand(nodeCommand());
+}
+
+/** @throws USAGE */
+function requireDatabaseUrl(url: string): void {
+  try {
+    parseDatabaseUrl(url);
+  } catch (error) {
+    throw usageError((error as Error).message.replace('database.url', '--database-url'));
+  }
+}
+
+/** @throws USAGE */
+function chaosOf({ chaos: mode, seed }: Flags): ChaosChoice | undefined {
+  if (mode !== undefined) return { mode, seed: seed ?? randomInt(RANDOM_SEEDS) };
+  if (seed !== undefined) throw usageError('--seed requires --chaos');
+  return undefined;
+}
+
+function nodeCommand(): Command {
+  const command = new Command('node')
+    .description('Stop, kill or start one node of the running local network')
+    .addHelpText('after', '\nExample:\n  $ potoroo localnet node kill 2 --dir ./localnet\n');
+  const actions: [NodeCommand['action'], string, string][] = [
+    ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
+    ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
+    ['start', 'Start a stopped node and wait until it is ready', 'started'],
+  ];
+  for (const [action, description, done] of actions) {
+    command.addCommand(
+      new Command(action)
+        .description(description)
+        .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_VALIDATORS))
+        .option('--dir <directory>', 'directory of the network', 'localnet')
+        .option('--json', 'print JSON', false)
+        .addHelpText('after', `\nExample:\n  $ potoroo localnet node ${action} 2 --dir ./localnet\n`)
+        .action(async (node: number, _flags: unknown, self: Command) => {
+          // `localnet` has the same two options, and takes those that stand before the sub-command.
+          const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };
+          await sendNodeCommand(localnetLayout(dir), { action, node });
+          if (json) printJson({ node, [done]: true });
+          else print(`node ${node} ${done}`);
+        }),
+    );
+  }
+  return command;
+}
+
+function backend(text: string, before: Record<string, string>): Record<string, string> {
+  const [, id, url = ''] = /^([0-9A-Za-z]{4})=(https?:\/\/.+)$/.exec(text) ?? [];
+  if (id !== undefined && URL.canParse(url)) return { ...before, [id]: url };
+  throw new InvalidArgumentError('Expected a service id and a URL, for example 0021=http://127.0.0.1:8545.');
+}
+
+function loadRate(text: string): number | 'max' {
+  if (text === 'max') return text;
+  const value = Number(text);
+  if (!(value > 0 && value <= MAX_TPS)) {
+    throw new InvalidArgumentError(`Expected a number above 0 and at most ${MAX_TPS}, or max.`);
+  }
+  return value;
+}

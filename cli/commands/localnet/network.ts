@@ -1,0 +1,319 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
+import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import { parseGenesisFile } from '../../../config/genesis-file.ts';
+import { createHome, writeConfig } from '../../../config/home.ts';
+import { parseConfig, readConfigText } from '../../../config/load.ts';
+import type { NodeConfigInput } from '../../../config/schema.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { readText } from '../../../runtime/files/file.ts';
+import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { parseJson } from '../../../runtime/files/text.ts';
+import { withoutPassword } from '../../../runtime/logging/secrets.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { loadAccounts } from '../../load/accounts.ts';
+import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
+import {
+  type LocalnetLayout,
+  type LocalnetStatus,
+  type LocalRelays,
+  type NodeStatus,
+  readStatus,
+  writeStatus,
+} from './files.ts';
+import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from './ports.ts';
+import {
+  planRelays,
+  RELAY_PORTS,
+  type RelayKeys,
+  relayConfig,
+  relayGenesis,
+  relayKeys,
+  writeRelayKeys,
+} from './relays.ts';
+
+/** A balance that no test empties: 100 million POKT. */
+const BALANCEUPOKT = 100_000_000_000_000n;
+/**
+ * Where a local network differs from the defaults. Its nodes are killed and stopped for whole minutes, by chaos, by tests and by
+ * people: who is away is no offender here. And who tries out leaving, or relays, does not wait for hours of blocks.
+ */
+const PARAMS = {
+  validator_maximum_missed_blocks: '1000',
+  validator_unstaking_blocks: '20',
+  app_unstaking_blocks: '30',
+  servicer_unstaking_blocks: '30',
+  blocks_per_session: '10',
+  session_grace: '1',
+  claim_window_open_offset: '1',
+  claim_window_close_offset: '4',
+  proof_window_open_offset: '2',
+  proof_window_close_offset: '4',
+} as const;
+/** A handful of entries, or some thousand pools and parameters. */
+const ENTRIES_BYTES_MAX = 16_000_000;
+/** Funded accounts for people to send from. */
+const PLAY_ACCOUNTS = 4;
+
+export interface NetworkOptions {
+  /** Undefined: as many as there are, 4 for a new network. */
+  readonly validators: number | undefined;
+  /** Undefined: as it was; embedded servers for a new network. */
+  readonly databaseUrl: string | undefined;
+  /** File of genesis entries for a new network, over those that a local network has. */
+  readonly genesis?: string | undefined;
+  /** Backends for relays by the id of the service, besides the network's own API. */
+  readonly services?: Readonly<Record<string, string>> | undefined;
+  /** False for a new network without servicers and gateway. */
+  readonly relays?: boolean | undefined;
+}
+
+/**
+ * Opens the local network of a directory, made on first use, with ports that are free now.
+ * @throws LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORTS_EXHAUSTED, CONFIG_UNREADABLE, CONFIG_INVALID
+ */
+export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
+  const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
+  const ports = await choosePorts(
+    made.validators,
+    made.nodes.map((node) => node.ports),
+  );
+  const status: LocalnetStatus = {
+    ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
+    ...(made.relays && { relays: await withGatewayPort(made.relays, ports) }),
+  };
+  for (const node of status.nodes) updateConfig(homeLayout(node.home), nodeConfig(status, node.number, ports));
+  writeStatus(layout, status);
+  return status;
+}
+
+/** Servicers stay at the ports that they were staked with; a gateway may move. */
+async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[]): Promise<LocalRelays> {
+  const { gateway } = relays;
+  return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
+}
+
+function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStatus {
+  const status = readStatus(layout);
+  const { validators, databaseUrl, genesis, services = {} } = options;
+  const differs = (option: string, is: unknown): CodedError =>
+    new CodedError(
+      'LOCALNET_MISMATCH',
+      `The network in ${layout.directory} was created with ${option} ${is || '""'}. Omit the option, or use another --dir.`,
+      { option, is },
+    );
+  if (validators !== undefined && validators !== status.validators) throw differs('--validators', status.validators);
+  if (databaseUrl !== undefined && databaseUrl !== status.database_url) {
+    throw differs('--database-url', withoutPassword(status.database_url));
+  }
+  if (genesis !== undefined) throw differs('its own genesis, not with --genesis', genesis);
+  const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
+  if (unknown !== undefined) {
+    throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
+  }
+  if (options.relays === false && status.relays !== undefined)
+    throw differs('servicers and a gateway, not', '--no-relays');
+  const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
+  // The directory may have been moved.
+  const nodes = status.nodes.map((node) => ({ ...node, ...placeOf(layout, node.number) }));
+  return { ...status, nodes, ...(relays && { relays }) };
+}
+
+function placeOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
+  const home = layout.home(number);
+  return { home, log: join(home, 'logs', 'node.log') };
+}
+
+function atRest(ports: readonly NodePorts[]) {
+  return (node: NodeStatus): NodeStatus => {
+    const { rpc, metrics, p2p } = ports[node.number - 1]!;
+    return {
+      ...node,
+      state: 'stopped',
+      pid: null,
+      ports: { rpc, metrics, p2p },
+      rpc_url: `http://127.0.0.1:${rpc}`,
+      metrics_url: `http://127.0.0.1:${metrics}`,
+      p2p_address: `/ip4/127.0.0.1/tcp/${p2p}`,
+    };
+  };
+}
+
+async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
+  const validators = options.validators ?? 4;
+  const entries = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
+  removeUnfinished(layout);
+  mkdirSync(layout.directory, { recursive: true });
+  writeFileSync(layout.unfinished, '');
+  const ports = await choosePorts(validators, []);
+  const keys = Array.from({ length: validators }, newKey);
+  // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
+  const networkId = `localnet-${randomBytes(4).toString('hex')}`;
+  const serving = options.relays === false ? undefined : await planServing(validators, ports, options.services);
+  const status: LocalnetStatus = {
+    version: 1,
+    network_id: networkId,
+    validators,
+    database_url: options.databaseUrl ?? '',
+    pid: null,
+    control: null,
+    nodes: keys.map((key, index): NodeStatus => {
+      const node = { number: index + 1, address: key.address, state: 'stopped' as const, pid: null, psql_url: null };
+      const blank = { rpc_url: '', metrics_url: '', p2p_address: '', ports: ports[index]! };
+      return { ...node, ...blank, ...placeOf(layout, index + 1) };
+    }),
+    ...(serving && { relays: serving.relays }),
+  };
+  const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving }, entries);
+  for (const [index, key] of keys.entries()) {
+    const config = nodeConfig(status, index + 1, ports);
+    const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
+    createHome(layout.home(index + 1), { config, genesis, validatorKey });
+  }
+  if (serving) await writeRelayKeys(serving.keys, serving.relays, layout.home);
+  writeStatus(layout, status);
+  rmSync(layout.unfinished);
+  return status;
+}
+
+/** Who serves relays in a new network, and where. */
+interface Serving {
+  readonly keys: RelayKeys;
+  readonly relays: LocalRelays;
+}
+
+async function planServing(validators: number, taken: readonly NodePorts[], services = {}): Promise<Serving> {
+  const keys = relayKeys(newKey);
+  const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
+  return { keys, relays: planRelays(keys, { validators, ports, services }) };
+}
+
+/** What a new network is to have besides the usual, and the file that says so. */
+interface GenesisEntries {
+  readonly name: string;
+  readonly values: Readonly<Record<string, unknown>>;
+}
+const NO_ENTRIES: GenesisEntries = { name: 'genesis', values: {} };
+
+/** @throws FILE_UNUSABLE, LOCALNET_GENESIS */
+function readEntries(file: string): GenesisEntries {
+  const source = { name: file, code: 'LOCALNET_GENESIS', maxBytes: ENTRIES_BYTES_MAX };
+  const entries = parseJson(readText(source), source);
+  const wrong = (reason: string): CodedError =>
+    new CodedError('LOCALNET_GENESIS', `${file} ${reason}. Example of a valid file: {"leader_election": "sortition"}`, {
+      file,
+    });
+  if (typeof entries !== 'object' || entries === null || Array.isArray(entries)) throw wrong('is not a JSON object');
+  const own = ['chain_id', 'validators', 'accounts'].find((key) => Object.hasOwn(entries, key));
+  if (own !== undefined) throw wrong(`sets ${own}, which a local network generates itself`);
+  return { name: file, values: entries as Record<string, unknown> };
+}
+
+/** What an earlier attempt that was cut off left behind: never a network that has run. */
+function removeUnfinished(layout: LocalnetLayout): void {
+  if (!existsSync(layout.unfinished)) return;
+  for (const name of readdirSync(layout.directory)) {
+    const path = join(layout.directory, name);
+    if (/^node-\d+$/.test(name) || path === layout.accounts) rmSync(path, { recursive: true, force: true });
+  }
+}
+
+interface Key {
+  readonly seed: Uint8Array;
+  /** Hex, as the address. */
+  readonly publicKey: string;
+  readonly address: string;
+}
+
+function newKey(): Key {
+  const seed = Uint8Array.from(randomBytes(32));
+  const publicKey = publicKeyOf(seed);
+  return { seed, publicKey: toHex(publicKey), address: toHex(addressOf(publicKey)) };
+}
+
+/** Who is there from the beginning. */
+interface Founders {
+  readonly validators: readonly Key[];
+  readonly ports: readonly NodePorts[];
+  readonly serving: Serving | undefined;
+}
+
+async function writeGenesis(
+  layout: LocalnetLayout,
+  networkId: string,
+  { validators, ports, serving }: Founders,
+  entries: GenesisEntries,
+): Promise<string> {
+  const play = Array.from({ length: PLAY_ACCOUNTS }, newKey);
+  for (const { seed } of play) await createKey(layout.accounts, { seed, unencrypted: true });
+  const seed = randomBytes(32);
+  writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
+  const addresses = [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))];
+  const { accounts = [], params, ...staked } = serving ? relayGenesis(serving.keys, serving.relays) : {};
+  const file = {
+    genesis_time: new Date().toISOString(),
+    chain_id: networkId,
+    ...staked,
+    accounts: [...addresses.map((address) => ({ address, amount: BALANCEUPOKT.toString() })), ...accounts],
+    validators: validators.map(({ publicKey }, index) =>
+      genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
+    ),
+    relays_from_height: 0,
+    ...entries.values,
+    params: { ...PARAMS, ...params, ...(entries.values.params as object | undefined) },
+  };
+  // Parsed and written again: checked, and with every default spelt out.
+  return genesisJson(parseGenesisFile(JSON.stringify(file), entries.name));
+}
+
+/**
+ * Writes the network's own entries over those of the file, and leaves all others: who has moved the key of a node to a
+ * remote signer must not find it signing here again.
+ * @throws CONFIG_UNREADABLE, CONFIG_INVALID
+ */
+function updateConfig(layout: HomeLayout, own: NetworkEntries): void {
+  const kept = existsSync(layout.config) ? readConfig(layout.config) : own;
+  writeConfig(layout, {
+    ...kept,
+    database: { ...kept.database, ...own.database },
+    p2p: { ...kept.p2p, ...own.p2p },
+    rpc: { ...kept.rpc, ...own.rpc },
+    telemetry: { ...kept.telemetry, ...own.telemetry },
+    ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),
+    ...(own.gateway && { gateway: { ...kept.gateway, ...own.gateway } }),
+  });
+}
+
+/** As it is written, without the defaults. */
+function readConfig(path: string): NodeConfigInput {
+  const text = readConfigText(path);
+  parseConfig(text, path);
+  return JSON.parse(text) as NodeConfigInput;
+}
+
+/** What the network decides in the configuration of each node. */
+type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
+  Pick<NodeConfigInput, 'servicer' | 'gateway'>;
+
+/** Node `number` of the network: it listens on its ports and dials the others. */
+function nodeConfig(status: LocalnetStatus, number: number, ports: readonly NodePorts[]): NetworkEntries {
+  const own = ports[number - 1]!;
+  const address = ({ p2p }: NodePorts): string => `/ip4/127.0.0.1/tcp/${p2p}`;
+  return {
+    version: 1,
+    database: {
+      url: status.database_url,
+      // On one server, each node needs a schema of its own; so do two networks.
+      ...(status.database_url === '' ? {} : { schema: `${status.network_id.replace('-', '_')}_node_${number}` }),
+    },
+    p2p: { listen: [address(own)], peers: ports.filter((one) => one !== own).map(address) },
+    rpc: { port: own.rpc },
+    telemetry: { port: own.metrics },
+    ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`)),
+  };
+}

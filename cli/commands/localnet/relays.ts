@@ -1,0 +1,121 @@
+import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import type { NodeConfigInput } from '../../../config/schema.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { readEarnings } from '../../relays/earnings-command.ts';
+import type { LocalRelays } from './files.ts';
+
+/** The service that is always there: the HTTP API of the network itself. */
+const OWN_SERVICE = '0001';
+const SERVICERS = 2;
+
+/** uPOKT: 1,500,000 and 15,000 POKT. */
+const APPLICATION_STAKE = '1500000000000';
+const SERVICER_STAKE = '15000000000';
+/** For the fees of claims and proofs. */
+const FEE_MONEY = '1000000000';
+
+/** Claims and proofs cost next to nothing, because a single relay is to be worth one. */
+const PARAMS = { message_claim_fee: '1', message_proof_fee: '1' } as const;
+
+/** A new key, as a network makes it. */
+interface Key {
+  readonly seed: Uint8Array;
+  readonly publicKey: string;
+  readonly address: string;
+}
+
+export interface RelayKeys {
+  readonly servicers: readonly Key[];
+  readonly application: Key;
+}
+
+export function relayKeys(newKey: () => Key): RelayKeys {
+  return { servicers: Array.from({ length: SERVICERS }, newKey), application: newKey() };
+}
+
+/** How many ports they need. */
+export const RELAY_PORTS = SERVICERS + 1;
+
+/** Each servicer beside a validator of its own, the gateway beside a third, where there are so many. */
+export function planRelays(
+  { servicers, application }: RelayKeys,
+  {
+    validators,
+    ports,
+    services,
+  }: { validators: number; ports: readonly number[]; services: Readonly<Record<string, string>> },
+): LocalRelays {
+  const nodeOf = (index: number): number => Math.min(index + 1, validators);
+  return {
+    services: { [OWN_SERVICE]: '', ...services },
+    // Those beside one node share its port.
+    servicers: servicers.map(({ address }, index) => {
+      const node = nodeOf(index);
+      return { node, address, port: ports[node - 1]! };
+    }),
+    gateway: { node: nodeOf(SERVICERS), address: application.address, port: ports[SERVICERS]! },
+  };
+}
+
+/** What a genesis file has for them. */
+export function relayGenesis({ servicers, application }: RelayKeys, relays: LocalRelays) {
+  const chains = Object.keys(relays.services);
+  const staked = ({ address, publicKey }: Key) => ({ address, public_key: publicKey, output: address, chains });
+  return {
+    applications: [{ ...staked(application), staked_amount: APPLICATION_STAKE }],
+    servicers: servicers.map((key, index) => {
+      const serviceUrl = `127.0.0.1:${relays.servicers[index]!.port}`;
+      return { ...staked(key), service_url: serviceUrl, staked_amount: SERVICER_STAKE };
+    }),
+    accounts: servicers.map(({ address }) => ({ address, amount: FEE_MONEY })),
+    params: PARAMS,
+  };
+}
+
+/** Writes the keys into the homes of the nodes beside which they serve. */
+export async function writeRelayKeys(
+  { servicers, application }: RelayKeys,
+  relays: LocalRelays,
+  home: (node: number) => string,
+): Promise<void> {
+  for (const [index, { seed }] of servicers.entries()) {
+    await createKey(homeLayout(home(relays.servicers[index]!.node)).servicerKeys, { seed, unencrypted: true });
+  }
+  const { gatewayKeys } = homeLayout(home(relays.gateway.node));
+  await createKey(gatewayKeys, { seed: application.seed, unencrypted: true });
+}
+
+/** What the configuration of a node says of them. */
+export function relayConfig(
+  { servicers, gateway, services }: LocalRelays,
+  node: number,
+  rpcUrl: string,
+): Required<Pick<NodeConfigInput, 'servicer' | 'gateway'>> {
+  const own = servicers.find((one) => one.node === node);
+  const backends = Object.entries(services).map(([id, url]) => [id, { url: url || rpcUrl }]);
+  return {
+    servicer: own ? { enabled: true, port: own.port, services: Object.fromEntries(backends) } : {},
+    gateway:
+      gateway.node === node ? { enabled: true, port: gateway.port, applications: [{ address: gateway.address }] } : {},
+  };
+}
+
+/** A request that one of the servicers answers and is paid for. */
+export function exampleCall({ gateway }: LocalRelays): string {
+  return `curl http://127.0.0.1:${gateway.port}/v1/${OWN_SERVICE}/v1/query/height`;
+}
+
+/** What has come of all relays so far, in one line. */
+export function formatEarnings({ servicers }: LocalRelays, home: (node: number) => string): string {
+  const homes = [...new Set(servicers.map(({ node }) => home(node)))];
+  const all = homes.map((one) => readEarnings(homeLayout(one).relays));
+  const open = all.flatMap(({ sessions }) => sessions.filter(({ state }) => state !== 'paid' && state !== 'lost'));
+  const count = (states: readonly string[]) =>
+    open.reduce((sum, one) => sum + (states.includes(one.state) ? one.relays : 0), 0);
+  const settled = all.reduce((sum, one) => sum + one.settled.relays, 0);
+  const lost = all.reduce((sum, one) => sum + one.settled.lost, 0);
+  const paid = all.reduce((sum, one) => sum + BigInt(one.settled.paid), 0n);
+  const served = settled + count(['served', 'claimed', 'proved']);
+  const parts = [`${served} served`, `${count(['claimed', 'proved'])} claimed`, `${settled - lost} paid`];
+  return `relays ${parts.join(', ')}${lost > 0 ? `, ${lost} lost` : ''}  earned ${paid} uPOKT`;
+}

@@ -1,0 +1,272 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readGenesis } from '../../../config/genesis-file.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { Load } from '../../load/load.ts';
+import { acquireLock } from '../../lock.ts';
+import { type InterruptSignal, watchInterrupt } from '../../signals.ts';
+import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal.ts';
+import { Chaos } from './chaos.ts';
+import type { ChaosMode } from './chaos-plan.ts';
+import { serveControl } from './control.ts';
+import { type LocalnetLayout, localnetLayout } from './files.ts';
+import { Localnet } from './localnet.ts';
+import { prepareNetwork } from './network.ts';
+import { brokenGuarantees, buildReport, type ReportParts } from './report.ts';
+import { Screen } from './screen.ts';
+
+export interface ChaosChoice {
+  readonly mode: ChaosMode;
+  readonly seed: number;
+}
+
+export interface LocalnetOptions {
+  readonly directory: string;
+  readonly validators: number | undefined;
+  readonly databaseUrl: string | undefined;
+  /** File of genesis entries for a new network. */
+  readonly genesis?: string | undefined;
+  /** False for a new network without servicers and gateway. */
+  readonly relays?: boolean;
+  /** Backends for relays by the id of the service. */
+  readonly services?: Readonly<Record<string, string>> | undefined;
+  /** End when every node has committed so many more blocks; undefined: run until interrupted. */
+  readonly blocks: number | undefined;
+  /** End after so many seconds of running. */
+  readonly seconds?: number | undefined;
+  readonly load: number | 'max' | undefined;
+  /** Kill one thing after the other; the run ends when everything of the plan was hit, too. */
+  readonly chaos?: ChaosChoice | undefined;
+  readonly json: boolean;
+  /** Script that runs a node: the command line itself. */
+  readonly script: string;
+}
+
+/** How often the end of the run is looked for. */
+const STEP_MS = 500;
+/** Time for what was accepted to be committed once the blocks are there. */
+const DRAIN_MS = 60_000;
+/** Running nodes that commit nothing for this long never will. */
+const STALL_MS = 120_000;
+/** Who asked for a report with `--json` and then presses Ctrl-C waits so long for it; pressed again, it ends at once. */
+const HURRIED_CHECK_MS = 30_000;
+
+/** Runs a local network until it is done or interrupted; resolves with the exit code. */
+export async function runLocalnet(options: LocalnetOptions): Promise<number> {
+  const layout = localnetLayout(options.directory);
+  mkdirSync(layout.directory, { recursive: true });
+  const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
+  const screen = new Screen(options.json ? process.stderr : process.stdout);
+  const wish = watchInterrupt();
+  const network = new Localnet(layout, await prepareNetwork(layout, options), {
+    script: options.script,
+    note: (text) => screen.print(text),
+  });
+  // Whatever happens to this process, no node is left behind.
+  const lastResort = (): void => network.killNow();
+  process.on('exit', lastResort);
+  try {
+    const control = await serveControl(layout, (order) => network.obey(order));
+    network.opened(control.path);
+    let code = EXIT_FAILED;
+    try {
+      code = await run(options, layout, network, screen, wish);
+      return code;
+    } finally {
+      if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
+      control.close();
+      await network.stop();
+    }
+  } finally {
+    wish.detach();
+    process.off('exit', lastResort);
+    release();
+  }
+}
+
+function repeatText({ mode, seed }: ChaosChoice, network: Localnet): string {
+  return `to repeat this chaos run: --chaos ${mode} --seed ${seed} on ${network.status.validators} validators`;
+}
+
+async function run(
+  options: LocalnetOptions,
+  layout: LocalnetLayout,
+  network: Localnet,
+  screen: Screen,
+  wish: InterruptSignal,
+): Promise<number> {
+  screen.print(`potoroo: starting ${network.status.validators} validators in ${layout.directory}`);
+  if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
+  screen.introduce(layout, network.status);
+  const from = Math.max(0, ...(await network.heights()).map((height) => height ?? 0));
+  const load = options.load === undefined ? undefined : startLoad(options, layout, network);
+  const stopScreen = screen.follow(network, load);
+  if (options.chaos !== undefined) screen.print(`chaos: ${options.chaos.mode}, seed ${options.chaos.seed}`);
+  const chaos = options.chaos && new Chaos(network, { ...options.chaos, print: (text) => screen.print(text) });
+  const [enough, over] = [new AbortController(), new AbortController()];
+  try {
+    const work = runUntil(
+      network,
+      { load, chaos, goal: goalOf(options, from) },
+      { enough: enough.signal, over: over.signal },
+    );
+    const failures = [load, chaos].flatMap((one) => (one ? [failure(one)] : []));
+    const isInterrupted = (await Promise.race([work, wish.interrupted, ...failures])) === 'interrupted';
+    // What was killed has to come back before anybody can say that nothing was lost.
+    if (isInterrupted && chaos !== undefined) {
+      screen.print(
+        'chaos stopped: waiting for the last recovery, then comparing all nodes (press Ctrl-C again to exit now)',
+      );
+      enough.abort();
+      await Promise.race([work, ...failures]);
+    }
+    chaos?.abort();
+    await stopScreen();
+    if (isInterrupted && chaos === undefined && !options.json) return interrupted(options, screen);
+    const hurried = isInterrupted && chaos === undefined;
+    return await conclude(options, network, { from, load, chaos, isInterrupted, hurried }, screen);
+  } finally {
+    over.abort();
+    chaos?.abort();
+    await stopScreen();
+    await load?.terminate();
+  }
+}
+
+function isEndless({ blocks, seconds }: LocalnetOptions): boolean {
+  return blocks === undefined && seconds === undefined;
+}
+
+function failure({ failed }: Load | Chaos): Promise<never> {
+  return failed.then((error) => Promise.reject(error));
+}
+
+function interrupted(options: LocalnetOptions, screen: Screen): number {
+  if (isEndless(options)) {
+    screen.print('stopping the nodes; the network resumes from here on the next start');
+    return EXIT_OK;
+  }
+  screen.print('interrupted before the run was complete: nothing was checked');
+  return EXIT_FAILED;
+}
+
+function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Localnet): Load {
+  const { status } = network;
+  const { genesis } = readGenesis(homeLayout(layout.home(1)).genesis);
+  return new Load({
+    urls: status.nodes.map((node) => node.rpc_url),
+    rate: options.load as number | 'max',
+    seed: Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex'),
+    networkId: status.network_id,
+    txWindowBlocks: genesis.txWindowBlocks,
+    remember: !isEndless(options) || options.json || options.chaos !== undefined,
+  });
+}
+
+/** When a run is complete: whichever is given comes first; neither means never. */
+interface Goal {
+  readonly height: number;
+  readonly untilMs: number;
+}
+
+function goalOf({ blocks, seconds }: LocalnetOptions, from: number): Goal {
+  return {
+    height: blocks === undefined ? Number.POSITIVE_INFINITY : from + blocks,
+    untilMs: seconds === undefined ? Number.POSITIVE_INFINITY : performance.now() + seconds * 1_000,
+  };
+}
+
+/** What a run waits for, and what ends its waiting: `enough` is as good as the goal, after `over` nothing is waited for. */
+interface Work {
+  readonly load: Load | undefined;
+  readonly chaos: Chaos | undefined;
+  readonly goal: Goal;
+}
+interface Ends {
+  readonly enough: AbortSignal;
+  readonly over: AbortSignal;
+}
+
+/** Waits for the goal, then for what was killed last and for the accepted transactions. @throws CHAIN_STALLED */
+async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough, over }: Ends): Promise<void> {
+  await untilGoal(network, chaos, goal, AbortSignal.any([enough, over]));
+  if (!over.aborted) await chaos?.finish();
+  if (load === undefined) return;
+  load.halt();
+  const until = performance.now() + DRAIN_MS;
+  while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_MS);
+}
+
+/** Waits for the height or the time, and for chaos to have hit everything. @throws CHAIN_STALLED */
+async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal, over: AbortSignal): Promise<void> {
+  let best = 0;
+  let since = performance.now();
+  while (!over.aborted) {
+    const heights = await network.heights();
+    const reached =
+      performance.now() >= goal.untilMs || heights.every((height) => height !== null && height >= goal.height);
+    if (reached && (chaos?.covered ?? true)) return;
+    const top = Math.max(0, ...heights.map((height) => height ?? 0));
+    if (top > best || !network.allRunning) {
+      best = top;
+      since = performance.now();
+    } else if (performance.now() - since > STALL_MS) {
+      throw new CodedError(
+        'CHAIN_STALLED',
+        `No block after height ${top} for ${STALL_MS / 1_000} s. See the node logs.`,
+        {
+          height: top,
+        },
+      );
+    }
+    await sleep(STEP_MS);
+  }
+}
+
+interface Run {
+  readonly from: number;
+  readonly load: Load | undefined;
+  readonly chaos: Chaos | undefined;
+  readonly isInterrupted: boolean;
+  /** Somebody waits for the end: what takes long is not checked. */
+  readonly hurried: boolean;
+}
+
+/** Checks every guarantee on all nodes and reports. */
+async function conclude(options: LocalnetOptions, network: Localnet, run: Run, screen: Screen): Promise<number> {
+  screen.print('checking blocks, states and transactions on all nodes');
+  const check = gather(network, run);
+  const limit = sleep(HURRIED_CHECK_MS, 'late' as const, { ref: false });
+  const parts = await (run.hurried ? Promise.race([check, limit]) : check);
+  if (parts === 'late') {
+    throw new CodedError('INTERRUPTED', 'Interrupted: the chain is too long to check in the remaining time.');
+  }
+  const report = buildReport(parts);
+  const broken = brokenGuarantees(parts);
+  if (run.load !== undefined && report.txs_submitted === 0) broken.push('no load transaction was accepted');
+  if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');
+  const refused = Object.entries(parts.load.refused).map(([reason, count]) => `${reason} ${count}`);
+  if (refused.length > 0) screen.print(`refused transactions: ${refused.join(', ')}`);
+  for (const reason of broken) screen.print(`GUARANTEE_BROKEN: ${reason}`);
+  if (options.json) printJson(report);
+  else screen.printReport(report);
+  if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, nothing lost');
+  return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
+}
+
+async function gather(network: Localnet, { from, load, chaos }: Run): Promise<ReportParts> {
+  const { figures, accepted } = (await load?.finish()) ?? { figures: Load.NOTHING, accepted: [] };
+  await Promise.all([network.look(), network.countRestarts()]);
+  const verdict = await network.verify(from, accepted);
+  return {
+    validators: network.status.validators,
+    verdict,
+    load: figures,
+    accepted: accepted.length,
+    actorRestarts: network.actorRestarts,
+    nodeRestarts: network.nodeRestarts,
+    rss_mb: network.peakRssMb,
+    chaos: chaos?.figures,
+  };
+}

@@ -1,0 +1,123 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Load } from '../../load/load.ts';
+import { displayPath, programName } from '../../terminal.ts';
+import { formatDuration } from '../actor/format-status.ts';
+import type { ChaosStats } from './chaos-recorder.ts';
+import type { LocalnetLayout, LocalnetStatus } from './files.ts';
+import type { Localnet } from './localnet.ts';
+import { exampleCall, formatEarnings } from './relays.ts';
+import type { LocalnetReport } from './report.ts';
+import { formatSummary, formatTable, LiveTable } from './table.ts';
+import { ThroughputMeter } from './throughput.ts';
+
+/** A look asks every node for its metrics: more often would be load itself. */
+const LIVE_MS = 1_000;
+const LINE_MS = 4_000;
+
+/** What the user of `localnet` sees: an introduction, then a live table, or a line now and then. */
+export class Screen {
+  readonly #table: LiveTable;
+
+  constructor(stream: NodeJS.WriteStream) {
+    this.#table = new LiveTable(stream);
+  }
+
+  print(text: string): void {
+    this.#table.print(text);
+  }
+
+  /** What to try first, and where everything is: with the table it fits a terminal of 100 × 30. */
+  introduce(layout: LocalnetLayout, status: LocalnetStatus): void {
+    const here = displayPath(layout.directory);
+    const program = programName();
+    // `localnet` is where commands look by themselves.
+    const there = here === 'localnet' ? '' : ` --dir ${here}`;
+    const [from, to] = readdirSync(layout.accounts)
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => name.slice(0, -'.json'.length));
+    const example = from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${here}`] : [];
+    const last = status.validators;
+    const lines = [
+      '',
+      `${last === 1 ? 'One validator is' : `${last} validators are`} running on this machine. Press Ctrl-C to stop. The network resumes on the next start.`,
+      '',
+      `Open in a browser: ${status.nodes[0]?.rpc_url}/`,
+      '',
+      'Or try these commands in another terminal, in this directory:',
+      ...example.map((line) => `  ${line}`),
+      `  ${program} status --node 1${there}`,
+      ...(last > 1
+        ? [`  ${program} localnet node kill ${last}${there}`, `  ${program} localnet node start ${last}${there}`]
+        : []),
+      `  curl ${status.nodes[0]?.rpc_url}/v1/health`,
+      ...(status.relays ? [`  ${exampleCall(status.relays)}    # sends a relay, for which a servicer is paid`] : []),
+      '',
+      `URLs, ports, logs and psql commands of the nodes: ${join(here, 'localnet.json')}`,
+      '',
+    ];
+    for (const line of lines) this.print(line);
+  }
+
+  /** Shows the network until the returned function is called, which waits for the last drawing. */
+  follow(network: Localnet, load: Load | undefined): () => Promise<void> {
+    const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
+    const periodMs = this.#table.live ? LIVE_MS : LINE_MS;
+    let stopped = false;
+    let timer: NodeJS.Timeout | undefined;
+    const step = async (): Promise<void> => {
+      const views = await network.look();
+      const tps = await meter.measure(views.map((view) => view.height));
+      if (stopped) return;
+      const { relays, nodes } = network.status;
+      const earned = relays ? [formatEarnings(relays, (number) => nodes[number - 1]!.home)] : [];
+      if (this.#table.live) this.#table.draw([...formatTable(views), footer(tps, load), ...earned]);
+      else
+        this.print([formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));
+      timer = setTimeout(() => {
+        current = step();
+      }, periodMs);
+    };
+    let current = step();
+    return async () => {
+      if (stopped) return;
+      stopped = true;
+      clearTimeout(timer);
+      await current;
+      meter.close();
+    };
+  }
+
+  printReport(report: LocalnetReport): void {
+    const { block_interval_ms: interval, commit_latency_ms: latency } = report;
+    this.print(
+      `height ${report.height}: blocks and states ${report.state_hashes_equal ? 'equal' : 'NOT EQUAL'} on ${report.validators} nodes`,
+    );
+    this.print(
+      `transactions: ${report.txs_submitted} submitted, ${report.txs_committed} committed, ${report.lost_txs} lost, ${report.tps} per second`,
+    );
+    this.print(
+      `block interval p50 ${interval.p50} ms, p99 ${interval.p99} ms; commit latency p50 ${latency.p50} ms, p99 ${latency.p99} ms`,
+    );
+    this.print(
+      `restarts: ${report.node_restarts} nodes, ${report.actor_restarts} actors; largest node ${report.rss_mb} MB`,
+    );
+    if (report.chaos !== undefined) this.print(chaosText(report.chaos));
+  }
+}
+
+function chaosText({ seed, actor_kills, node_kills, by, recovery_ms }: ChaosStats): string {
+  const faults = Object.entries(by).map(([fault, times]) => `${fault} ${times}`);
+  const slowest = Object.entries(recovery_ms).map(([name, { max }]) => `${name} ${formatDuration(max)}`);
+  const counts = `${actor_kills} actors and ${node_kills} nodes killed (${faults.join(', ')})`;
+  return `chaos ${seed}: ${counts}; slowest recovery: ${slowest.join(', ')}`;
+}
+
+function footer(tps: number, load: Load | undefined): string {
+  return `tx/s ${tps.toFixed(1)}${load === undefined ? '' : `  ${loadText(load)}`}`;
+}
+
+function loadText(load: Load): string {
+  const { submitted, committed, skipped } = load.figures;
+  return `load: ${submitted} submitted, ${committed} committed${skipped > 0 ? `, ${skipped} skipped: the chain cannot keep up` : ''}`;
+}

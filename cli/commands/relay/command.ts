@@ -1,0 +1,56 @@
+import { Command, Option } from 'commander';
+import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from '../../resolve-node.ts';
+import { note, print, printJson } from '../../terminal.ts';
+
+interface SendFlags extends TargetFlags {
+  application?: string;
+  servicer?: string;
+  method: string;
+  path: string;
+  data?: string;
+  allowPrivate?: string[];
+  json: boolean;
+}
+
+export function relayCommand(): Command {
+  return new Command('relay')
+    .description('Send relays to a servicer without a gateway')
+    .addHelpText('after', '\nExample:\n  $ potoroo relay send alice 0001 --path /v1/query/height\n')
+    .addCommand(sendCommand());
+}
+
+function sendCommand(): Command {
+  return withKeysDirectory(withNode(new Command('send')))
+    .description('Send one relay to a servicer of the current session, verify the response and print it')
+    .argument('<key>', 'key of the application, or of a gateway that it has delegated to')
+    .argument('<service>', 'service ID (four letters or digits)')
+    .option('--application <address>', 'application that pays, if the key belongs to a gateway')
+    .option('--servicer <address>', 'servicer to use (default: the first in the session)')
+    .addOption(new Option('--method <method>', 'HTTP method').default('', 'POST with --data, else GET'))
+    .option('--path <path>', 'request path', '/')
+    .option('--data <body>', 'request body, sent as application/json')
+    .option(
+      '--allow-private <address>',
+      'on a public network, allow a servicer at this non-public IP address, address:port or CIDR range (repeatable)',
+      (entry: string, previous: string[] = []) => [...previous, entry],
+    )
+    .option('--password-file <file>', "read the key's password from the first line of this file")
+    .option('--json', 'print the servicer, session, status, duration and body as JSON', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo relay send alice 0001 --path /v1/query/height
+  $ potoroo relay send alice 0021 --data '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}'
+`,
+    )
+    .action(async (wanted: string, service: string, flags: SendFlags) => {
+      const key = await openKey(wanted, flags);
+      // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
+      const { sendRelay } = await import('../../relays/send.ts');
+      const { body, ...about } = await sendRelay(key, service, { ...flags, url: resolveNodeUrl(flags) });
+      if (flags.json) return printJson({ ...about, body });
+      note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);
+      print(body.split(/\r?\n/));
+    });
+}

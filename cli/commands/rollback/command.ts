@@ -1,0 +1,85 @@
+import { existsSync } from 'node:fs';
+import { Command, InvalidArgumentError } from 'commander';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { type TargetFlags, withNode } from '../../resolve-node.ts';
+import { note, print, printJson } from '../../terminal.ts';
+
+interface Flags extends TargetFlags {
+  blocks: bigint;
+  yes: boolean;
+  json: boolean;
+}
+
+export function rollbackCommand(): Command {
+  return withNode(new Command('rollback'))
+    .description('Roll back the latest blocks of a stopped node; it syncs them again from its peers')
+    .requiredOption('--blocks <n>', 'number of blocks to remove', blocksIn)
+    .option('--yes', 'proceed even if no other validator can have the blocks', false)
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+The rollback is atomic, and the remaining state is checked against its state hash. Transactions from the removed blocks return
+to the mempool. The signer's record is not rolled back, so the validator does not sign at those heights again. Another node must
+therefore still have the blocks.
+
+Examples:
+  $ potoroo db check --home ./node             prints the number of blocks
+  $ potoroo rollback --home ./node --blocks 10
+`,
+    )
+    .action(async ({ blocks, yes, json, ...place }: Flags) => {
+      const [{ withChain }, { hasQuorumAlone, rollBack }] = await Promise.all([
+        import('../../chain/home-chain.ts'),
+        import('../../../actors/pocket/persistence/io/repair/rollback.ts'),
+      ]);
+      await withChain(place, async ({ layout, database, genesis }) => {
+        if (!yes && (await hasQuorumAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
+        const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
+        if (dropped > 0)
+          note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);
+        const blockHash = toHex(hash);
+        const stateHash = toHex(header.stateHash);
+        const { height } = header;
+        if (json)
+          printJson({
+            height,
+            block_hash: blockHash,
+            state_hash: stateHash,
+            removed_blocks: removedBlocks,
+            journaled,
+            dropped,
+          });
+        else {
+          print(`height       ${height}, after ${removedBlocks} blocks were removed`);
+          print(`block        ${blockHash}`);
+          print(`state        ${stateHash}, matches the header`);
+          print(`waiting      ${journaled} transactions of the removed blocks`);
+        }
+      });
+    });
+}
+
+/** Address of the key that the home signs with; null for a remote signer. */
+async function signingKey({ home }: HomeLayout): Promise<Uint8Array | null> {
+  const { remote, key_file } = loadConfig(home).signer;
+  return remote === '' && existsSync(key_file) ? fromHex((await readKeyInfo(key_file)).address) : null;
+}
+
+function soleValidator({ home }: HomeLayout): CodedError {
+  return new CodedError(
+    'ROLLBACK_SOLE_VALIDATOR',
+    `The validator in ${home} has a quorum on its own, and does not sign a height twice. The network would halt ` +
+      'unless another node has the blocks. If one does, pass --yes.',
+    { home },
+  );
+}
+
+function blocksIn(text: string): bigint {
+  if (!/^[1-9]\d{0,17}$/.test(text)) throw new InvalidArgumentError('Must be a positive integer.');
+  return BigInt(text);
+}

@@ -1,0 +1,249 @@
+import { isIP } from 'node:net';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
+import { findRecordHolder, lockHome } from '../../lock.ts';
+import { type TargetFlags, withNode } from '../../resolve-node.ts';
+import { confirm, note, print, printJson, usageError } from '../../terminal.ts';
+import { recordOwner, type SignerHome, signerHome } from './home.ts';
+import { formatRecordStatus, type RecordStatus, recordStatus } from './status.ts';
+import { acceptRecord, exportRecord, importRecord, readExport } from './transfer.ts';
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+interface ExportFlags extends Flags {
+  out: string;
+}
+interface RiskFlags extends Flags {
+  soleSigner: boolean;
+}
+interface ImportFlags extends RiskFlags {
+  yes: boolean;
+}
+interface AcceptFlags extends RiskFlags {
+  height?: bigint;
+  unsignedFrom?: bigint;
+}
+interface ServeFlags extends Flags {
+  listen: string;
+  allow: string[];
+  passwordFile?: string;
+}
+
+/** A node and its stand-ins; who allows more allows anybody. */
+const MAX_ALLOWED = 16;
+/** The form of libp2p peer ids of Ed25519 keys. */
+const PEER_ID = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
+
+/** Named in full, because nothing else stands between the operator and a forked chain. */
+const SOLE_SIGNER = 'confirm that no other process signs with this key (two signers can fork the chain)';
+
+export function signerCommand(): Command {
+  return new Command('signer')
+    .description("Inspect or move a validator's safety record, or run a remote signer")
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo signer status --home ./node
+  $ potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node permanently
+  $ potoroo signer import ./record.json --home ./node          on the new machine, before the first start
+`,
+    )
+    .addCommand(statusCommand())
+    .addCommand(exportCommand())
+    .addCommand(importCommand())
+    .addCommand(acceptCommand())
+    .addCommand(serveCommand());
+}
+
+function statusCommand(): Command {
+  return withNode(new Command('status'))
+    .description('Show what the validator key last signed and whether it can sign. The node may be running')
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ potoroo signer status --node 1\n  $ potoroo signer status --home ./node --json\n',
+    )
+    .action(async (flags: Flags) => {
+      const home = signerHome(flags);
+      if (home.config.signer.remote !== '') {
+        await showRemote(home, flags.json);
+        return;
+      }
+      const file = home.config.signer.record_file;
+      const user = await findRecordHolder(file, home.layout);
+      showStatus(recordStatus(file, await recordOwner(home), user), file, flags.json);
+    });
+}
+
+function exportCommand(): Command {
+  return withNode(new Command('export'))
+    .description('Export the safety record, without the key. The node must be stopped')
+    .requiredOption('--out <file>', 'file to write (must not exist)')
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo signer export --home ./node --out ./record.json\n')
+    .action(async (flags: ExportFlags) => {
+      const { state } = await withRecord(flags, (file, owner) => exportRecord(file, owner, flags.out));
+      const { height, round, step } = state;
+      if (flags.json) printJson({ out: flags.out, height, round, step });
+      else print(`${flags.out}: exported everything signed up to height ${height}, round ${round}`);
+      note('Do not start this home with this key again: the export would not contain what it signs.');
+    });
+}
+
+function importCommand(): Command {
+  return withNode(new Command('import'))
+    .description('Merge an export into the safety record, keeping the higher position. The node must be stopped')
+    .argument('<file>', 'file written by `potoroo signer export`')
+    .option('--yes', 'skip the confirmation that the other signer is stopped', false)
+    .option('--sole-signer', SOLE_SIGNER, false)
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Without --sole-signer, the import is refused if the local record is a copy or lacks a vote that was seen on the chain.
+
+Examples:
+  $ potoroo signer import ./record.json --home ./node
+  $ potoroo signer import ./record.json --home ./node --yes --sole-signer
+`,
+    )
+    .action(async (name: string, flags: ImportFlags) => {
+      await withRecord(flags, async (file, owner) => {
+        const exported = readExport(name, owner);
+        if (!flags.yes && !(await confirm('Is the signer that this export came from permanently stopped?'))) {
+          throw usageError('nothing was imported');
+        }
+        importRecord(file, owner, exported, flags.soleSigner);
+        showStatus(recordStatus(file, owner), file, flags.json);
+      });
+    });
+}
+
+function acceptCommand(): Command {
+  return withNode(new Command('accept'))
+    .description('Accept a safety record that was refused as copied or stale. Signing resumes at a later height')
+    .option('--sole-signer', SOLE_SIGNER, false)
+    .option('--height <height>', 'current height of the network, for a copied, stale or new record', heightIn)
+    .addOption(
+      new Option('--unsigned-from <height>', 'confirm that the key has signed nothing at or above this height')
+        .argParser(firstHeightIn)
+        .conflicts('height'),
+    )
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Signing resumes two heights after --height, or after the last vote seen from the key: the height in between may
+already be in progress. If the network cannot decide that height without this key, it stays halted. In that case use
+--unsigned-from, but only if you are certain that the key signed nothing there. Otherwise it double-signs.
+
+Examples:
+  $ potoroo signer accept --home ./node --sole-signer --height 81250
+  $ potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network is halted after 81250
+`,
+    )
+    .action(async (flags: AcceptFlags) => {
+      if (!flags.soleSigner) throw usageError(`pass --sole-signer to ${SOLE_SIGNER}`);
+      await withRecord(flags, (file, owner) => {
+        acceptRecord(file, owner, { reached: flags.height, unsignedFrom: flags.unsignedFrom });
+        showStatus(recordStatus(file, owner), file, flags.json);
+      });
+    });
+}
+
+function serveCommand(): Command {
+  return withNode(new Command('serve'))
+    .description(
+      'Run a remote signer that holds the key and safety record and signs for a node over an encrypted connection',
+    )
+    .option('--listen <host:port>', 'address to listen on', listenAddress, '/ip4/127.0.0.1/tcp/26659')
+    .requiredOption(
+      '--allow <peer id>',
+      'peer id of a node that may connect (repeatable; one node is served at a time)',
+      allowed,
+    )
+    .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')
+    .option('--json', 'print the addresses as JSON', false)
+    .addHelpText(
+      'after',
+      `
+The signer's home needs config.json, genesis.json, the validator key and the safety record. The node needs neither
+the key nor the record. To get the peer id for --allow, run \`potoroo signer status\` on the node's home or see its log.
+
+Examples:
+  $ potoroo signer serve --home ./signer --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
+  $ potoroo signer serve --home ./signer --listen 10.0.0.2:26659 --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
+`,
+    )
+    .action(async (flags: ServeFlags) => {
+      const home = signerHome(flags);
+      // libp2p takes a while to load: the other commands do without it.
+      const { serveSigner } = await import('./serve.ts');
+      const { listen, allow, json, passwordFile } = flags;
+      const password = passwordFile === undefined ? {} : { passwordFile };
+      const release = await lockHome(home.layout);
+      try {
+        await serveSigner(home, { listen, allowed: new Set(allow), json, ...password });
+      } finally {
+        release();
+      }
+    });
+}
+
+function listenAddress(text: string): string {
+  const [, six, four, port] = /^(?:\[([0-9a-f:]+)\]|([\d.]+)):(\d{1,5})$/i.exec(text) ?? [];
+  const version = isIP(six ?? four ?? '');
+  if (version === 0 || Number(port) > 65_535) {
+    throw new InvalidArgumentError('Expected an address and a port, for example 127.0.0.1:26659 or [::1]:26659.');
+  }
+  return `/ip${version}/${six ?? four}/tcp/${port}`;
+}
+
+function allowed(id: string, before: string[] = []): string[] {
+  if (!PEER_ID.test(id)) throw new InvalidArgumentError('Expected a peer id: 12D3KooW followed by 44 characters.');
+  if (before.length >= MAX_ALLOWED) throw new InvalidArgumentError(`At most ${MAX_ALLOWED} nodes can be allowed.`);
+  return [...before, id];
+}
+
+function heightIn(text: string): bigint {
+  if (!/^\d{1,18}$/.test(text)) throw new InvalidArgumentError('Expected a whole number.');
+  return BigInt(text);
+}
+
+function firstHeightIn(text: string): bigint {
+  const height = heightIn(text);
+  if (height === 0n) throw new InvalidArgumentError('The first height is 1.');
+  return height;
+}
+
+/** Works on the record of a home that no other process uses meanwhile. @throws HOME_IN_USE */
+async function withRecord<T>(
+  flags: TargetFlags,
+  work: (file: string, owner: RecordOwner) => T | Promise<T>,
+): Promise<T> {
+  const home = signerHome(flags);
+  const owner = await recordOwner(home);
+  const release = await lockHome(home.layout);
+  try {
+    return await work(home.config.signer.record_file, owner);
+  } finally {
+    release();
+  }
+}
+
+/** The record is not here: what the signer has to be told of this node. */
+async function showRemote({ config }: SignerHome, json: boolean): Promise<void> {
+  const { remote, remote_key_file } = config.signer;
+  const { linkPeerId } = await import('./link.ts');
+  const peerId = await linkPeerId(remote_key_file);
+  if (json) printJson({ remote, peer_id: peerId });
+  else print([`signer   ${remote}`, `peer id  ${peerId}  (of this node, for --allow)`]);
+}
+
+function showStatus(status: RecordStatus | null, file: string, json: boolean): void {
+  if (json) printJson(status);
+  else if (status === null) print(`no record ${file}: this home has signed nothing`);
+  else for (const line of formatRecordStatus(status)) print(line);
+}

@@ -1,0 +1,41 @@
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
+import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
+import { readGenesis } from '../../../config/genesis-file.ts';
+import { loadConfig } from '../../../config/load.ts';
+import type { NodeConfig } from '../../../config/schema.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { resolveHome, type TargetFlags } from '../../resolve-node.ts';
+
+/** The home of a signer, of a node or on its own, as the commands need it. */
+export interface SignerHome {
+  readonly layout: HomeLayout;
+  readonly config: NodeConfig;
+  readonly genesis: Genesis;
+}
+
+/** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_* and what else is wrong with the home */
+export function signerHome(flags: TargetFlags): SignerHome {
+  const layout = homeLayout(resolveHome(flags).home);
+  const config = loadConfig(layout.home);
+  return { layout, config, genesis: readGenesis(config.genesis_file).genesis };
+}
+
+/**
+ * Whose record the home holds; no password is needed.
+ * @throws SIGNER_ELSEWHERE where the node has a remote signer, KEY_FILE_*
+ */
+export async function recordOwner({ config, genesis }: SignerHome): Promise<RecordOwner> {
+  const { remote, key_file } = config.signer;
+  if (remote !== '') {
+    throw new CodedError(
+      'SIGNER_ELSEWHERE',
+      `this node uses a remote signer at ${remote}. Run the command there, on the home that \`potoroo signer serve\` uses`,
+      { remote },
+    );
+  }
+  const { address } = await readKeyInfo(key_file);
+  return { address: fromHex(address), networkId: genesis.networkId };
+}

@@ -1,0 +1,155 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { acceptAtHeight, acceptUnsignedFrom } from '../../../actors/pocket/signer/core/guard.ts';
+import { type ExportedRecord, formatExport, parseExport } from '../../../actors/pocket/signer/core/interchange.ts';
+import { mergeRecords } from '../../../actors/pocket/signer/core/merge.ts';
+import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
+import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { readText } from '../../../runtime/files/file.ts';
+
+/** Two certificates of the largest validator set in hex, and some: nothing that is larger is read into memory. */
+const MAX_EXPORT_BYTES = 1_048_576;
+
+/**
+ * Writes what the key has promised to a file of mode 0600, which must not exist. The record is locked meanwhile, so that
+ * nothing is signed after it.
+ * @throws SIGNER_RECORD_*, FILE_UNUSABLE
+ */
+export function exportRecord(path: string, owner: RecordOwner, out: string): ExportedRecord {
+  if (!existsSync(path)) throw missing(path);
+  // Of a copy nobody knows what the original has signed since, and the export would not tell that it is of one.
+  const { file } = RecordFile.open(path, owner);
+  try {
+    const exported = { owner, state: file.state, guard: file.guard };
+    writeFileSync(out, formatExport(exported), { flag: 'wx', mode: 0o600 });
+    return exported;
+  } finally {
+    file.close();
+  }
+}
+
+/** Reads an export of this home's key. @throws SIGNER_EXPORT_INVALID, SIGNER_RECORD_FOREIGN */
+export function readExport(name: string, owner: RecordOwner): ExportedRecord {
+  const text = readText({ name, code: 'SIGNER_EXPORT_INVALID', maxBytes: MAX_EXPORT_BYTES });
+  const exported = parseExport(text, name);
+  const { address, networkId } = exported.owner;
+  if (equalBytes(address, owner.address) && networkId === owner.networkId) return exported;
+  throw new CodedError(
+    'SIGNER_RECORD_FOREIGN',
+    `${name} belongs to validator ${toHex(address)} on network ${networkId}, but this home has ${toHex(owner.address)} on ${owner.networkId}. Import it into the home that has that key`,
+    { file: name, address: toHex(address), networkId },
+  );
+}
+
+/**
+ * Adds what an export knows to the record, or makes the record of it; nothing is lowered. The record is bound to this
+ * machine and file.
+ * @param soleSigner the operator answers for there being no other signer: takes a copy, and ends staleness
+ * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
+ */
+export function importRecord(
+  path: string,
+  owner: RecordOwner,
+  exported: ExportedRecord,
+  soleSigner: boolean,
+): RecordContent {
+  if (!soleSigner) checkRiskless(path, exported);
+  return rewritten(path, owner, (content) => {
+    const { state, guard } = mergeRecords(content, exported);
+    return { state, guard: soleSigner ? acceptAtHeight(guard, 0n) : guard };
+  });
+}
+
+/** What an operator knows of how far a key has signed; without any of it the record itself must say. */
+export interface AcceptOptions {
+  /** Height that the network has reached. */
+  readonly reached?: bigint;
+  /** The key has signed nothing at this height or above. */
+  readonly unsignedFrom?: bigint;
+}
+
+/**
+ * Takes the record as it is, on the operator's word that there is no other signer.
+ * @throws SIGNER_RISK, SIGNER_RECORD_*
+ */
+export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
+  const { reached, unsignedFrom } = word;
+  const found = RecordFile.look(path);
+  if (found === null) throw missing(path);
+  checkWord(found, word);
+  if (unsignedFrom !== undefined) {
+    return rewritten(path, owner, ({ state, guard }) => ({
+      state,
+      guard: acceptUnsignedFrom(guard, state, unsignedFrom),
+    }));
+  }
+  if (found.copied !== null && reached === undefined) {
+    throw risk(
+      'the record is a copy, so it does not show how far the key has signed. Pass --height with the current height of the network (`potoroo query height`)',
+      { path },
+    );
+  }
+  return rewritten(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
+}
+
+/** A height that is mistyped would silence a sound key up to there, for ever, or let an old record sign again too early. */
+function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
+  const { height } = stored.state;
+  const { fresh, stale, floor } = stored.guard;
+  const isDoubtful = copied !== null || stale !== null || fresh;
+  if (!isDoubtful && (reached !== undefined || (unsignedFrom !== undefined && floor === 0n))) {
+    throw risk(
+      'there is nothing to accept: the record is not copied, stale or new, and a height would only delay signing. Start the node',
+      { height },
+    );
+  }
+  if (reached !== undefined && reached < height) {
+    throw risk(
+      `the record shows a signature at height ${height}. Pass --height ${height} or the current height of the network`,
+      {
+        height,
+      },
+    );
+  }
+}
+
+function risk(message: string, data: Record<string, unknown>): CodedError {
+  return new CodedError('SIGNER_RISK', message, data);
+}
+
+function rewritten(path: string, owner: RecordOwner, change: (content: RecordContent) => RecordContent): RecordContent {
+  const { file } = RecordFile.open(path, owner, 'take');
+  try {
+    const content = change({ state: file.state, guard: file.guard });
+    file.write(content);
+    return content;
+  } finally {
+    file.close();
+  }
+}
+
+function checkRiskless(path: string, exported: ExportedRecord): void {
+  const found = RecordFile.look(path);
+  const stale = found?.stored.guard.stale ?? exported.guard.stale;
+  const reason = found?.copied
+    ? 'the local record is a copy'
+    : stale
+      ? 'the key has a vote that is in neither record'
+      : '';
+  if (reason === '') return;
+  throw risk(
+    `${reason}: another signer may be using this key, which can fork the chain. Make sure that none is running, then pass --sole-signer`,
+    { path },
+  );
+}
+
+function missing(path: string): CodedError {
+  return new CodedError(
+    'SIGNER_RECORD_MISSING',
+    `there is no safety record ${path}: nothing was signed from this home`,
+    {
+      path,
+    },
+  );
+}

@@ -1,0 +1,47 @@
+import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
+
+/** A type of staked actor, as the CLI presents it. */
+export interface ActorType {
+  /** Name of the command, and of the option that selects an actor. */
+  readonly name: 'application' | 'servicer' | 'validator';
+  readonly type: number;
+  /** `/v1/query/<one>` and `/v1/query/<many>`. */
+  readonly route: { readonly one: string; readonly many: string };
+  readonly description: string;
+  /** Prefix of its chain parameters. */
+  readonly param: string;
+  /** True if it stakes for a list of services. */
+  readonly hasChains: boolean;
+  /** Help text for its service URL; null if it has none. */
+  readonly reached: string | null;
+}
+
+export const APPLICATION: ActorType = {
+  name: 'application',
+  type: ACTOR_APP,
+  route: { one: 'app', many: 'apps' },
+  description: 'Stake and manage applications, which pay for relays',
+  param: 'app',
+  hasChains: true,
+  reached: null,
+};
+
+export const SERVICER: ActorType = {
+  name: 'servicer',
+  type: ACTOR_SERVICER,
+  route: { one: 'servicer', many: 'servicers' },
+  description: 'Stake, manage and run servicers, which serve relays',
+  param: 'servicer',
+  hasChains: true,
+  reached: 'URL of the relay endpoint',
+};
+
+export const VALIDATOR: ActorType = {
+  name: 'validator',
+  type: ACTOR_VALIDATOR,
+  route: { one: 'validator', many: 'validators' },
+  description: 'Stake and manage validators',
+  param: 'validator',
+  hasChains: false,
+  reached: 'P2P address of the node',
+};

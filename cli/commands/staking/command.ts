@@ -1,0 +1,291 @@
+import { Command } from 'commander';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
+import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { hasCode } from '../../../runtime/errors.ts';
+import type { NodeClient } from '../../node-client.ts';
+import { earningsCommand } from '../../relays/earnings-command.ts';
+import { relayRoleStartCommand } from '../../relays/start-command.ts';
+import { hasDefaultHome, parseAddressArgument } from '../../resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../submit.ts';
+import { usageError } from '../../terminal.ts';
+import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
+import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
+import { actorSchema, listCommand, statusCommand } from './show-commands.ts';
+
+const KEY = 'key that signs and pays: name, address, or path of a key file';
+const CHAINS = 'comma-separated service IDs of four letters or digits each';
+const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
+const EXAMPLE_KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
+
+export function applicationCommand(): Command {
+  return stakingCommand(APPLICATION)
+    .addCommand(
+      gatewayCommand(
+        'delegate',
+        'Authorize a gateway to sign relays for an application, starting with the next session',
+      ),
+    )
+    .addCommand(gatewayCommand('undelegate', 'Revoke the authorization of a gateway, starting with the next session'));
+}
+
+export function servicerCommand(): Command {
+  return stakingCommand(SERVICER).addCommand(relayRoleStartCommand('servicer')).addCommand(earningsCommand());
+}
+
+export function validatorCommand(): Command {
+  return stakingCommand(VALIDATOR);
+}
+
+/** The staking commands for one actor type. */
+function stakingCommand(kind: ActorType): Command {
+  const { name, param } = kind;
+  const [chains, url] = examplesOf(kind);
+  const when = name === VALIDATOR.name ? 'at the height after its block' : 'with the next session';
+  return new Command(name)
+    .description(kind.description)
+    .addHelpText(
+      'after',
+      `
+The operator key and the output key of ${a(kind)} can both manage it. A change takes effect ${when}.
+
+Examples:
+  $ potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait
+  $ potoroo ${name} list
+`,
+    )
+    .addCommand(stakeCommand(kind))
+    .addCommand(editCommand(kind))
+    .addCommand(
+      orderCommand(
+        kind,
+        'unstake',
+        `Unstake ${a(kind)}. The stake is returned to its output address after ${param}_unstaking_blocks`,
+      ),
+    )
+    .addCommand(
+      orderCommand(
+        kind,
+        'pause',
+        `Pause ${a(kind)}. It is unstaked if it stays paused longer than ${param}_max_pause_blocks`,
+      ),
+    )
+    .addCommand(
+      orderCommand(kind, 'unpause', `Resume a paused ${name}, at least ${param}_minimum_pause_blocks after the pause`),
+    )
+    .addCommand(listCommand(kind))
+    .addCommand(statusCommand(kind));
+}
+
+/** Example arguments, each with a leading space. */
+function examplesOf({ hasChains, reached, name }: ActorType): [string, string] {
+  const url = name === VALIDATOR.name ? ' node.example.org:42069' : ' https://relays.example.org:443';
+  return [hasChains ? ' 0001,0021' : '', reached === null ? '' : url];
+}
+
+function a({ name }: ActorType): string {
+  return name === APPLICATION.name ? `an ${name}` : `a ${name}`;
+}
+
+interface StakeFlags extends SubmitFlags {
+  operator?: string;
+  output?: string;
+}
+
+function stakeCommand(kind: ActorType): Command {
+  const { name, hasChains, reached } = kind;
+  const isOfHome = name === VALIDATOR.name;
+  const command = withSubmit(new Command('stake'))
+    .description(`Stake ${a(kind)}`)
+    .argument('<key>', KEY)
+    .argument('<amount>', 'uPOKT to stake, a whole number');
+  if (hasChains) command.argument('<chains>', CHAINS);
+  if (isOfHome)
+    command.argument('[service-url]', `${reached}, host:port (default: the address that the home announces)`);
+  else if (reached !== null) command.argument('<service-url>', `${reached}, http(s)://host:port`);
+  const standard = isOfHome ? 'the validator key of the home' : '<key>';
+  return command
+    .option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`)
+    .option('--output <address>', 'address that receives the stake after unstaking (default: <key>)')
+    .addHelpText('after', isOfHome ? VALIDATOR_HELP : helpOf(kind))
+    .action((...given: unknown[]) => {
+      const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
+      const chains = hasChains ? chainsIn(rest.shift()!) : [];
+      return stake(kind, wanted!, { amount: amount!, chains, url: rest[0] }, command.opts<StakeFlags>());
+    });
+}
+
+const VALIDATOR_HELP = `
+<key> pays the stake and receives it back. The validator is the key of the home, which needs no funds. If you pass a service
+URL without --home or --operator, <key> itself becomes the validator.
+Stake well above validator_minimum_stake: a validator that is slashed below it is unstaked.
+
+Examples:
+  $ potoroo validator stake alice 20000000000 --wait
+  $ potoroo validator stake ./alice.json 20000000000 --home ./node --wait
+  $ potoroo validator stake ./node/validator.json 20000000000 node.example.org:42069 --wait
+  $ potoroo validator stake alice 20000000000 node.example.org:42069 --operator ${EXAMPLE_KEY}
+`;
+
+function helpOf(kind: ActorType): string {
+  const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
+  return `
+<key> pays the stake and receives it back. It also becomes the ${kind.name}, unless --operator names another key.
+
+Examples:
+  ${stake} --wait
+  ${stake} --operator ${EXAMPLE_KEY}
+`;
+}
+
+async function stake(
+  { name, type, reached }: ActorType,
+  wanted: string,
+  { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
+  flags: StakeFlags,
+): Promise<void> {
+  const staked = parseAmount(amount);
+  if (url !== undefined) checkUrl(url);
+  const output = flags.output === undefined ? null : parseAddressArgument(flags.output);
+  const operator = flags.operator === undefined ? null : normalizeHex(flags.operator);
+  if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
+    throw usageError('--operator must be a public key of 64 hex digits');
+  }
+  const serviceUrl = reached === null ? '' : (url ?? readHomeServiceUrl(flags.home));
+  const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
+  const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
+  await submitMessage(wanted, flags, (key) => {
+    const signer = fromHex(key.address);
+    const publicKey = fromHex(operator ?? (own ?? key).publicKey);
+    const message: Message = {
+      type: 'utility.MessageStake',
+      ...{ actorType: type, publicKey, chains, amount: staked, serviceUrl, signer },
+      output: output ?? signer,
+    };
+    const shown = { [name]: toHex(addressOf(publicKey)), signer: key.address };
+    return { message, shown: { ...shown, output: toHex(message.output), amount: staked } };
+  });
+}
+
+type OrderFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
+
+function withActor({ name }: ActorType, command: Command): Command {
+  const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
+  return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
+}
+
+/** The actor that a transaction applies to: the named one, else the key itself, else the validator of the home. */
+async function actorMeant(
+  { name }: ActorType,
+  flags: OrderFlags,
+  key: KeyInfo,
+  client: NodeClient,
+): Promise<Uint8Array> {
+  const named = flags[name];
+  if (named !== undefined) return parseAddressArgument(named);
+  const isOwn = flags.home === undefined && (!hasDefaultHome() || (await isValidator(key.address, client)));
+  const isKey = name !== VALIDATOR.name || isOwn;
+  return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
+}
+
+async function isValidator(address: string, client: NodeClient): Promise<boolean> {
+  try {
+    await client.requestJson('/v1/query/validator', { address, height: 0 }, actorSchema);
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'ACTOR_NOT_FOUND')) return false;
+    throw error;
+  }
+}
+
+function editCommand(kind: ActorType): Command {
+  const { name, type, hasChains, reached } = kind;
+  const [chains, url] = examplesOf(kind);
+  const replaced = [...(hasChains ? ['chains'] : []), ...(reached === null ? [] : ['URL'])].join(' and ');
+  const command = withActor(kind, new Command('edit'))
+    .description(`Increase the stake of ${a(kind)} and replace its ${replaced}`)
+    .argument('<key>', KEY)
+    .argument('<amount>', 'new total stake in uPOKT; cannot be less than the current stake');
+  if (hasChains) command.argument('<chains>', CHAINS);
+  if (reached !== null) command.argument('<service-url>', `new ${reached}`);
+  return command
+    .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 25000000000${chains}${url} --wait\n`)
+    .action(async (...given: unknown[]) => {
+      const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
+      const staked = parseAmount(amount!);
+      const served = hasChains ? chainsIn(rest.shift()!) : [];
+      const serviceUrl = rest[0] ?? '';
+      if (reached !== null) checkUrl(serviceUrl);
+      await order(kind, wanted!, command.opts<OrderFlags>(), (address, signer) => ({
+        type: 'utility.MessageEditStake',
+        ...{ actorType: type, address, chains: served, amount: staked, serviceUrl, signer },
+      }));
+    });
+}
+
+const ORDERS = {
+  unstake: 'utility.MessageUnstake',
+  pause: 'utility.MessagePause',
+  unpause: 'utility.MessageUnpause',
+} as const;
+
+function orderCommand(kind: ActorType, verb: keyof typeof ORDERS, description: string): Command {
+  const { name, type } = kind;
+  return withActor(kind, new Command(verb))
+    .description(description)
+    .argument('<key>', KEY)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo ${name} ${verb} alice --wait
+  $ potoroo ${name} ${verb} owner --${name} ${EXAMPLE_ADDRESS}
+`,
+    )
+    .action((wanted: string, flags: OrderFlags) =>
+      order(kind, wanted, flags, (address, signer) => ({ type: ORDERS[verb], actorType: type, address, signer })),
+    );
+}
+
+function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): Command {
+  return withActor(APPLICATION, new Command(verb))
+    .description(description)
+    .argument('<key>', KEY)
+    .argument('<gateway>', 'address of the gateway')
+    .addHelpText('after', `\nExample:\n  $ potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait\n`)
+    .action((wanted: string, given: string, flags: OrderFlags) => {
+      const gateway = parseAddressArgument(given);
+      const type = verb === 'delegate' ? 'utility.MessageDelegate' : 'utility.MessageUndelegate';
+      return order(APPLICATION, wanted, flags, (application, signer) => ({ type, application, gateway, signer }));
+    });
+}
+
+async function order(
+  kind: ActorType,
+  wanted: string,
+  flags: OrderFlags,
+  make: (address: Uint8Array, signer: Uint8Array) => Message,
+): Promise<void> {
+  const named = flags[kind.name];
+  if (named !== undefined) parseAddressArgument(named);
+  await submitMessage(wanted, flags, async (key, client) => {
+    const signer = fromHex(key.address);
+    const address = await actorMeant(kind, flags, key, client);
+    return { message: make(address, signer), shown: { [kind.name]: toHex(address), signer: key.address } };
+  });
+}
+
+/** @throws USAGE */
+function chainsIn(text: string): string[] {
+  const chains = text.split(',');
+  if (chains.every((id) => /^[0-9A-Za-z]{4}$/.test(id))) return chains;
+  throw usageError(`<chains> must be ${CHAINS}, such as 0001,0021`);
+}
+
+/** @throws USAGE */
+function checkUrl(text: string): void {
+  if (!isServiceUrl(text)) throw usageError(`invalid service URL: ${SERVICE_URL_FIX}`);
+}

@@ -1,0 +1,42 @@
+import { Command } from 'commander';
+import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
+import { print, printJson } from '../../terminal.ts';
+import { LiveTable } from '../localnet/table.ts';
+import { probeNode } from './probe.ts';
+import { buildStatusReport, formatStatusReport } from './report.ts';
+import { watch } from './watch.ts';
+
+interface Flags extends TargetFlags {
+  watch: boolean;
+  json: boolean;
+}
+
+export function statusCommand(): Command {
+  return withNode(new Command('status'))
+    .description('Show node health and suggested fixes')
+    .option('--watch', 'refresh every second until Ctrl-C', false)
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo status
+  $ potoroo status --node 1 --watch
+  $ potoroo status --home ./node --json || alert
+
+Exit codes: 0 the node is healthy and in sync; 1 it is not running or has a problem;
+3 it is starting or syncing and has no problem.
+`,
+    )
+    .action(async (flags: Flags) => {
+      const layout = resolveHome(flags);
+      const table = new LiveTable(process.stdout);
+      for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
+        const verdict = buildStatusReport(view, Date.now());
+        process.exitCode = verdict.exit;
+        if (flags.json) printJson(verdict);
+        else if (flags.watch && table.live) table.draw(formatStatusReport(verdict));
+        else print(formatStatusReport(verdict));
+      }
+    });
+}

@@ -1,0 +1,114 @@
+import { readFileSync } from 'node:fs';
+import * as z from 'zod';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { leaseHolder } from '../../../runtime/files/lease.ts';
+import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
+import { AdminClient } from '../../admin.ts';
+import { remoteHostName } from '../../lock.ts';
+import { NodeClient } from '../../node-client.ts';
+import { sumMetric } from '../localnet/node-observer.ts';
+
+/** Timeout of each request to the node. */
+const LOOK_TIMEOUT_MS = 3_000;
+
+const nodeFileSchema = z.object({
+  pid: z.int(),
+  started: z.string(),
+  rpc_url: z.string().nullable(),
+  metrics_url: z.string().nullable(),
+});
+export const healthSchema = z.object({
+  ready: z.boolean(),
+  degraded: z.boolean(),
+  reasons: z.array(z.string()),
+  height: z.number(),
+  block_time: z.string(),
+  peers: z.number(),
+  sync_state: z.string(),
+});
+export const syncSchema = z.object({
+  sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
+});
+
+export type Health = z.infer<typeof healthSchema>;
+type Sync = z.infer<typeof syncSchema>['sync'];
+
+/** The fields of an actor that `status` shows. */
+export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
+  readonly lastDeath: Pick<LastDeath, 'at_ms' | 'code'> | null;
+}
+
+/** The raw observations that a status is built from. */
+export interface NodeProbe {
+  /** Of the process that holds the home; null: none runs. */
+  readonly pid: number | null;
+  /** Name of its container or machine, if that is another one. */
+  readonly host: string | null;
+  /** When it was up, ms since the epoch; null: it still starts. */
+  readonly startedMs: number | null;
+  readonly health: Health | null;
+  /** Why there is no health, as `CODE: message`. */
+  readonly silence: string;
+  readonly sync: Sync | null;
+  readonly actors: readonly ActorSummary[];
+  readonly rssBytes: number | null;
+}
+
+/** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
+export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
+  const holder = await leaseHolder(layout.lock);
+  const [pid, host] = holder === null ? [null, null] : [holder.pid, remoteHostName(holder)];
+  const node = pid === null ? null : readNodeFile(layout);
+  if (node === null) {
+    const unknown = { startedMs: null, health: null, sync: null, rssBytes: null };
+    return { ...unknown, pid, host, silence: '', actors: [] };
+  }
+  const [health, sync, actors, metrics] = await Promise.all([
+    ask(node.rpc_url, '/v1/health', healthSchema),
+    ask(node.rpc_url, '/v1/consensus/state', syncSchema),
+    new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
+    text(node.metrics_url, '/metrics').catch(() => ''),
+  ]);
+  return {
+    pid,
+    host,
+    startedMs: Date.parse(node.started),
+    health: 'answer' in health ? health.answer : null,
+    silence: 'answer' in health ? '' : health.silence,
+    sync: 'answer' in sync ? sync.answer.sync : null,
+    actors,
+    rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
+  };
+}
+
+export function readNodeFile({ nodeFile }: HomeLayout): z.infer<typeof nodeFileSchema> | null {
+  try {
+    return nodeFileSchema.parse(JSON.parse(readFileSync(nodeFile, 'utf8')));
+  } catch {
+    // The file is written once the node is up.
+    return null;
+  }
+}
+
+async function ask<T>(
+  url: string | null,
+  path: string,
+  shape: z.ZodType<T>,
+): Promise<{ answer: T } | { silence: string }> {
+  try {
+    return { answer: shape.parse(JSON.parse(await text(url, path))) };
+  } catch (error) {
+    const { code, message } = toErrorRecord(error);
+    return { silence: `${code}: ${message}` };
+  }
+}
+
+async function text(url: string | null, path: string): Promise<string> {
+  const client = new NodeClient(url ?? '', { timeoutMs: LOOK_TIMEOUT_MS });
+  try {
+    return await client.get(path);
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,146 @@
+import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
+import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
+import type { ActorSummary, NodeProbe } from './probe.ts';
+
+/** Exit codes of `status`, for scripts. */
+const WELL = 0;
+const WRONG = 1;
+const ON_ITS_WAY = 3;
+
+type NodeState =
+  | 'stopped'
+  | 'starting'
+  | 'silent'
+  | 'syncing'
+  | 'standing_still'
+  | 'signing_nothing'
+  | 'voting'
+  | 'following';
+
+interface Problem extends Advice {
+  /** As /v1/health names it. */
+  readonly reason: string;
+}
+
+/** The status of a node. `--json` prints it, so the field names are stable. */
+export interface StatusReport {
+  readonly state: NodeState;
+  readonly exit: number;
+  readonly height: number | null;
+  readonly block_age_s: number | null;
+  readonly sync_target: number | null;
+  readonly sync_eta_s: number | null;
+  readonly peers: number | null;
+  readonly pid: number | null;
+  /** Of the process, if it runs in another container or on another machine. */
+  readonly host: string | null;
+  readonly uptime_s: number | null;
+  readonly memory_bytes: number | null;
+  readonly restarts: number;
+  readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
+  readonly problems: readonly Problem[];
+}
+
+export function buildStatusReport(view: NodeProbe, nowMs: number): StatusReport {
+  const { health, sync, actors } = view;
+  const state = stateOf(view);
+  const problems = problemsOf(view, state);
+  const isOnItsWay = state === 'starting' || state === 'syncing';
+  const sinceBlockMs = health?.block_time ? nowMs - Date.parse(health.block_time) : null;
+  return {
+    state,
+    exit: problems.length > 0 ? WRONG : isOnItsWay ? ON_ITS_WAY : WELL,
+    height: known(health?.height),
+    // The clock of a proposer may be ahead of ours.
+    block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
+    sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
+    sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
+    peers: known(health?.peers),
+    pid: view.pid,
+    host: view.host,
+    uptime_s: view.startedMs === null ? null : Math.round((nowMs - view.startedMs) / 1_000),
+    memory_bytes: view.rssBytes,
+    restarts: actors.reduce((sum, { restarts }) => sum + restarts, 0),
+    last_death: lastDeath(actors, nowMs),
+    problems,
+  };
+}
+
+function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
+  if (pid === null) return 'stopped';
+  if (startedMs === null) return 'starting';
+  if (health === null) return 'silent';
+  const has = (pattern: RegExp): boolean => health.reasons.some((reason) => pattern.test(reason));
+  if (has(/NO_BLOCK_FOR|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
+  if (has(/^consensus: SYNCING/)) return 'syncing';
+  if (has(/^signer: |CONSENSUS_STARTING: /)) return 'signing_nothing';
+  return health.sync_state === 'synced' ? 'following' : 'voting';
+}
+
+function problemsOf({ health, silence }: NodeProbe, state: NodeState): Problem[] {
+  if (state === 'stopped') return [{ reason: 'it does not run', ...NOT_RUNNING }];
+  if (state === 'silent') return [{ reason: `rpc: ${silence}`, ...getAdvice(`rpc: ${silence}`) }];
+  return findRootCauses(health?.reasons ?? []).map((reason) => ({ reason, ...getAdvice(reason) }));
+}
+
+function lastDeath(actors: readonly ActorSummary[], nowMs: number): StatusReport['last_death'] {
+  const deaths = actors.flatMap(({ name, lastDeath: death }) => (death ? [{ actor: name, ...death }] : []));
+  const latest = deaths.sort((a, b) => b.at_ms - a.at_ms)[0];
+  if (latest === undefined) return null;
+  return { actor: latest.actor, code: latest.code, ago_s: Math.round((nowMs - latest.at_ms) / 1_000) };
+}
+
+/** The API returns -1 for values that are currently unknown. */
+function known(value: number | undefined): number | null {
+  return value === undefined || value < 0 ? null : value;
+}
+
+const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
+  stopped: 'stopped',
+  starting: 'starting',
+  silent: 'running, but the HTTP API does not respond',
+  syncing: 'syncing',
+  standing_still: 'stalled',
+  signing_nothing: 'following the chain, but not signing',
+  voting: 'voting',
+  following: 'following the chain',
+};
+
+/** The text output: four lines, and two for each further problem. */
+export function formatStatusReport(verdict: StatusReport): string[] {
+  const { state, height, problems } = verdict;
+  const at = height === null ? '' : ` at height ${height}${targetText(verdict)}`;
+  const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
+  if (state !== 'stopped') {
+    lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
+  }
+  if (problems.length === 0) lines.push('problem  none');
+  for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
+  return lines;
+}
+
+/** A node this close to the target catches up before a rate can be measured. */
+const NEARLY_BLOCKS = 5;
+
+function targetText({ state, height, sync_target, sync_eta_s }: StatusReport): string {
+  if (state !== 'syncing' || sync_target === null) return '';
+  if (sync_eta_s !== null) return ` of ${sync_target}, ${formatDuration(sync_eta_s * 1_000)} to go`;
+  return sync_target - (height ?? 0) > NEARLY_BLOCKS ? ` of ${sync_target}, no progress` : ` of ${sync_target}`;
+}
+
+function agoText(ageSeconds: number | null): string {
+  return ageSeconds === null
+    ? ''
+    : `; the last block is ${ageSeconds === 0 ? 'less than 1 s' : formatDuration(ageSeconds * 1_000)} old`;
+}
+
+function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }: StatusReport): string {
+  const up = uptime_s === null ? '' : `, up for ${formatDuration(uptime_s * 1_000)}`;
+  const memory = memory_bytes === null ? '' : `, ${formatMegabytes(memory_bytes)}`;
+  const last =
+    last_death === null
+      ? ''
+      : `, the last ${formatDuration(last_death.ago_s * 1_000)} ago: ${last_death.actor} (${last_death.code})`;
+  const where = host === null ? '' : ` of another container or machine (${host})`;
+  return `${pid}${where}${up}${memory}; ${restarts === 0 ? 'no' : restarts} ${restarts === 1 ? 'restart' : 'restarts'} of actors${last}`;
+}

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { getAdvice, SECTIONS } from '../../../actors/pocket/rpc/core/advice.ts';
+import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import type { Health, NodeProbe } from './probe.ts';
+import { buildStatusReport, formatStatusReport } from './report.ts';
+
+const NOW_MS = Date.parse('2026-12-18T03:00:10Z');
+const HEALTH: Health = {
+  ready: true,
+  degraded: false,
+  reasons: [],
+  height: 812,
+  block_time: '2026-12-18T03:00:08.600Z',
+  peers: 3,
+  sync_state: 'pacemaker',
+};
+const WELL: NodeProbe = {
+  pid: 4711,
+  host: null,
+  startedMs: NOW_MS - 7_200_000,
+  health: HEALTH,
+  silence: '',
+  sync: { target: 812, rate_blocks_per_s: 1, eta_s: 0 },
+  actors: [],
+  rssBytes: 302e6,
+};
+const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...WELL, ...change }, NOW_MS));
+const verdict = (change: Partial<NodeProbe>) => {
+  const { state, exit, problems } = buildStatusReport({ ...WELL, ...change }, NOW_MS);
+  return [state, exit, problems.length];
+};
+const sick = (...reasons: string[]) => ({ health: { ...HEALTH, reasons, ready: false, degraded: true } });
+
+test('a well validator is told in four lines', () => {
+  assert.deepEqual(lines({}), [
+    'state    voting at height 812; the last block is 1.0 s old',
+    'peers    3',
+    'process  4711, up for 2.0 h, 302 MB; no restarts of actors',
+    'problem  none',
+  ]);
+});
+
+test('a node of another container is told as such', () => {
+  assert.match(lines({ host: 'box-7' })[2]!, /^process {2}4711 of another container or machine \(box-7\), up for/);
+});
+
+test('what is wrong is told with what to do', () => {
+  const death = { at_ms: NOW_MS - 5_000, code: 'ACTOR_STALLED', message: '', selfInflicted: true, report: null };
+  const actors = [{ name: 'rpc', restarts: 2, lastDeath: death } as ActorStatus];
+  assert.deepEqual(lines({ ...sick('persistence: 53100: its disk is full'), actors }), [
+    'state    stalled at height 812; the last block is 1.0 s old',
+    'peers    3',
+    'process  4711, up for 2.0 h, 302 MB; 2 restarts of actors, the last 5.0 s ago: rpc (ACTOR_STALLED)',
+    'problem  persistence: 53100: its disk is full',
+    'to do    free space on the database disk; the node resumes automatically (docs/operate/troubleshooting.md#the-disk-is-full)',
+  ]);
+});
+
+test('a validator that is paused needs somebody, though its node is well', () => {
+  const paused = { health: { ...HEALTH, sync_state: 'synced', reasons: ['validator: PAUSED since height 790'] } };
+  assert.deepEqual(verdict(paused), ['following', 1, 1]);
+  assert.deepEqual(lines(paused).slice(-2), [
+    'problem  validator: PAUSED since height 790',
+    'to do    run `potoroo validator unpause` before the validator is unstaked (docs/operate/troubleshooting.md#the-validator-is-paused)',
+  ]);
+});
+
+test('scripts can tell a node that is well from one that is on its way, and from one that needs somebody', () => {
+  assert.deepEqual(verdict({}), ['voting', 0, 0]);
+  assert.deepEqual(verdict({ health: { ...HEALTH, sync_state: 'synced' } }), ['following', 0, 0]);
+  assert.deepEqual(verdict({ startedMs: null, health: null }), ['starting', 3, 0]);
+  const syncing = { ...sick('consensus: SYNCING'), sync: { target: 9_000, rate_blocks_per_s: 100, eta_s: 82 } };
+  assert.deepEqual(verdict(syncing), ['syncing', 3, 0]);
+  assert.equal(lines(syncing)[0], 'state    syncing at height 812 of 9000, 82.0 s to go; the last block is 1.0 s old');
+  assert.deepEqual(verdict({ pid: null, startedMs: null, health: null }), ['stopped', 1, 1]);
+  assert.deepEqual(verdict({ health: null, silence: 'NODE_TIMEOUT: late' }), ['silent', 1, 1]);
+  assert.deepEqual(verdict(sick('consensus: NO_BLOCK_FOR 75 s', 'consensus: SYNCING')), ['standing_still', 1, 1]);
+  const cutOff = sick('p2p: NO_PEERS_FOR 72 s', 'consensus: NO_BLOCK_FOR 72 s', 'validators: NO_QUORUM');
+  assert.deepEqual(verdict(cutOff), ['standing_still', 1, 1], 'the cause is told, and not what follows from it');
+  assert.deepEqual(verdict(sick('signer: SIGNER_RECORD_STALE: import it')), ['signing_nothing', 1, 1]);
+  assert.deepEqual(verdict(sick('telemetry: RESTING ACTOR_EXITED')), ['voting', 1, 1]);
+});
+
+test('advice leads to sections that the manual has, and every reason gets some', () => {
+  const text = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
+  const headings = [...text.matchAll(/^## (.+)$/gm)].map(([, title]) =>
+    title!
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+  for (const section of SECTIONS) assert.ok(headings.includes(section), section);
+  assert.match(getAdvice('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
+});

@@ -1,0 +1,36 @@
+import type { Span } from '../../../runtime/tracing/span.ts';
+import { formatColumns } from '../../columns.ts';
+
+const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];
+const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
+
+/** A table of what was done, by the time of its beginning; what was part of something else is indented below it. */
+export function formatTrace(spans: readonly Span[]): string[] {
+  const beganUs = Math.min(...spans.map(({ start_us }) => start_us));
+  const known = new Set(spans.map(({ id }) => id));
+  const roots = spans.filter(({ parent }) => !known.has(parent));
+  const rows: string[][] = [];
+  const add = (span: Span, depth: number): void => {
+    rows.push(cells(span, depth, beganUs));
+    for (const part of spans) if (part.parent === span.id) add(part, depth + 1);
+  };
+  for (const root of roots) add(root, 0);
+  return formatColumns([COLUMNS, ...rows], WORDS);
+}
+
+function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {
+  // Where it leads to is for programs.
+  const { waited_us, in: _, ...facts } = about;
+  const told = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`);
+  return [
+    milliseconds(start_us - beganUs),
+    milliseconds(end_us - start_us),
+    waited_us === undefined ? '' : milliseconds(Number(waited_us)),
+    `${'  '.repeat(depth)}${actor} ${name}`,
+    [...told, ...(error === '' ? [] : [`failed: ${error}`])].join(', '),
+  ];
+}
+
+function milliseconds(timeUs: number): string {
+  return (timeUs / 1_000).toFixed(1);
+}

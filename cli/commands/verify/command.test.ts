@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { blockHash, encodeHeader, type Header } from '../../../actors/pocket/chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import { validatorSet, validatorSetHash } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { encodeAccount } from '../../../actors/pocket/chain/state/account.ts';
+import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
+import { encodeTrieProof } from '../../../actors/pocket/chain/state/state-proof.ts';
+import { type StateProofJson, stateProofJson } from '../../../actors/pocket/chain/state/state-proof-json.ts';
+import { stateHashOf } from '../../../actors/pocket/chain/state/state-root.ts';
+import {
+  TEST_NETWORK,
+  type TestValidator,
+  testGenesis,
+  testHeader,
+  testQc,
+  testValidators,
+} from '../../../actors/pocket/chain/testing/fixtures.ts';
+import { sha3_256 } from '../../../wasm/hash/hash.ts';
+import { SparseMerkleTrie } from '../../../wasm/trie/trie.ts';
+
+const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+
+const address = new Uint8Array(20).fill(5);
+const value = encodeAccount({ address, amount: 10n ** 30n });
+const accounts = SparseMerkleTrie.empty().update([{ key: address, value }]);
+const paramKey = new TextEncoder().encode('blocks_per_session');
+const param = encodeParam({ name: 'blocks_per_session', value: '4', height: 1n });
+const params = SparseMerkleTrie.empty().update([{ key: sha3_256(paramKey), value: param }]);
+const trees = [
+  { name: 'account', root: accounts.root },
+  { name: 'params', root: params.root },
+];
+
+const all = testValidators(6);
+const early = all.slice(0, 4);
+const late = all.slice(2);
+const hashOf = (validators: readonly TestValidator[]) => validatorSetHash(validatorSet(validators));
+
+/** A proof at a height of a chain whose block 4 hands over from the early validators to the late ones. */
+function proofAt(height: bigint, key = address, tree: 'account' | 'params' = 'account'): StateProofJson {
+  const [trie, found, at] = tree === 'account' ? [accounts, value, key] : [params, param, sha3_256(key)];
+  const [own, next] = [height <= 4n ? early : late, height <= 3n ? early : late];
+  const header: Header = {
+    ...testHeader(),
+    height,
+    timestamp_ms: 1_000n * height,
+    stateHash: stateHashOf(trees),
+    stateTreeHashes: trees,
+    valSetHash: hashOf(own),
+    nextValSetHash: hashOf(next),
+  };
+  const vote = { height, round: 0, step: STEP_COMMIT, blockHash: blockHash(header) };
+  return stateProofJson({
+    tree,
+    key,
+    value: trie.has(at) ? found : null,
+    proof: encodeTrieProof(SparseMerkleTrie.compact(trie.prove(at))),
+    header: encodeHeader(header),
+    commitQc: encodeQc(testQc(own.slice(1), vote)),
+    validators: own,
+  });
+}
+
+let directory: string;
+before(() => {
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-verify-'));
+  writeFileSync(join(directory, 'genesis.json'), testGenesis(early));
+  for (const height of [2n, 4n, 6n]) save(`${height}.json`, proofAt(height));
+});
+after(() => rmSync(directory, { recursive: true, force: true }));
+
+function save(name: string, proof: unknown): string {
+  const path = join(directory, name);
+  writeFileSync(path, typeof proof === 'string' ? proof : JSON.stringify(proof));
+  return path;
+}
+
+/** Runs `potoroo verify` in the folder of the files. */
+function verify(parameters: string[], input = '') {
+  const options = { encoding: 'utf8', cwd: directory, input } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, 'verify', ...parameters], options);
+  return { status, stdout, stderr };
+}
+
+function refused(outcome: ReturnType<typeof verify>, code: string, status = 1): void {
+  assert.equal(outcome.stderr.split(':')[0], `error ${code}`, outcome.stderr);
+  assert.deepEqual([outcome.status, outcome.stdout], [status, '']);
+}
+
+describe('potoroo verify', () => {
+  it('tells what a proof shows, for people and as one line of JSON', () => {
+    const { status, stdout, stderr } = verify(['2.json', '--genesis', 'genesis.json']);
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, new RegExp(`^address +${toHex(address)}$`, 'm'));
+    assert.match(stdout, new RegExp(`^amount +${10n ** 30n}$`, 'm'));
+    assert.match(stdout, /^verified +the proof is valid$/m);
+    const json = verify(['2.json', '--genesis', 'genesis.json', '--json']);
+    const { verified, height, decoded, network_id } = JSON.parse(json.stdout);
+    assert.deepEqual([verified, height, network_id], [true, 2, TEST_NETWORK]);
+    assert.deepEqual(decoded, { address: toHex(address), amount: String(10n ** 30n) });
+    assert.equal(json.stdout.trim().split('\n').length, 1);
+  });
+
+  it('tells the height of the header, and beside it that of the last change of a parameter', () => {
+    const proof = JSON.stringify(proofAt(2n, paramKey, 'params'));
+    const { stdout, stderr } = verify(['-', '--genesis', 'genesis.json'], proof);
+    assert.match(stdout, /^height +2$/m, stderr);
+    assert.match(stdout, /^value height +1$/m);
+  });
+
+  it('passes on what a node said instead of a proof', () => {
+    const said = JSON.stringify({ code: 'HEIGHT_UNKNOWN', message: 'there is no block 900 yet' });
+    const outcome = verify(['-', '--genesis', 'genesis.json'], said);
+    refused(outcome, 'HEIGHT_UNKNOWN');
+    assert.match(outcome.stderr, /standard input.*there is no block 900 yet/);
+  });
+
+  it('says in JSON, too, that a proof does not hold', () => {
+    const { status, stdout, stderr } = verify(['2.json', '--trusted-hash', '00'.repeat(32), '--json']);
+    assert.match(stderr, /^error LIGHT_HASH_FOREIGN: /);
+    const { verified, code, message } = JSON.parse(stdout);
+    assert.deepEqual([status, verified, code, typeof message], [1, false, 'LIGHT_HASH_FOREIGN', 'string']);
+  });
+
+  it('tells that a key is absent', () => {
+    save('absent.json', proofAt(2n, new Uint8Array(20).fill(6)));
+    assert.match(verify(['absent.json', '--genesis', 'genesis.json']).stdout, /^value +absent$/m);
+    const { stdout } = verify(['absent.json', '--genesis', 'genesis.json', '--json']);
+    assert.equal(JSON.parse(stdout).decoded, null);
+  });
+
+  it('reads standard input, and takes a block hash or a hash of validators', () => {
+    const proof = proofAt(6n);
+    const text = JSON.stringify(proof);
+    assert.equal(verify(['-', '--trusted-hash', proof.block_hash.toUpperCase()], text).status, 0);
+    const validators = ['--validators-hash', toHex(hashOf(late))];
+    assert.equal(verify(['-', ...validators], text).status, 0);
+    assert.equal(verify(['-', ...validators, '--network-id', TEST_NETWORK], text).status, 0);
+    refused(verify(['-', ...validators, '--network-id', 'other'], text), 'LIGHT_HEADER_INVALID');
+    refused(verify(['-', '--trusted-hash', '00'.repeat(32)], text), 'LIGHT_HASH_FOREIGN');
+    refused(verify(['-', '--validators-hash', toHex(hashOf(early))], text), 'LIGHT_VALIDATORS_UNKNOWN');
+  });
+
+  it('follows a change of the validators by the header that made it, and says so where it is missing', () => {
+    const alone = verify(['6.json', '--genesis', 'genesis.json']);
+    refused(alone, 'LIGHT_VALIDATORS_UNKNOWN');
+    assert.match(alone.stderr, /genesis file.*--trusted-header.*--trusted-hash/);
+    assert.equal(verify(['4.json', '--genesis', 'genesis.json']).status, 0);
+    assert.equal(verify(['4.json', '--trusted-header', '2.json']).status, 0);
+    assert.equal(verify(['6.json', '--trusted-header', '4.json']).status, 0);
+    const skipped = verify(['6.json', '--trusted-header', '2.json']);
+    refused(skipped, 'LIGHT_VALIDATORS_UNKNOWN');
+    assert.match(skipped.stderr, /First verify a proof of the height at which it changed/);
+    refused(verify(['2.json', '--trusted-header', '4.json']), 'LIGHT_HEADER_INVALID');
+  });
+
+  it('refuses a proof that was changed', () => {
+    const proof = proofAt(2n);
+    const richer = toHex(encodeAccount({ address, amount: 10n ** 31n }));
+    const decoded = { address: toHex(address), amount: String(10n ** 31n) };
+    const by = ['--genesis', 'genesis.json'];
+    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded })), 'PROOF_MISMATCH');
+    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded, value: richer })), 'PROOF_WRONG');
+    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded: null, value: null })), 'PROOF_WRONG');
+    refused(verify(['-', ...by], JSON.stringify({ ...proof, height: 3 })), 'PROOF_MISMATCH');
+    refused(verify(['-', ...by], JSON.stringify({ ...proof, more: 1 })), 'PROOF_MALFORMED');
+    refused(verify(['-', ...by], 'no JSON'), 'PROOF_MALFORMED');
+    refused(verify(['-', ...by], ' '.repeat(9_000_000)), 'PROOF_TOO_LARGE');
+  });
+
+  it('needs exactly one thing to trust, and files that can be read', () => {
+    refused(verify(['2.json']), 'USAGE', 2);
+    refused(verify(['2.json', '--genesis', 'genesis.json', '--trusted-header', '4.json']), 'USAGE', 2);
+    refused(verify(['2.json', '--trusted-hash', '1234']), 'USAGE', 2);
+    refused(verify(['2.json', '--genesis', 'genesis.json', '--network-id', 'x']), 'USAGE', 2);
+    refused(verify(['none.json', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
+    refused(verify(['.', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
+    refused(verify(['2.json', '--genesis', '2.json']), 'GENESIS_INVALID');
+  });
+});

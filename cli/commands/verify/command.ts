@@ -1,0 +1,85 @@
+import { Command } from 'commander';
+import { decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/state-proof.ts';
+import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/state-proof-json.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { print, printJson } from '../../terminal.ts';
+import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../trust.ts';
+
+interface Flags extends TrustFlags {
+  json: boolean;
+}
+
+export function verifyCommand(): Command {
+  return new Command('verify')
+    .description('Verify a state proof offline; exits with 0 only if it is valid')
+    .argument('<proof>', 'file with the response of a /v1/proof route; - reads standard input')
+    .option('--genesis <file>', 'trust the validator set in this genesis file; works until the set changes')
+    .option('--trusted-header <file>', 'trust the header in this previously verified proof')
+    .option('--trusted-hash <hash>', 'trust this hash for the block of the proof')
+    .option('--validators-hash <hash>', 'trust the validator set with this hash (val_set_hash in headers)')
+    .option('--network-id <id>', 'with --validators-hash: require this network ID')
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+Specify exactly one root of trust, and get it from a different source than the proof. The command checks
+that the trusted validators signed the header, that the trie roots match its state hash, and that the trie
+contains the value (or no value) at the key.
+
+A genesis file cannot verify heights after the validator set changed. In that case, first verify a proof of the
+height that changed the set (its val_set_hash and next_val_set_hash differ) and pass it as --trusted-header.
+Alternatively, get the block hash from a source that you trust.
+
+Examples:
+  $ potoroo verify proof.json --genesis genesis.json
+  $ potoroo verify later.json --trusted-header proof.json
+  $ potoroo verify - --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201 --json < proof.json
+
+With --json, an invalid proof prints {"verified":false,"code":...,"message":...}.
+
+Get a proof from a node:
+  $ curl -s http://127.0.0.1:50832/v1/proof/account -H 'content-type: application/json' \\
+      -d '{"address": "0554f492a74730076d738a63bf7a4a8e581dbc15"}' > proof.json
+`,
+    )
+    .action(verify);
+}
+
+async function verify(file: string, flags: Flags): Promise<void> {
+  try {
+    const trust = await resolveTrust(flags);
+    const proof = await readProof(file);
+    const { height } = decodeHeader(proof.header);
+    const proven = verifyWithAdvice(height, trust, flags, () => verifyStateProof(proof, trust));
+    if (flags.json) printJson({ verified: true, ...facts(proven) });
+    else show(proven);
+  } catch (error) {
+    const { code, message } = toErrorRecord(error);
+    if (flags.json) printJson({ verified: false, code, message });
+    throw error;
+  }
+}
+
+function facts({ tree, key, value, header }: Proven) {
+  return {
+    network_id: header.header.networkId,
+    height: header.header.height,
+    time: new Date(Number(header.header.timestamp_ms)).toISOString(),
+    block_hash: toHex(header.hash),
+    state_hash: toHex(header.header.stateHash),
+    tree,
+    key: keyText(tree, key),
+    decoded: value === null ? null : stateValueJson(value),
+  };
+}
+
+function show(proven: Proven): void {
+  const { decoded, ...rest } = facts(proven);
+  const values = Object.entries(decoded ?? { value: 'absent' });
+  // A parameter has a height of its own, that of its last change.
+  const named = values.map(([name, value]) => [Object.hasOwn(rest, name) ? `value ${name}` : name, value] as const);
+  for (const [name, value] of [...Object.entries(rest), ...named]) print(`${name.padEnd(17)}  ${value}`);
+  print('verified           the proof is valid');
+}
