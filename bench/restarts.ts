@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { AdminClient } from '../cli/admin.ts';
 import { findActor, waitUntilRunning } from '../cli/commands/actor/wait.ts';
 import { percentile } from '../cli/commands/localnet/report.ts';
+import { AdminClient } from '../cli/process/admin.ts';
 import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';

@@ -11,10 +11,10 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { hasCode } from '../runtime/errors.ts';
 import { identityOf } from '../runtime/files/process-identity.ts';
-import { acquireLock } from './lock.ts';
-import { NodeClient } from './node-client.ts';
+import { NodeClient } from './client/node-client.ts';
+import { acquireLock } from './process/lock.ts';
+import { StopSignals } from './process/signals.ts';
 import { program } from './program.ts';
-import { StopSignals } from './signals.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 

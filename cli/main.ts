@@ -1,5 +1,5 @@
 import { program } from './program.ts';
-import { reportError } from './terminal.ts';
+import { reportError } from './terminal/terminal.ts';
 
 /** The entry point of the `potoroo` command. */
 

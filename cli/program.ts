@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { setOutputField, usageText } from './terminal.ts';
+import { setOutputField, usageText } from './terminal/terminal.ts';
 import { versionWithCommit } from './version.ts';
 
 /** Flags that need no command to be loaded. */

@@ -1,6 +1,6 @@
-import { latestHeight } from '../../cli/block-hashes.ts';
+import { latestHeight } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
-import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import type { Accounts } from './transfers.ts';
 import { type LoadMetrics, startCluster } from './under-load.ts';

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { latestHeight } from '../../cli/block-hashes.ts';
+import { latestHeight } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
 import type { SignedTransaction } from '../../cli/load/transactions.ts';
-import { NodeClient } from '../../cli/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../processes.ts';
 import { pssMb } from '../soak/resource-usage.ts';

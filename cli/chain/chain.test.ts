@@ -20,7 +20,7 @@ import {
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { type Outcome, potoroo } from '../../test/support/command.ts';
-import { lockHome } from '../lock.ts';
+import { lockHome } from '../process/lock.ts';
 
 const GENESIS = testGenesis({ window: 6 });
 const BLOCKS = 6;

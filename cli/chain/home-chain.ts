@@ -14,9 +14,9 @@ import { CodedError, hasCode } from '../../runtime/errors.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { parseJson } from '../../runtime/files/text.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
-import { lockHome } from '../lock.ts';
+import { resolveHome, type TargetFlags } from '../client/resolve-node.ts';
 import { openNodeLog } from '../log/node-log.ts';
-import { resolveHome, type TargetFlags } from '../resolve-node.ts';
+import { lockHome } from '../process/lock.ts';
 
 /** One connection writes, one reads. */
 const CONNECTIONS = 2;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../runtime/clock.ts';
-import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../block-hashes.ts';
-import type { NodeClient } from '../node-client.ts';
+import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../client/block-hashes.ts';
+import type { NodeClient } from '../client/node-client.ts';
 
 /** The precision of commit latencies; each look costs the node one indexed query. */
 const POLL_MS = 50;

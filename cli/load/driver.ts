@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
-import { NodeClient } from '../node-client.ts';
+import { NodeClient } from '../client/node-client.ts';
 import { BlockFollower } from './block-follower.ts';
 import { type TransactionStats, TransactionTracker } from './transaction-tracker.ts';
 import { type SignedTransaction, TransactionSource } from './transactions.ts';

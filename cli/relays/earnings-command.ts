@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { formatColumns } from '../columns.ts';
-import { resolveHome, type TargetFlags, withNode } from '../resolve-node.ts';
-import { print, printJson } from '../terminal.ts';
+import { resolveHome, type TargetFlags, withNode } from '../client/resolve-node.ts';
+import { formatColumns } from '../terminal/columns.ts';
+import { print, printJson } from '../terminal/terminal.ts';
 
 const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'state', 'uPOKT', 'why'];
 

@@ -1,6 +1,6 @@
 import { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
 import { fetchSession, type Session } from '../../actors/pocket/node-api/session-api.ts';
-import { usageError } from '../terminal.ts';
+import { usageError } from '../terminal/terminal.ts';
 
 /** Runs `use` with a client of the node at `url`, and closes the client afterwards. */
 export async function withNodeApi<T>(url: string, use: (api: NodeApi) => Promise<T>): Promise<T> {

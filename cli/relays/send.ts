@@ -11,8 +11,8 @@ import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import { systemRandom } from '../../runtime/random.ts';
-import { parseAddressArgument } from '../resolve-node.ts';
-import { usageError } from '../terminal.ts';
+import { parseAddressArgument } from '../client/resolve-node.ts';
+import { usageError } from '../terminal/terminal.ts';
 import { querySession, withNodeApi } from './fetch-session.ts';
 
 /** The request, the servicer that receives it, and the application that pays. */

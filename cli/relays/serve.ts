@@ -2,11 +2,11 @@ import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { onHangup } from '../hangup.ts';
-import { acquireLock } from '../lock.ts';
 import { openNodeLog } from '../log/node-log.ts';
-import { StopSignals } from '../signals.ts';
-import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal.ts';
+import { onHangup } from '../process/hangup.ts';
+import { acquireLock } from '../process/lock.ts';
+import { StopSignals } from '../process/signals.ts';
+import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 
 /**

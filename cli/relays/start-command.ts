@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import type { RelayRole } from '../../actors/nodes/relays.ts';
-import { resolveHome, type TargetFlags, withHome } from '../resolve-node.ts';
+import { resolveHome, type TargetFlags, withHome } from '../client/resolve-node.ts';
 
 const DESCRIPTIONS: Readonly<Record<RelayRole, string>> = {
   servicer: 'Run a servicer as a separate process until interrupted',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { NodeClient } from '../../cli/node-client.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { ChainAudit } from '../support/checks/chain-audit.ts';

@@ -8,7 +8,7 @@ import { type Earnings, earningsSchema, isSettled } from '../../actors/pocket/mi
 import { parseLogName } from '../../actors/pocket/miner/core/log-name.ts';
 import { ClaimTrie } from '../../actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
-import { NodeClient } from '../../cli/node-client.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';

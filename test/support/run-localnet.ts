@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import type { ChaosMode } from '../../cli/commands/localnet/chaos-plan.ts';
 import { runLocalnet } from '../../cli/commands/localnet/run.ts';
-import { reportError } from '../../cli/terminal.ts';
+import { reportError } from '../../cli/terminal/terminal.ts';
 
 const [directory, ...options] = process.argv.slice(2);
 const given = (name: string): string | undefined =>

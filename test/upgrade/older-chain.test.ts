@@ -13,8 +13,8 @@ import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.
 import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { fetchRelaysStartHeight } from '../../cli/commands/init/relays.ts';
-import { NodeClient } from '../../cli/node-client.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { RealLedger } from '../support/real-ledger.ts';
 

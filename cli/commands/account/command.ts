@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseAddressArgument } from '../../resolve-node.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../submit.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 
 export function accountCommand(): Command {
   return new Command('account')

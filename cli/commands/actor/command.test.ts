@@ -9,8 +9,8 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ActorStatus, Fault } from '../../../runtime/supervision/child-spec.ts';
 import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
-import { type AdminTarget, serveAdmin } from '../../admin.ts';
-import type { ControlServer } from '../../control-socket.ts';
+import { type AdminTarget, serveAdmin } from '../../process/admin.ts';
+import type { ControlServer } from '../../process/control-socket.ts';
 
 const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
 

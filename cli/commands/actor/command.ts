@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
-import { AdminClient } from '../../admin.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
-import { print, printJson } from '../../terminal.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { AdminClient } from '../../process/admin.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { formatActorList, formatActorTree, formatDuration, toActorJson } from './format-status.ts';
 import { deadLettersCommand, reportCommand } from './record-commands.ts';
 import { findActor, waitUntilRunning } from './wait.ts';

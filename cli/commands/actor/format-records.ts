@@ -1,7 +1,7 @@
 import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
 import type { DeadLetter } from '../../../runtime/supervision/dead-letters.ts';
 import type { StoredEntry } from '../../../runtime/supervision/records.ts';
-import { formatColumns } from '../../columns.ts';
+import { formatColumns } from '../../terminal/columns.ts';
 import { formatDuration, formatMegabytes } from './format-status.ts';
 
 /** Bodies may be blocks of megabytes; the whole is in the file and in `--json`. */

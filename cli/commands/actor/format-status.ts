@@ -1,5 +1,5 @@
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import { formatColumns } from '../../columns.ts';
+import { formatColumns } from '../../terminal/columns.ts';
 
 const COLUMNS = [
   'actor',

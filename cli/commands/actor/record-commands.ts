@@ -7,8 +7,8 @@ import {
   readRecords,
   type StoredEntry,
 } from '../../../runtime/supervision/records.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
-import { note, print, printJson } from '../../terminal.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';
 
 interface Flags extends TargetFlags {

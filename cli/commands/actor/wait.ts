@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import type { AdminClient } from '../../admin.ts';
+import type { AdminClient } from '../../process/admin.ts';
 
 const POLL_MS = 100;
 

@@ -7,7 +7,7 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readParsed } from '../../../runtime/files/file.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { print, printJson } from '../../terminal.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { readBlockFile } from './block-files.ts';
 import { followCommand } from './follow-command.ts';
 import { localnetCommand } from './localnet-command.ts';

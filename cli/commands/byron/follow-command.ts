@@ -4,7 +4,7 @@ import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
 import { followChain } from '../../../actors/byron/network/client.ts';
 import type { Point } from '../../../actors/byron/storage/protocol.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { note, print, printJson } from '../../terminal.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags {
   genesis: string;

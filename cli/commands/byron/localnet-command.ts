@@ -1,7 +1,7 @@
 import { Command } from 'commander';
-import { wholeNumber } from '../../numbers.ts';
 import { SCRIPT } from '../../script.ts';
-import { print, printJson } from '../../terminal.ts';
+import { wholeNumber } from '../../terminal/numbers.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { localnetLayout } from '../localnet/files.ts';
 import { sendCommand } from './localnet/control.ts';
 

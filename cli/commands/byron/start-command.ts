@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { runNodeProcess } from '../../node-process.ts';
+import { runNodeProcess } from '../../process/node-process.ts';
 import { version } from '../../version.ts';
 import { byronNode } from './node-kind.ts';
 

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
-import { type TargetFlags, withNode } from '../../resolve-node.ts';
-import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal.ts';
+import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
 
 /** Interval between progress lines. */
 const PROGRESS_MS = 3_000;

@@ -4,7 +4,7 @@ import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import { note, print, printJson, usageError } from '../../terminal.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { genesisValidator, hashGenesisText } from '../init/genesis.ts';
 import { NETWORK_PARAMS, RECOMMENDED_STAKE } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';

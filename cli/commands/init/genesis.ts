@@ -5,8 +5,8 @@ import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../node-client.ts';
-import { usageError } from '../../terminal.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+import { usageError } from '../../terminal/terminal.ts';
 
 /** A validated genesis file. */
 export interface LoadedGenesis {

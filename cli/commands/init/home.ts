@@ -4,7 +4,7 @@ import { createHome, requireNoHome } from '../../../config/home.ts';
 import { parseConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { usageError } from '../../terminal.ts';
+import { usageError } from '../../terminal/terminal.ts';
 import { choosePorts, type NodePorts } from '../localnet/ports.ts';
 import { isLocalAddress, parsePeerAddress } from './peers.ts';
 import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';

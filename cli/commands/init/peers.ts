@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../node-client.ts';
-import { usageError } from '../../terminal.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+import { usageError } from '../../terminal/terminal.ts';
 
 /** The limit of `p2p.peers`. */
 const MAX_PEERS = 1_000;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../node-client.ts';
+import type { NodeClient } from '../../client/node-client.ts';
 
 /** The network gets this parameter with the block that begins its relays. */
 const FIRST_PARAM = 'session_grace';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { usageError } from '../../terminal.ts';
+import { usageError } from '../../terminal/terminal.ts';
 
 /** How the validator key is kept; the node reads the file at each start. */
 export type KeyProtection = { readonly passwordFile: string } | { readonly unencrypted: true };

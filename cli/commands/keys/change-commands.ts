@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { chooseProtection, type PasswordFlags } from '../../password.ts';
-import { findKey, type TargetFlags, unlockKey, withKeys } from '../../resolve-node.ts';
-import { confirm, print, printJson, usageError } from '../../terminal.ts';
+import { findKey, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
+import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
 import { checkUnused, findValidatorHome, warnIfValidatorKey } from './validator-home.ts';
 

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { chooseProtection } from '../../password.ts';
-import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../resolve-node.ts';
-import { note, print, printJson, usageError } from '../../terminal.ts';
+import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { chooseProtection } from '../../terminal/password.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
 import { keyToJson, showKey } from './show.ts';
 import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';

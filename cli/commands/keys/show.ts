@@ -1,5 +1,5 @@
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { print, printJson } from '../../terminal.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 
 /** What the commands tell of a key, in its JSON form. */
 export function keyToJson({ name, address, publicKey, encrypted, path }: KeyInfo) {

@@ -8,9 +8,9 @@ import {
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../password.ts';
-import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../../resolve-node.ts';
-import { note, print, printJson, usageError } from '../../terminal.ts';
+import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
 import { warnIfValidatorKey } from './validator-home.ts';
 

@@ -7,8 +7,8 @@ import { loadConfig } from '../../../config/load.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ProcessIdentity } from '../../../runtime/files/process-identity.ts';
-import { findRecordHolder, formatProcess, remoteHostName } from '../../lock.ts';
-import { note } from '../../terminal.ts';
+import { findRecordHolder, formatProcess, remoteHostName } from '../../process/lock.ts';
+import { note } from '../../terminal/terminal.ts';
 
 /** A home that uses a key as its validator key. */
 export interface ValidatorHome {

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
-import { wholeNumber } from '../../numbers.ts';
 import { SCRIPT } from '../../script.ts';
-import { print, printJson, usageError } from '../../terminal.ts';
+import { wholeNumber } from '../../terminal/numbers.ts';
+import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { CHAOS_MODES, type ChaosMode } from './chaos-plan.ts';
 import { type NodeCommand, sendNodeCommand } from './control.ts';
 import { localnetLayout } from './files.ts';

@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeNotice, StopRequest } from '../../node-process.ts';
+import type { NodeNotice, StopRequest } from '../../process/node-process.ts';
 
 /** The node gives itself 3.5 s to stop; then it is stuck. */
 const STOP_DEADLINE_MS = 4_000;

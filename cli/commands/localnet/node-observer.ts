@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import { AdminClient } from '../../admin.ts';
-import { latestHeight } from '../../block-hashes.ts';
-import { NodeClient } from '../../node-client.ts';
+import { latestHeight } from '../../client/block-hashes.ts';
+import { NodeClient } from '../../client/node-client.ts';
+import { AdminClient } from '../../process/admin.ts';
 import type { NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Load } from '../../load/load.ts';
-import { displayPath, programName } from '../../terminal.ts';
+import { displayPath, programName } from '../../terminal/terminal.ts';
 import { formatDuration } from '../actor/format-status.ts';
 import type { ChaosStats } from './chaos-recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from './files.ts';

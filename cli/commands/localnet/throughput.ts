@@ -1,5 +1,5 @@
-import { blockHashes, MAX_HASH_BLOCKS } from '../../block-hashes.ts';
-import { NodeClient } from '../../node-client.ts';
+import { blockHashes, MAX_HASH_BLOCKS } from '../../client/block-hashes.ts';
+import { NodeClient } from '../../client/node-client.ts';
 
 /** Transactions that were committed per second, from the blocks of whichever node is ahead. */
 export class ThroughputMeter {

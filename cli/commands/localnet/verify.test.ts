@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BlockHashes } from '../../block-hashes.ts';
-import type { NodeClient } from '../../node-client.ts';
+import type { BlockHashes } from '../../client/block-hashes.ts';
+import type { NodeClient } from '../../client/node-client.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
 import { formatSummary, formatTable } from './table.ts';

@@ -1,5 +1,5 @@
-import { allBlockHashes, type BlockHashes } from '../../block-hashes.ts';
-import type { NodeClient } from '../../node-client.ts';
+import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
+import type { NodeClient } from '../../client/node-client.ts';
 
 /** What the nodes say about one and the same chain. */
 export interface ChainVerification {

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { NodeClient, parseAnswer } from '../../node-client.ts';
+import { NodeClient, parseAnswer } from '../../client/node-client.ts';
 import {
   parseAddressArgument,
   parseHashArgument,
@@ -11,8 +11,8 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from '../../resolve-node.ts';
-import { print, printJsonText } from '../../terminal.ts';
+} from '../../client/resolve-node.ts';
+import { print, printJsonText } from '../../terminal/terminal.ts';
 
 interface Flags extends TargetFlags {
   height?: string;

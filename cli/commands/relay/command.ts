@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
-import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from '../../resolve-node.ts';
-import { note, print, printJson } from '../../terminal.ts';
+import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from '../../client/resolve-node.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface SendFlags extends TargetFlags {
   application?: string;

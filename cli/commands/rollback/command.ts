@@ -5,8 +5,8 @@ import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { type TargetFlags, withNode } from '../../resolve-node.ts';
-import { note, print, printJson } from '../../terminal.ts';
+import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TargetFlags {
   blocks: bigint;

@@ -1,7 +1,6 @@
 import { Command } from 'commander';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Session } from '../../../actors/pocket/node-api/session-api.ts';
-import { formatColumns } from '../../columns.ts';
 import {
   parseAddressArgument,
   parseHeightArgument,
@@ -9,8 +8,9 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from '../../resolve-node.ts';
-import { print, printJson } from '../../terminal.ts';
+} from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 

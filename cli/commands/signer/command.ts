@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { findRecordHolder, lockHome } from '../../lock.ts';
-import { type TargetFlags, withNode } from '../../resolve-node.ts';
-import { confirm, note, print, printJson, usageError } from '../../terminal.ts';
+import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { findRecordHolder, lockHome } from '../../process/lock.ts';
+import { confirm, note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome, signerHome } from './home.ts';
 import { formatRecordStatus, type RecordStatus, recordStatus } from './status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './transfer.ts';

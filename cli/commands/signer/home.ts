@@ -7,7 +7,7 @@ import { loadConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
-import { resolveHome, type TargetFlags } from '../../resolve-node.ts';
+import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
 /** The home of a signer, of a node or on its own, as the commands need it. */
 export interface SignerHome {

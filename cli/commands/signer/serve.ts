@@ -9,10 +9,10 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { createLog, reopenLog } from '../../../runtime/logging/logging.ts';
 import { systemRandom } from '../../../runtime/random.ts';
-import { onHangup } from '../../hangup.ts';
-import { passwordsFromFile, promptPassword } from '../../password.ts';
-import { StopSignals } from '../../signals.ts';
-import { EXIT_FAILED, note, print, printJson } from '../../terminal.ts';
+import { onHangup } from '../../process/hangup.ts';
+import { StopSignals } from '../../process/signals.ts';
+import { passwordsFromFile, promptPassword } from '../../terminal/password.ts';
+import { EXIT_FAILED, note, print, printJson } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from './home.ts';
 
 export interface ServeOptions {

@@ -3,7 +3,7 @@ import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts'
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
 import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import type { ProcessIdentity } from '../../../runtime/files/process-identity.ts';
-import { formatProcess, remoteHostName } from '../../lock.ts';
+import { formatProcess, remoteHostName } from '../../process/lock.ts';
 
 /** Why the record would not be signed with as it is; `ready` if it would. */
 type Verdict = 'ready' | 'new' | 'copied' | 'stale' | 'foreign';

@@ -5,9 +5,9 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshot.ts';
 import { type Trust, trustGenesis, verifyCertifiedHeader } from '../../../actors/pocket/chain/state/state-proof.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { parseHeightArgument, type TargetFlags, withNode } from '../../resolve-node.ts';
-import { note, print, printJson } from '../../terminal.ts';
-import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../trust.ts';
+import { parseHeightArgument, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TargetFlags {
   json: boolean;

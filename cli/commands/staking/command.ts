@@ -6,12 +6,12 @@ import type { Message } from '../../../actors/pocket/chain/transactions/messages
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../node-client.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+import { hasDefaultHome, parseAddressArgument } from '../../client/resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
-import { hasDefaultHome, parseAddressArgument } from '../../resolve-node.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../submit.ts';
-import { usageError } from '../../terminal.ts';
+import { usageError } from '../../terminal/terminal.ts';
 import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { actorSchema, listCommand, statusCommand } from './show-commands.ts';

@@ -1,7 +1,7 @@
 import { type KeyInfo, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { resolveHome } from '../../resolve-node.ts';
+import { resolveHome } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
 
 /** The validator key of a home. @param home undefined: the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */

@@ -1,8 +1,7 @@
 import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { formatColumns } from '../../columns.ts';
-import { NodeClient } from '../../node-client.ts';
+import { NodeClient } from '../../client/node-client.ts';
 import {
   parseAddressArgument,
   parseHeightArgument,
@@ -10,8 +9,9 @@ import {
   type TargetFlags,
   withHeight,
   withNode,
-} from '../../resolve-node.ts';
-import { print, printJson } from '../../terminal.ts';
+} from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
 import { readHomeValidatorKey } from './home.ts';
 

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
-import { runNodeProcess } from '../../node-process.ts';
-import { pocketNode } from '../../pocket-node.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { runNodeProcess } from '../../process/node-process.ts';
+import { pocketNode } from '../../process/pocket-node.ts';
 import { version } from '../../version.ts';
 
 export function startCommand(): Command {

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
-import { print, printJson } from '../../terminal.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/table.ts';
 import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';

@@ -4,9 +4,9 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { leaseHolder } from '../../../runtime/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
-import { AdminClient } from '../../admin.ts';
-import { remoteHostName } from '../../lock.ts';
-import { NodeClient } from '../../node-client.ts';
+import { NodeClient } from '../../client/node-client.ts';
+import { AdminClient } from '../../process/admin.ts';
+import { remoteHostName } from '../../process/lock.ts';
 import { sumMetric } from '../localnet/node-observer.ts';
 
 /** Timeout of each request to the node. */

@@ -4,9 +4,15 @@ import { transactionTrace } from '../../../actors/pocket/chain/transactions/trac
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
-import { NodeClient } from '../../node-client.ts';
-import { notRunningError, parseHashArgument, resolveHome, type TargetFlags, withNode } from '../../resolve-node.ts';
-import { print, printJson } from '../../terminal.ts';
+import { NodeClient } from '../../client/node-client.ts';
+import {
+  notRunningError,
+  parseHashArgument,
+  resolveHome,
+  type TargetFlags,
+  withNode,
+} from '../../client/resolve-node.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { readNodeFile } from '../status/probe.ts';
 import { formatTrace } from './format-trace.ts';
 

@@ -1,5 +1,5 @@
 import type { Span } from '../../../runtime/tracing/span.ts';
-import { formatColumns } from '../../columns.ts';
+import { formatColumns } from '../../terminal/columns.ts';
 
 const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];
 const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];

@@ -4,8 +4,8 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/state-proof.ts';
 import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/state-proof-json.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { print, printJson } from '../../terminal.ts';
-import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../trust.ts';
+import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TrustFlags {
   json: boolean;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
-import { latestHeight } from '../../../cli/block-hashes.ts';
+import { latestHeight } from '../../../cli/client/block-hashes.ts';
+import type { NodeClient } from '../../../cli/client/node-client.ts';
 import type { LocalnetLayout } from '../../../cli/commands/localnet/files.ts';
 import { verifyChain } from '../../../cli/commands/localnet/verify.ts';
 import { LoadDriver } from '../../../cli/load/driver.ts';
 import { isSettled } from '../../../cli/load/transaction-tracker.ts';
-import type { NodeClient } from '../../../cli/node-client.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { until } from '../command.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getHttpStatus } from '../../../actors/pocket/rpc/errors.ts';
+import { NodeClient } from '../../../cli/client/node-client.ts';
 import type { SignedTransaction, TransactionSource } from '../../../cli/load/transactions.ts';
-import { NodeClient } from '../../../cli/node-client.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 
 /** What is refused for the moment is tried again after this. */

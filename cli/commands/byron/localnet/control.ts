@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { type ControlServer, sendControlRequest, serveControlSocket } from '../../../control-socket.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../../process/control-socket.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 import type { ByronLocalnet } from './network.ts';
 import { readStatus } from './status-file.ts';

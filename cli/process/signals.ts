@@ -1,4 +1,4 @@
-import { EXIT_FAILED } from './terminal.ts';
+import { EXIT_FAILED } from '../terminal/terminal.ts';
 
 /** With npm in between, one Ctrl-C arrives twice: from the terminal and from npm. Repeats this close are one. */
 const REPEAT_MS = 1_000;

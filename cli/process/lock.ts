@@ -1,11 +1,11 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { CodedError } from '../runtime/errors.ts';
-import { lockHolder, takeFileLock } from '../runtime/files/file-lock.ts';
-import type { HomeLayout } from '../runtime/files/home-layout.ts';
-import { leaseHolder, takeLease } from '../runtime/files/lease.ts';
-import { identityOf, isInSight, type ProcessIdentity } from '../runtime/files/process-identity.ts';
-import { EXIT_FAILED, note, reportError } from './terminal.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { lockHolder, takeFileLock } from '../../runtime/files/file-lock.ts';
+import type { HomeLayout } from '../../runtime/files/home-layout.ts';
+import { leaseHolder, takeLease } from '../../runtime/files/lease.ts';
+import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/files/process-identity.ts';
+import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
 
 /**
  * Takes the lock at `path` for this process; returns how to release it. A lock of a dead process is taken over.

@@ -1,4 +1,4 @@
-import { printable } from '../runtime/logging/printable.ts';
+import { printable } from '../../runtime/logging/printable.ts';
 
 /**
  * Formats a table. Text is left-aligned, numbers are right-aligned, and two spaces separate columns.

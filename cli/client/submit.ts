@@ -2,24 +2,24 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../actors/pocket/chain/state/actor.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import {
   feeParam,
   type Message,
   type MessageEditStake,
   type MessageStake,
-} from '../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
-import type { LoadedKey } from '../actors/pocket/keys/keystore.ts';
-import { CodedError, hasCode } from '../runtime/errors.ts';
+} from '../../actors/pocket/chain/transactions/messages.ts';
+import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
+import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
+import { slashWarning } from '../commands/staking/slash-warning.ts';
+import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
 import { latestHeight } from './block-hashes.ts';
-import { slashWarning } from './commands/staking/slash-warning.ts';
 import { NodeClient } from './node-client.ts';
 import { waitUntilReady } from './readiness.ts';
 import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
-import { note, print, printJson, usageError } from './terminal.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 const VALID_BLOCKS = 100;

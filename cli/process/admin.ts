@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError } from '../runtime/errors.ts';
-import { homeLayout } from '../runtime/files/home-layout.ts';
-import { type ActorStatus, FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 
 /** Status and faults are answered at once, unless the main thread is very busy. */

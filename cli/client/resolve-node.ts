@@ -2,17 +2,17 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
-import { parseAddress } from '../actors/pocket/chain/encoding/address.ts';
-import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../actors/pocket/keys/keystore.ts';
-import { loadConfig } from '../config/load.ts';
-import { CodedError, fromErrorRecord } from '../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
-import { httpUrl } from '../runtime/http/listen.ts';
-import { withoutPassword } from '../runtime/logging/secrets.ts';
-import { localnetLayout, type NodeStatus, readStatus } from './commands/localnet/files.ts';
-import { type Unlocked, unlockWithPassword } from './password.ts';
-import { usageError } from './terminal.ts';
+import { parseAddress } from '../../actors/pocket/chain/encoding/address.ts';
+import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { loadConfig } from '../../config/load.ts';
+import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import { httpUrl } from '../../runtime/http/listen.ts';
+import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { localnetLayout, type NodeStatus, readStatus } from '../commands/localnet/files.ts';
+import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
+import { usageError } from '../terminal/terminal.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';

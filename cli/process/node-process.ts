@@ -1,17 +1,17 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { Logger } from 'pino';
-import type { NodeConfig } from '../config/schema.ts';
-import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
-import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
-import type { LogForwarder } from '../runtime/logging/log-forwarder.ts';
+import type { NodeConfig } from '../../config/schema.ts';
+import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
+import { type NodeLog, openNodeLog } from '../log/node-log.ts';
+import { EXIT_OK, note, reportError } from '../terminal/terminal.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
 import type { ControlServer } from './control-socket.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
-import { type NodeLog, openNodeLog } from './log/node-log.ts';
 import { StopSignals } from './signals.ts';
-import { EXIT_OK, note, reportError } from './terminal.ts';
 
 /** What this file needs of a running node. */
 export interface RunningNode<Config> extends AdminTarget {

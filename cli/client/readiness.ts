@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
+import { note } from '../terminal/terminal.ts';
 import type { NodeClient } from './node-client.ts';
-import { note } from './terminal.ts';
 
 const POLL_MS = 500;
 const NOTE_EVERY_MS = 5_000;

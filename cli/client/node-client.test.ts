@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { hasCode } from '../runtime/errors.ts';
+import { hasCode } from '../../runtime/errors.ts';
 import { NodeClient } from './node-client.ts';
 
-const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
+const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 
 /** For localhost, from 2020 to 2120, signed by itself; of no use elsewhere. */
 const KEY = `-----BEGIN PRIVATE KEY-----

@@ -1,8 +1,8 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import * as z from 'zod';
-import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { withoutPassword } from '../runtime/logging/secrets.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { withoutPassword } from '../../runtime/logging/secrets.ts';
 
 /** The largest valid response is an 8 MB block in hex. */
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;

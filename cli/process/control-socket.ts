@@ -4,7 +4,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import * as z from 'zod';
-import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../runtime/errors.ts';
+import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 
 /** Unix socket paths have 108 bytes on Linux and 104 on macOS, with the final zero. */
 const MAX_SOCKET_PATH_BYTES = 100;

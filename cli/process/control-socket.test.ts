@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 
 const schema = z.strictObject({ say: z.string() });

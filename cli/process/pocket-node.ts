@@ -1,12 +1,12 @@
 import { closeSync, openSync } from 'node:fs';
-import type { NodeOptions, RunningNode } from '../actors/nodes/pocket.ts';
-import { loadConfig } from '../config/load.ts';
-import type { NodeConfig } from '../config/schema.ts';
-import { type HomeLayout, homeLayout } from '../runtime/files/home-layout.ts';
-import { protectSecret } from '../runtime/files/secret-access.ts';
-import { withoutPassword } from '../runtime/logging/secrets.ts';
+import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
+import { loadConfig } from '../../config/load.ts';
+import type { NodeConfig } from '../../config/schema.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import { protectSecret } from '../../runtime/files/secret-access.ts';
+import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { programName } from '../terminal/terminal.ts';
 import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';
-import { programName } from './terminal.ts';
 
 /** A node of the Pocket network. @param start of actors/nodes/pocket.ts, whose libraries take a while to load */
 export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {

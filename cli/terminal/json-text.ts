@@ -1,5 +1,5 @@
 import { findNodeAtLocation, type Node, parseTree } from 'jsonc-parser';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 
 /** Serializes a value as compact JSON. Bigints are written as JSON numbers of any length. */
 export function toJson(value: unknown): string {

@@ -1,8 +1,8 @@
 import { basename, delimiter, dirname, relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts';
-import { printable } from '../runtime/logging/printable.ts';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
+import { printable } from '../../runtime/logging/printable.ts';
 import { selectField, toJson } from './json-text.ts';
 
 /** Exit codes shared by all commands. */

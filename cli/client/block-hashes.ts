@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 
 /** The most heights that a node returns per request. */

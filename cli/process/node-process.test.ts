@@ -5,11 +5,11 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { homeLayout } from '../runtime/files/home-layout.ts';
-import { BIN, until } from '../test/support/command.ts';
-import { editConfig } from '../test/support/edit-config.ts';
-import { localnetLayout } from './commands/localnet/files.ts';
-import { prepareNetwork } from './commands/localnet/network.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { BIN, until } from '../../test/support/command.ts';
+import { editConfig } from '../../test/support/edit-config.ts';
+import { localnetLayout } from '../commands/localnet/files.ts';
+import { prepareNetwork } from '../commands/localnet/network.ts';
 
 /** Port 1 of this machine refuses connections. */
 const NO_DATABASE = 'postgresql://nobody@127.0.0.1:1/none';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { blockHashes, latestHeight } from './block-hashes.ts';
 import type { NodeClient } from './node-client.ts';
 

@@ -1,14 +1,14 @@
 import { createReadStream } from 'node:fs';
-import { decodeHeader } from '../actors/pocket/chain/blocks/block.ts';
-import { trustHeader } from '../actors/pocket/chain/blocks/light-client.ts';
-import { fromHex, normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
-import { parseStateProof } from '../actors/pocket/chain/state/parse-state-proof.ts';
-import { type StateProof, type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
-import { readGenesis } from '../config/genesis-file.ts';
-import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
-import { decodeText, parseJson } from '../runtime/files/text.ts';
+import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
+import { trustHeader } from '../../actors/pocket/chain/blocks/light-client.ts';
+import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { parseStateProof } from '../../actors/pocket/chain/state/parse-state-proof.ts';
+import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/chain/state/state-proof.ts';
+import { readGenesis } from '../../config/genesis-file.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import { decodeText, parseJson } from '../../runtime/files/text.ts';
+import { usageError } from '../terminal/terminal.ts';
 import { nodeErrorSchema } from './node-client.ts';
-import { usageError } from './terminal.ts';
 
 /** A proof for a thousand validators is about 1 MB. */
 const MAX_PROOF_BYTES = 8_000_000;

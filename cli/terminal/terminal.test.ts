@@ -4,11 +4,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { logTo } from '../runtime/logging/logging.ts';
-import { LiveTable } from './commands/localnet/table.ts';
+import { logTo } from '../../runtime/logging/logging.ts';
+import { LiveTable } from '../commands/localnet/table.ts';
 import { selectField } from './json-text.ts';
 
-const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
+const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 const ADDRESS = 'ab'.repeat(20);
 /** Clears the screen (ESC and C1 forms), forges a line, reverses the text, and hides a tag character. */
 const HOSTILE = '\x1b[2J\x9b2J\r\nforged 1\u202e\u2066\u2028\x7f\u{e0041}';
