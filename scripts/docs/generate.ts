@@ -1,20 +1,20 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cliReference } from './generate/cli.ts';
-import { configReference, configSchemaReference } from './generate/config.ts';
-import { DASHBOARDS } from './generate/dashboards/dashboards.ts';
-import { grafanaJson } from './generate/dashboards/panels.ts';
-import { errorsReference } from './generate/errors.ts';
-import { metricsReference } from './generate/metrics.ts';
-import { openapiReference } from './generate/openapi.ts';
+import { cliReference } from './cli.ts';
+import { configReference, configSchemaReference } from './config.ts';
+import { DASHBOARDS } from './dashboards/dashboards.ts';
+import { grafanaJson } from './dashboards/panels.ts';
+import { errorsReference } from './errors.ts';
+import { metricsReference } from './metrics.ts';
+import { openapiReference } from './openapi.ts';
 
 /**
  * Writes docs/reference and the dashboards from the code: `npm run docs`. With --check nothing is written and a difference
  * ends with exit 1, so that they cannot fall behind.
  */
 
-const BUILT = join(dirname(fileURLToPath(import.meta.url)), '..');
+const BUILT = join(dirname(fileURLToPath(import.meta.url)), '../..');
 const ROOT = join(BUILT, '..');
 
 type Generator = (built: string) => string | null | Promise<string | null>;
