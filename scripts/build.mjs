@@ -48,7 +48,7 @@ const BUILD = {
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, ...page])));
     await declared;
-    keepDeclarationsOf(join(types, 'actors/pocket/chain/library.d.ts'));
+    keepDeclarationsOf(join(types, 'sdk/light-client.d.ts'));
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.

@@ -16,7 +16,7 @@ const ENTRIES = {
   'load-worker': 'cli/load/load-worker.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/actor/compiled-code.ts',
-  'light-client': 'actors/pocket/chain/library.ts',
+  'light-client': 'sdk/light-client.ts',
 };
 
 /** Packages that load files from their own directory at run time. They are installed as `dependencies`. */

@@ -1,5 +1,6 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import {
   decodeHeader,
   fromHex,
@@ -10,8 +11,7 @@ import {
   trustGenesis,
   trustHeader,
   verifyStateProof,
-} from '../../actors/pocket/chain/library.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+} from '../../sdk/light-client.ts';
 import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 
 /**
