@@ -1,10 +1,10 @@
 import './promise-with-resolvers.ts';
+import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { constants } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { CodedError, hasCode } from '../errors.ts';
 import { readBytes } from '../files/file.ts';
 import { protectSecret } from '../files/secret-access.ts';
@@ -14,6 +14,8 @@ import type { Random } from '../random.ts';
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;
 const INVALID = 'NODE_KEY_INVALID';
 const MAX_BYTES = 1_024;
+/** The DER encoding of an Ed25519 private key, up to the seed (RFC 8410). */
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /**
  * The key that the peer id comes from: an ed25519 seed in hex. Made on the first start.
@@ -54,8 +56,13 @@ function keyOf(file: string, text: string): PrivateKey {
     });
   }
   const seed = Buffer.from(hex, 'hex');
-  // Made from the seed alone, it would cost 150 ms.
-  return privateKeyFromRaw(Buffer.concat([seed, publicKeyOf(seed)]));
+  // libp2p takes 150 ms to derive the public key itself.
+  return privateKeyFromRaw(Buffer.concat([seed, derivePublicKey(seed)]));
+}
+
+function derivePublicKey(seed: Uint8Array): Uint8Array {
+  const key = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
+  return Buffer.from(createPublicKey(key).export({ format: 'jwk' }).x!, 'base64url');
 }
 
 /** Written beside and renamed, so that a crash leaves no half of a key. */
