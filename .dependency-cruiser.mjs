@@ -1,113 +1,93 @@
 /** The import rules of docs/architecture.md. */
 
+/** From top to bottom. A layer may import only the layers below it. */
+const LAYERS = [
+  '^(bench|test)/',
+  '^scripts/',
+  '^cli/',
+  '^web/',
+  '^sdk/',
+  '^actors/nodes/',
+  '^config/',
+  '^actors/pocket/',
+  '^actors/byron/',
+  '^actors/telemetry/',
+  '^wasm/',
+  '^runtime/',
+];
+
+const TEST_CODE = '\\.test\\.ts$|/testing/';
+
+/** Modules without a thread, which every actor of the same protocol may import. */
+const LIBRARIES = '(chain|keys|node-api|ledger)';
+
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
 
-/** Pure npm packages that formats may use. */
+/** The npm packages that chain formats may use. */
 const PURE_PACKAGES = 'node_modules/(@bufbuild/protobuf|@noble/(curves|hashes)|zod)/';
 
+const rules = [
+  ...LAYERS.slice(1).map((layer, index) => ({
+    name: 'imports-point-down',
+    from: { path: layer, pathNot: TEST_CODE },
+    to: { path: LAYERS.slice(0, index + 1) },
+  })),
+  {
+    name: 'protocols-are-independent',
+    from: { path: '^actors/(pocket|byron)/' },
+    to: { path: '^actors/(pocket|byron)/', pathNot: '^actors/$1/' },
+  },
+  {
+    name: 'actors-import-only-protocols',
+    from: { path: '^actors/(pocket|byron)/([^/]+)/', pathNot: TEST_CODE },
+    to: { path: '^actors/', pathNot: `^actors/$1/$2/|/protocol\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$` },
+  },
+  {
+    name: 'chain-is-pure',
+    from: { path: '^actors/[^/]+/chain/', pathNot: '\\.test\\.ts$' },
+    to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
+  },
+  {
+    name: 'wasm-imports-only-errors',
+    from: { path: '^wasm/' },
+    to: { path: '^runtime/', pathNot: '^runtime/errors\\.ts$' },
+  },
+  {
+    name: 'core-does-no-io',
+    from: { path: '/core/', pathNot: '\\.test\\.ts$' },
+    to: { path: `${NODE_AND_THREADS}|/io/` },
+  },
+  {
+    name: 'core-uses-no-node-api',
+    from: { path: '/core/', pathNot: '\\.test\\.ts$' },
+    to: { dependencyTypes: ['core'] },
+  },
+  {
+    name: 'page-imports-only-formats',
+    comment: 'The page runs in a browser. It may use chain formats and the types of API responses.',
+    from: { path: '^web/' },
+    to: {
+      path: '^(actors|runtime|config)/',
+      pathNot: '^actors/pocket/(chain|rpc/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
+    },
+  },
+  { name: 'no-cycles', from: {}, to: { circular: true, dependencyTypesNot: ['type-only'] } },
+  {
+    name: 'no-unresolved',
+    from: {},
+    to: { couldNotResolve: true, pathNot: '^comlink/dist/esm/node-adapter\\.mjs$' },
+  },
+];
+
 export default {
-  forbidden: [
-    {
-      name: 'runtime-and-wasm-know-no-actor',
-      severity: 'error',
-      from: { path: '^(runtime|wasm)/' },
-      to: { path: '^(actors|net|sql|http|cli|bench|config|test|docs)/' },
-    },
-    {
-      name: 'wasm-stands-alone',
-      comment: 'kernels report errors in the one coded class; nothing else of the runtime',
-      severity: 'error',
-      from: { path: '^wasm/' },
-      to: { path: '^runtime/', pathNot: '^runtime/errors\\.ts$' },
-    },
-    {
-      name: 'net-sql-and-http-know-no-actor',
-      comment:
-        'what p2p and the remote signer share of libp2p, persistence and rpc of PostgreSQL, and those who relay of HTTP',
-      severity: 'error',
-      from: { path: '^(net|sql|http)/' },
-      to: { path: '^(actors|cli|bench|config|test|docs)/' },
-    },
-    {
-      name: 'sql-and-http-need-no-kernels',
-      severity: 'error',
-      from: { path: '^(sql|http)/' },
-      to: { path: '^wasm/' },
-    },
-    {
-      name: 'chain-is-pure',
-      severity: 'error',
-      from: { path: '^actors/[^/]+/chain/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
-    },
-    {
-      name: 'actors-meet-at-protocols',
-      comment:
-        "an actor imports another actor's protocol.ts and what has no thread, chain/ and the ledger of Byron; never another's insides",
-      severity: 'error',
-      from: { path: '^actors/([^/]+)/([^/]+)/', pathNot: '\\.test\\.ts$|/chain/|^actors/pocket/signer/' },
-      to: {
-        path: '^actors/[^/]+/[^/]+/',
-        pathNot: '^actors/$1/$2/|/protocol\\.ts$|^actors/$1/chain/|^actors/byron/ledger/core/',
-      },
-    },
-    {
-      name: 'protocols-do-not-know-each-other',
-      comment: 'host/ is for any protocol; only the signer knows a chain/, because it encodes what it signs',
-      severity: 'error',
-      from: { path: '^actors/(pocket|byron|host)/', pathNot: '^actors/pocket/signer/' },
-      to: { path: '^actors/(pocket|byron)/', pathNot: '^actors/$1/' },
-    },
-    {
-      name: 'signer-knows-formats-only',
-      severity: 'error',
-      from: { path: '^actors/pocket/signer/' },
-      to: { path: '^actors/(pocket|byron)/', pathNot: '/chain/' },
-    },
-    {
-      name: 'core-does-no-io',
-      severity: 'error',
-      from: { path: '/core/', pathNot: '\\.test\\.ts$' },
-      to: { path: `${NODE_AND_THREADS}|/io/` },
-    },
-    {
-      name: 'core-has-no-node-api',
-      severity: 'error',
-      from: { path: '/core/', pathNot: '\\.test\\.ts$' },
-      to: { dependencyTypes: ['core'] },
-    },
-    {
-      name: 'the-top-is-not-imported',
-      severity: 'error',
-      from: { path: '^(actors|runtime|net|sql|http|wasm|config)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^(cli|bench|test|docs|web)/|^actors/[^/]+/node\\.ts$' },
-    },
-    {
-      name: 'the-page-knows-the-api',
-      comment:
-        'the web page is built from what the API answers and what a light client runs, never from a part of the node',
-      severity: 'error',
-      from: { path: '^web/' },
-      to: {
-        path: '^(actors|runtime|net|sql|http|cli|bench|config|test|docs)/',
-        pathNot: '^actors/pocket/(chain|rpc/core)/|^runtime/(errors|crash-report)\\.ts$',
-      },
-    },
-    { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true, dependencyTypesNot: ['type-only'] } },
-    {
-      name: 'no-unresolved',
-      severity: 'error',
-      from: {},
-      to: { couldNotResolve: true, pathNot: '^comlink/dist/esm/node-adapter\\.mjs$' },
-    },
-  ],
+  forbidden: rules.map((rule) => ({ ...rule, severity: 'error' })),
   options: {
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },
-    // The clients have packages of their own, which only their trial installs.
+    // The relay clients have their own packages, which only `npm run test:relays` installs.
     exclude: { path: '^(wasm/assembly|test/relays/clients)/' },
   },
 };
