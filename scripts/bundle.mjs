@@ -2,7 +2,7 @@
  * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that they
  * import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested package versions.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';

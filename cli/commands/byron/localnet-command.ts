@@ -48,7 +48,7 @@ Examples:
   $ potoroo byron localnet node kill 2
 `,
     )
-    .action(async ({ dir: directory, slotMs: slotMs, line: isLine, nodes, k, slots, payments, json }: Flags) => {
+    .action(async ({ dir: directory, slotMs, line: isLine, nodes, k, slots, payments, json }: Flags) => {
       const { runByronLocalnet } = await import('./localnet/run.ts');
       const plan = { nodes, k, slotMs, isLine };
       process.exitCode = await runByronLocalnet({ ...plan, directory, slots, payments, json, script: SCRIPT });

@@ -37,7 +37,7 @@ export class Database {
   constructor(options: DatabaseOptions) {
     this.#options = options;
     this.#gate = new Limiter(options.maxQueries, 'rpc.max_concurrent_queries');
-    const { url, schema, connections: size, statementTimeoutMs: statementTimeoutMs, clock } = options;
+    const { url, schema, connections: size, statementTimeoutMs, clock } = options;
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
     this.#pool = new Pool({ url, session, size, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock });
   }
