@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildCommit } from '../runtime/build-commit.ts';
 
-/** The version of this software, from the package.json above this file (two folders up when compiled). */
+/** The version of this software, from the package.json above this file (two directories up when compiled). */
 export function version(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'package.json')) && folder !== dirname(folder)) folder = dirname(folder);

@@ -4,27 +4,31 @@ import { CodedError, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/files/file.ts';
 import { parseJson } from '../runtime/files/text.ts';
 
-/** A genesis of a million accounts has about 100 MB, twice that in UTF-16. */
+/** A genesis file with a million accounts is about 100 MB, or twice that in UTF-16. */
 const GENESIS_BYTES_MAX = 256 * 1024 * 1024;
 
-/** A genesis file, checked. */
+/** A validated genesis file. */
 export interface GenesisFile {
   readonly text: string;
   readonly genesis: Genesis;
 }
 
-/** @throws GENESIS_UNREADABLE, GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS: with the file, and the line where it is no JSON */
+/**
+ * Errors name the file, and the line of a JSON syntax error.
+ * @throws GENESIS_UNREADABLE, GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS: with the file, and the line where it is no
+ * JSON
+ */
 export function readGenesis(name: string): GenesisFile {
   const text = readGenesisText(name);
   return { text, genesis: parseGenesisFile(text, name) };
 }
 
-/** As parseGenesis, with errors that name where the text comes from. */
+/** Like parseGenesis, but errors name the source of the text. */
 export function parseGenesisFile(text: string, name: string): Genesis {
   try {
     return parseGenesis(text);
   } catch (error) {
-    // Says in which line the JSON breaks off; a sound one has an entry that is wrong.
+    // Reports the line of a syntax error. If the JSON is well formed, one of its entries is invalid.
     parseJson(text, { name, code: 'GENESIS_INVALID' });
     if (!(error instanceof CodedError)) throw error;
     throw new CodedError(error.code, error.message.replace(/^genesis: /, `${name}: `), { ...error.data, file: name });

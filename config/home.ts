@@ -45,6 +45,6 @@ export function writeConfig(layout: HomeLayout, config: NodeConfigInput): void {
 
 function writeSecret(path: string, text: string): void {
   writeFileAtomically(path, text, 0o600);
-  // A umask can only take rights away, but an earlier file of the same name may have left more.
+  // A umask only removes permissions, but an earlier file with the same name may have had wider ones.
   chmodSync(path, 0o600);
 }

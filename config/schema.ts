@@ -63,8 +63,8 @@ export const supervisionSchema = z.strictObject({
 export const section = <T extends z.ZodObject>(schema: T) => schema.prefault({} as z.input<T>);
 
 /**
- * The configuration of a node, composed of its actors' parts. Types, errors, the JSON Schema and the reference
- * in the documentation are all made from it.
+ * The configuration of a node, composed of its actors' sections. The types, errors, JSON Schema and reference page are
+ * all generated from it.
  */
 export const nodeConfigSchema = z
   .strictObject({

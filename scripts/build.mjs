@@ -40,7 +40,7 @@ const BUILD = {
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
     rmSync(types, { recursive: true, force: true });
-    // The kernels take one core, the compiler the other.
+    // The kernel build uses one core and the compiler another.
     const declared = compile('tsconfig.types.json');
     await buildKernels();
     const [threads, page] = await Promise.all([bundleThreads(dist), bundlePage(dist)]);

@@ -69,7 +69,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
       });
       try {
         if (!mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
-        // As every start does.
+        // A node does the same at every start.
         if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
         await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, genesis, log));
         return await work({ layout, genesis, relays, database });
@@ -97,7 +97,7 @@ async function withServer<T>(
   }
 }
 
-/** Where the embedded server of a running node answers. @throws EMBEDDED_PLACE */
+/** The URL of a running node's embedded server. @throws EMBEDDED_PLACE */
 function recordedUrl(record: string): string {
   const source = { name: record, code: 'EMBEDDED_PLACE' };
   return (parseJson(readFileSync(record, 'utf8'), source) as { url: string }).url;

@@ -16,8 +16,8 @@ export type BlockHashes = z.infer<typeof rowSchema>;
 const rowsSchema = z.array(rowSchema);
 
 /**
- * Hashes of the committed heights from `from` to `to`; fewer where the node is not that far, or where its
- * answer would grow too large.
+ * Fetches the hashes of the committed heights from `from` to `to`. Returns fewer if the node has not reached `to` or
+ * the response would be too large.
  */
 export async function blockHashes(client: NodeClient, from: number, to: number): Promise<BlockHashes[]> {
   const last = Math.min(to, from + MAX_HASH_BLOCKS - 1);

@@ -8,17 +8,17 @@ import { withoutPassword } from '../../runtime/logging/secrets.ts';
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 10_000;
 /**
- * An idle connection is closed after this time, or a second before the server says it will close it: a request sent at that moment
- * would fail. Node heeds what the server says only if the agent has a timeout.
+ * An idle connection is closed after this time, or one second before the server's keep-alive timeout, because a request
+ * sent at that moment would fail. Node honours the server's timeout only if the agent has a timeout.
  */
 const IDLE_MS = 4_000;
 
 /**
- * HTTP connection to one node, or HTTPS to the proxy before it, whose certificate is checked. Requests time out, connections
- * are kept, errors are coded.
+ * An HTTP client for one node, or an HTTPS client for its proxy, with certificate verification. Requests time out,
+ * connections are reused, and errors are coded.
  */
 export class NodeClient {
-  /** For display: without the password of a proxy. */
+  /** The URL for display, without the proxy password. */
   readonly url: string;
   readonly #base: string;
   readonly #timeoutMs: number;
@@ -35,7 +35,7 @@ export class NodeClient {
     this.#agent = new this.#scheme.Agent({ keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 });
   }
 
-  /** The body of the answer, as it came. @throws NODE_UNREACHABLE, NODE_TIMEOUT, NODE_ANSWER, the node's own codes */
+  /** Returns the raw response body. @throws NODE_UNREACHABLE, NODE_TIMEOUT, NODE_ANSWER, the node's own codes */
   get(path: string): Promise<string> {
     return this.#request('GET', path, null);
   }
@@ -52,14 +52,17 @@ export class NodeClient {
     return parseAnswer(this.url, await this.post(path, body));
   }
 
-  /** As postJson, or getJson where the body is null, of an answer that must have this shape. @throws NODE_ANSWER, and as those */
+  /**
+   * Calls postJson, or getJson if the body is null, and validates the response.
+   * @throws NODE_ANSWER, and the errors of those methods
+   */
   async requestJson<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
     const answer = shape.safeParse(await (body === null ? this.getJson(path) : this.postJson(path, body)));
     if (answer.success) return answer.data;
     throw new CodedError('NODE_ANSWER', `${this.url}${path} returned an unexpected response`);
   }
 
-  /** Closes kept connections. */
+  /** Closes the keep-alive connections. */
   close(): void {
     this.#agent.destroy();
   }

@@ -45,7 +45,7 @@ export function withNode(command: Command): Command {
     );
 }
 
-/** Adds the option that names a home, for a command that needs nothing else of a node. */
+/** Adds --home, for a command that needs only a node's home. */
 export function withHome(command: Command): Command {
   return command.option('--home <directory>', 'home directory of the node (default: $POTOROO_HOME, else ~/.potoroo)');
 }
@@ -92,7 +92,7 @@ function directoryOf({ home, node, dir }: TargetFlags): string {
   return dir === undefined ? defaultHome() : runningNode(dir).home;
 }
 
-/** The home on this machine whose node answers at the URL. @throws HOME_MISSING */
+/** Finds the local home of the node at this URL. @throws HOME_MISSING */
 function homeAt(url: string, dir = DEFAULT_LOCALNET): string {
   const layout = localnetLayout(dir);
   const local = existsSync(layout.status) ? readStatus(layout).nodes.map(({ number }) => layout.home(number)) : [];
@@ -110,7 +110,7 @@ export function resolveNodeUrl(flags: TargetFlags): string {
   return resolveNode(flags).url;
 }
 
-/** As resolveNodeUrl; with the home by which the node was found, if it was. */
+/** Like resolveNodeUrl, but also returns the home if the node was found through one. */
 export function resolveNode({ home, node, dir }: TargetFlags): { url: string; home: HomeLayout | null } {
   if (node !== undefined) {
     return { url: isNumber(node) ? nodeInNetwork(node, dir).rpc_url : checkedUrl(node), home: null };
@@ -122,7 +122,7 @@ export function resolveNode({ home, node, dir }: TargetFlags): { url: string; ho
   return { url: urlOfHome(layout), home: layout };
 }
 
-/** Where the node of a home answers, or would if it ran. @throws NODE_NOT_RUNNING, CONFIG_* */
+/** The URL of a home's node, or the URL that it would have if it were running. @throws NODE_NOT_RUNNING, CONFIG_* */
 function urlOfHome(layout: HomeLayout): string {
   const published = publishedUrl(layout);
   if (published !== null) return published;
@@ -201,7 +201,7 @@ export function parseHeightArgument(text = '0'): number {
   return Number(text);
 }
 
-/** Adds the options that say where keys are, for a command that needs no node. */
+/** Adds the options that locate keys, for a command that needs no node. */
 export function withKeys(command: Command): Command {
   return withKeysDirectory(withHome(command));
 }
@@ -216,7 +216,7 @@ export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string
   return homeLayout(home ?? defaultHome()).keys;
 }
 
-/** A key by address or name. @throws KEY_UNKNOWN, and what is wrong with the file of that name */
+/** Finds a key by address or name. @throws KEY_UNKNOWN, or the error of the key file with that name */
 export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyInfo> {
   const directory = keysDirectory(flags);
   const { keys, broken } = await listKeys(directory);
@@ -231,19 +231,19 @@ export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyIn
   );
 }
 
-/** Opens a key for signing; asks for the password if it has one and no file was named. */
+/** Opens a key for signing. Prompts for the password if the key is encrypted and no password file was given. */
 export async function openKey(wanted: string, flags: TargetFlags): Promise<LoadedKey> {
   return (await unlockKey(wanted, flags)).value;
 }
 
-/** As openKey, with the password that was typed. */
+/** Like openKey, but also returns the password that was typed. */
 export async function unlockKey(wanted: string, flags: TargetFlags): Promise<Unlocked<LoadedKey>> {
   const isPath = wanted.includes('/') && existsSync(wanted);
   const path = isPath ? wanted : (await findKey(wanted, flags)).path;
   return unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords));
 }
 
-/** The hash of a transaction that a user wrote, lower case without 0x. @throws USAGE */
+/** Normalises a transaction hash argument to lower case without 0x. @throws USAGE */
 export function parseHashArgument(text: string): string {
   const hash = normalizeHex(text);
   if (/^[0-9a-f]{64}$/.test(hash)) return hash;

@@ -75,7 +75,7 @@ export function verifyWithAdvice<T>(height: bigint, trust: Trust, { genesis }: T
   }
 }
 
-/** @throws FILE_UNUSABLE, PROOF_*, those of the node */
+/** @throws FILE_UNUSABLE, PROOF_*, and the node's errors */
 export async function readProof(file: string): Promise<StateProof> {
   const source = { name: nameOf(file), code: 'PROOF_MALFORMED' };
   const json = parseJson(decodeText(await readBytes(file), source), source);

@@ -3,8 +3,8 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 
 /**
- * Many senders, because a mempool bounds what one sender may have pending; fewer than the 256 private keys
- * that the signing code keeps parsed.
+ * The mempool limits pending transactions per sender, so the load needs many senders. The number stays below the 256
+ * parsed private keys that the signing code caches.
  */
 const LOAD_ACCOUNTS = 200;
 
@@ -14,7 +14,7 @@ export interface LoadAccount {
   readonly address: Uint8Array;
 }
 
-/** The accounts that load is sent between, derived from the one seed that is kept. */
+/** Derives the accounts that send and receive the load from one stored seed. */
 export function loadAccounts(seed: Uint8Array): LoadAccount[] {
   return Array.from({ length: LOAD_ACCOUNTS }, (_, index) => {
     const own = createHmac('sha256', seed).update(`load account ${index}`).digest();

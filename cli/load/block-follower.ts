@@ -3,14 +3,14 @@ import { systemClock } from '../../runtime/clock.ts';
 import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../client/block-hashes.ts';
 import type { NodeClient } from '../client/node-client.ts';
 
-/** The precision of commit latencies; each look costs the node one indexed query. */
+/** This sets the precision of commit latencies. Each poll costs the node one indexed query. */
 const POLL_MS = 50;
-/** After a failed look: the node is down or busy. */
+/** The delay after a failed poll, when the node is down or busy. */
 const RETRY_MS = 250;
-/** A node that was killed as the load began needs this long at worst until it answers again. */
+/** The longest time that a node needs to respond again if it was killed as the load started. */
 const START_TIMEOUT_MS = 60_000;
 
-/** Follows the blocks of one node and says which transactions became durable there. */
+/** Follows one node's blocks and reports the transactions that it has durably committed. */
 export class BlockFollower {
   readonly #client: NodeClient;
   readonly #onBlock: (height: number, hashes: readonly string[]) => void;
@@ -23,7 +23,7 @@ export class BlockFollower {
     this.#onBlock = onBlock;
   }
 
-  /** Begins at the block after the latest one. @throws NODE_UNREACHABLE if the node stays away */
+  /** Starts at the block after the latest one. @throws NODE_UNREACHABLE if the node stays down */
   async start(): Promise<void> {
     const tip = await this.#tip(systemClock.monotonicMs() + START_TIMEOUT_MS);
     this.#next = tip + 1;
@@ -57,7 +57,7 @@ export class BlockFollower {
     }, waitMs);
   }
 
-  /** True if there may be more at once. */
+  /** Returns true if more blocks may already be available. */
   async #look(): Promise<boolean> {
     const from = this.#next ?? 0;
     const rows = await blockHashes(this.#client, from, from + MAX_HASH_BLOCKS - 1);

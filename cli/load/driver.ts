@@ -6,31 +6,31 @@ import { BlockFollower } from './block-follower.ts';
 import { type TransactionStats, TransactionTracker } from './transaction-tracker.ts';
 import { type SignedTransaction, TransactionSource } from './transactions.ts';
 
-/** Transactions of one request: it travels in about 150 KB and is admitted in some ms. */
+/** Transactions per request. A batch is about 150 KB and is admitted in a few ms. */
 const MAX_BATCH = 250;
 /** Requests in flight per node. */
 const CONCURRENCY = 2;
 /**
- * `max` keeps this many uncommitted. More only makes blocks larger: the chain commits no more per second, and
- * every transaction waits longer.
+ * The number of uncommitted transactions that `max` maintains. More would only increase block size and latency, not
+ * throughput.
  */
 const MAX_OPEN_CLOSED_LOOP = 2_000;
-/** A fixed rate keeps at most this many uncommitted; beyond, the chain cannot follow and the rate is not kept. */
+/** The limit on uncommitted transactions at a fixed rate. Beyond it the chain cannot keep up, and the rate drops. */
 const MAX_OPEN_FIXED_RATE = 20_000;
-/** How often what is due is sent. */
+/** The interval between sends. */
 const TICK_MS = 20;
-/** Signed in advance: so much time at the rate, within bounds. */
+/** Seconds of load to sign in advance, within bounds. */
 const AHEAD_SECONDS = 2;
 const MAX_AHEAD = 500;
-/** Signed between two looks at the sockets, about 5 ms. */
+/** Transactions to sign before yielding to the event loop. This takes about 5 ms. */
 const SIGN_SLICE = 25;
-/** Wait of a node that refused for want of room; doubles up to the cap. */
+/** The backoff after a node reports that it is full. It doubles up to the maximum. */
 const BACKOFF_MS = 50;
 const BACKOFF_CAP_MS = 2_000;
 
-/** Answers that mean: the transaction is in the node's care. */
+/** Result codes that mean the node has the transaction. */
 const ACCEPTED = new Set([0, 35, 95]);
-/** Answers that mean: not now (MEMPOOL_FULL, SENDER_LIMIT). */
+/** Result codes that mean "retry later" (MEMPOOL_FULL, SENDER_LIMIT). */
 const LATER = new Set([212, 213]);
 
 const answerSchema = z.object({ results: z.array(z.object({ code: z.int(), hash: z.string(), message: z.string() })) });
@@ -38,20 +38,20 @@ const answerSchema = z.object({ results: z.array(z.object({ code: z.int(), hash:
 export interface LoadOptions {
   /** RPC URLs of the nodes. */
   readonly urls: readonly string[];
-  /** Transactions per second, or as many as are committed. */
+  /** Transactions per second, or `max` for as many as the chain commits. */
   readonly rate: number | 'max';
   readonly seed: Uint8Array;
   readonly networkId: string;
   readonly txWindowBlocks: number;
-  /** Keep the hashes of what was accepted. */
+  /** Keep the hashes of accepted transactions. */
   readonly remember: boolean;
 }
 
-/** Where a load takes its transactions from, and how many may wait; all of it has defaults. */
+/** Optional overrides of the transaction source and of the limit on uncommitted transactions. */
 export interface LoadSupply {
   /** @param height latest committed height that is known */
   readonly source?: { next(height: bigint): SignedTransaction };
-  /** Uncommitted transactions that `max` keeps. */
+  /** The number of uncommitted transactions that `max` maintains. */
   readonly open?: number;
 }
 
@@ -65,12 +65,12 @@ interface Target {
   readonly client: NodeClient;
   readonly follower: BlockFollower;
   inFlight: number;
-  /** Not before, ms. */
+  /** The earliest time of the next request, in ms. */
   resumeMs: number;
   backoffMs: number;
 }
 
-/** Sends transactions to all nodes in turn and keeps the books about them. */
+/** Sends transactions to all nodes in turn and tracks them. */
 export class LoadDriver {
   readonly #options: LoadOptions;
   readonly #ledger: TransactionTracker;
@@ -78,13 +78,13 @@ export class LoadDriver {
   readonly #open: number;
   readonly #targets: Target[];
   readonly #ahead: number;
-  /** Signed, never sent. */
+  /** Signed but not yet sent. */
   readonly #fresh: SignedTransaction[] = [];
-  /** Sent without an answer, or refused for want of room: to be sent again, identical. */
+  /** Unanswered, or refused by a full node. These are resent byte for byte. */
   #again: SignedTransaction[] = [];
   #height = 0n;
   #skipped = 0;
-  /** Due by the rate and not yet sent. */
+  /** The number of transactions that are due at this rate but not yet sent. */
   #due = 0;
   #lastMs = 0;
   #turn = 0;
@@ -113,7 +113,7 @@ export class LoadDriver {
     this.#tick();
   }
 
-  /** No new transactions from here on; those without an answer are still sent again. */
+  /** Stops sending new transactions. Unanswered ones are still resent. */
   halt(): void {
     this.#halted = true;
     this.#fresh.length = 0;
@@ -128,7 +128,7 @@ export class LoadDriver {
     return { ...this.#ledger.figures(), skipped: this.#skipped };
   }
 
-  /** Latencies count from here on. */
+  /** Resets the latency statistics. */
   forgetLatencies(): void {
     this.#ledger.forgetLatencies();
   }
@@ -157,7 +157,7 @@ export class LoadDriver {
     this.#accrue();
     this.#sendAll();
     for (let n = 0; n < SIGN_SLICE && !this.#halted && this.#fresh.length < this.#ahead; n++) this.#sign();
-    // Without a backlog of signatures the next tick can wait.
+    // The next tick can wait if no transactions need signing.
     const busy = !this.#halted && this.#options.rate === 'max' && this.#fresh.length < MAX_BATCH;
     this.#timer = setTimeout(() => this.#tick(), busy ? 0 : TICK_MS);
   }
@@ -166,7 +166,7 @@ export class LoadDriver {
     this.#fresh.push(this.#source.next(this.#height));
   }
 
-  /** Adds up what is due since the last tick; what cannot be sent is not caught up with. */
+  /** Adds the transactions that became due since the last tick. Those that cannot be sent are skipped. */
   #accrue(): void {
     const now = systemClock.monotonicMs();
     const { rate } = this.#options;
@@ -197,11 +197,11 @@ export class LoadDriver {
     return inFlight < CONCURRENCY && systemClock.monotonicMs() >= resumeMs;
   }
 
-  /** Repeats first; then what is due, signed on the spot if the stock is used up. */
+  /** Takes retries first, then due transactions, signing more if the pre-signed ones run out. */
   #takeBatch(): SignedTransaction[] {
     const batch = this.#again.splice(0, MAX_BATCH);
     const wanted = Math.min(MAX_BATCH - batch.length, Math.floor(this.#due));
-    // In the closed loop small batches are not worth their request.
+    // In a closed loop, a small batch is not worth a request.
     if (this.#options.rate === 'max' && wanted < SIGN_SLICE) return batch;
     const fresh = this.#fresh.splice(0, wanted);
     this.#due -= fresh.length;
@@ -241,16 +241,19 @@ export class LoadDriver {
     this.#pace(target, full);
   }
 
-  /** Refused for want of room: it comes again, unless the load is over; then it was never submitted. */
+  /**
+   * The node is full. The transaction is retried, unless the load has stopped, in which case it counts as never
+   * submitted.
+   */
   #refusedForNow(transaction: SignedTransaction, message: string): void {
     if (this.#halted) this.#ledger.refused(transaction.hash, reasonOf({ code: 0, message }));
     else this.#again.push(transaction);
   }
 
-  /** Nothing is known about these: only identical bytes may be sent again. */
+  /** The outcome of these transactions is unknown, so only identical bytes may be resent. */
   #unanswered(target: Target, batch: readonly SignedTransaction[], error: unknown): void {
     const status = (toErrorRecord(error).data as { status?: number }).status ?? 0;
-    // 4xx: the request itself is at fault, and no repeat mends it.
+    // A 4xx status means that the request is invalid, so a retry would not help.
     if (status >= 400 && status < 500) {
       for (const { hash } of batch) this.#ledger.refused(hash, toErrorRecord(error).code);
     } else this.#again.push(...batch);
@@ -263,7 +266,7 @@ export class LoadDriver {
   }
 }
 
-/** A node's messages begin with the code in words. */
+/** A node's message begins with the name of the code. */
 function reasonOf({ code, message }: { code: number; message: string }): string {
   return /^[A-Z][A-Z0-9_]+(?=:)/.exec(message)?.[0] ?? `CODE_${code}`;
 }

@@ -3,7 +3,7 @@ import { toErrorRecord } from '../../runtime/errors.ts';
 import { LoadDriver, type LoadOptions } from './driver.ts';
 import type { LoadCommand, LoadEvent } from './load.ts';
 
-/** The thread that generates load: signing takes time that the live table and the control socket need. */
+/** The load thread. Signing would otherwise delay the live table and the control socket. */
 const PROGRESS_MS = 500;
 
 const port = parentPort!;

@@ -20,14 +20,14 @@ const NOTHING: LoadStats = {
   skipped: 0,
 };
 
-/** This file's own extension: `.js` when compiled, `.ts` where Node runs the sources. */
+/** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
-/** This process's end of the thread that generates load. */
+/** The main thread's handle to the load thread. */
 export class Load {
-  /** The figures of a run without load. */
+  /** The statistics of a run without load. */
   static readonly NOTHING = NOTHING;
-  /** Settles when the thread failed; stays open otherwise. */
+  /** Resolves with the error if the thread fails. Otherwise it stays pending. */
   readonly failed: Promise<CodedError>;
   readonly #worker: Worker;
   readonly #result: Promise<{ figures: LoadStats; accepted: readonly string[] }>;
@@ -54,22 +54,25 @@ export class Load {
     this.#worker.on('error', (error) => fail(fromErrorRecord(toErrorRecord(error))));
   }
 
-  /** As of half a second ago at most. */
+  /** The latest statistics, at most half a second old. */
   get figures(): LoadStats {
     return this.#figures;
   }
 
-  /** True when everything that was accepted is committed, and nothing waits for an answer. */
+  /** True when every accepted transaction is committed and none is awaiting a response. */
   get settled(): boolean {
     return isSettled(this.#figures);
   }
 
-  /** No new transactions from here on. */
+  /** Stops sending new transactions. */
   halt(): void {
     this.#order('halt');
   }
 
-  /** Ends the thread; its last figures and the hashes of all that was accepted. @throws what the thread failed with */
+  /**
+   * Ends the thread and returns its final statistics and the accepted hashes.
+   * @throws the thread's error, if it failed
+   */
   finish(): Promise<{ figures: LoadStats; accepted: readonly string[] }> {
     this.#order('finish');
     return Promise.race([this.#result, this.failed.then((error) => Promise.reject(error))]);

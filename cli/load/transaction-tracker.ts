@@ -1,40 +1,40 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 
-/** What is known of one transaction that was sent. */
+/** The state of one sent transaction. */
 interface Entry {
   /** First time it was sent, ms. */
   readonly sentMs: number;
   /** Node that accepted it, or null while none did. */
   receiver: number | null;
-  /** When which node was seen to have it in a block, before it was known who accepts it. */
+  /** When each node was seen to have committed it, if that happened before any node acknowledged it. */
   seen: Map<number, number> | null;
 }
 
-/** 64 MB of hashes; a run of this length has shown what it can. */
+/** 64 MB of hashes. A longer run would show nothing new. */
 const MAX_REMEMBERED = 2_000_000;
 
 export interface TransactionStats {
-  /** Distinct transactions that a node answered with accepted, known or committed. */
+  /** Distinct transactions that a node reported as accepted, known or committed. */
   readonly submitted: number;
-  /** Of these: in a durable block of the node that accepted them. */
+  /** Submitted transactions that the accepting node has durably committed. */
   readonly committed: number;
   /** Sent, and neither answered nor refused. */
   readonly unanswered: number;
   readonly refused: Readonly<Record<string, number>>;
-  /** 0 before the first. */
+  /** 0 until the first submission. */
   readonly firstSubmitMs: number;
   readonly lastCommitMs: number;
   readonly latency_ms: { readonly p50: number; readonly p99: number };
 }
 
-/** Whether all that was sent is answered, and all that was accepted is committed. */
+/** True if every sent transaction has a response and every accepted one is committed. */
 export function isSettled({ submitted, committed, unanswered }: TransactionStats): boolean {
   return unanswered === 0 && submitted === committed;
 }
 
 /**
- * The books of a load: what was sent, who accepted it, when it was durable there. Transactions leave the books
- * when they are committed or refused, so a load may run for ever; only with `remember` the hashes are kept.
+ * Tracks each sent transaction: which node accepted it, and when that node durably committed it. Committed and refused
+ * transactions are dropped, so a load can run forever. Their hashes are kept only with `remember`.
  */
 export class TransactionTracker {
   readonly #remember: boolean;
@@ -56,7 +56,7 @@ export class TransactionTracker {
     return this.#open.size;
   }
 
-  /** True when no further transaction can be kept account of. */
+  /** True when no more transactions can be tracked. */
   get full(): boolean {
     return this.#remember && this.#accepted.length + this.#open.size >= MAX_REMEMBERED;
   }
@@ -67,7 +67,7 @@ export class TransactionTracker {
     if (this.#firstSubmitMs === 0) this.#firstSubmitMs = nowMs;
   }
 
-  /** A node has made itself responsible for it. */
+  /** Records that a node accepted the transaction. */
   accepted(hash: string, node: number): void {
     const entry = this.#open.get(hash);
     if (entry === undefined || entry.receiver !== null) return;
@@ -78,14 +78,17 @@ export class TransactionTracker {
     if (seenMs !== undefined) this.#commit(hash, entry, seenMs);
   }
 
-  /** Refused for good, or given up before anyone accepted it: it was never submitted. */
+  /**
+   * Records a permanent rejection, or that the transaction was abandoned before any node accepted it. It does not count
+   * as submitted.
+   */
   refused(hash: string, reason: string): void {
     if (this.#open.get(hash)?.receiver !== null) return;
     this.#open.delete(hash);
     this.#refused.set(reason, (this.#refused.get(reason) ?? 0) + 1);
   }
 
-  /** A node has it in a durable block. */
+  /** Records that a node durably committed the transaction. */
   seen(hash: string, node: number, nowMs: number): void {
     const entry = this.#open.get(hash);
     if (entry === undefined) return;
@@ -100,7 +103,7 @@ export class TransactionTracker {
     this.#open.delete(hash);
     this.#committed++;
     this.#lastCommitMs = Math.max(this.#lastCommitMs, nowMs);
-    // In µs: the histogram takes whole numbers from 1.
+    // In µs, because the histogram accepts only positive integers.
     this.#latency.record(Math.max(1, Math.round((nowMs - entry.sentMs) * 1_000)));
   }
 
@@ -120,12 +123,12 @@ export class TransactionTracker {
     };
   }
 
-  /** Those of before are warm-up. */
+  /** Discards the latencies of the warm-up. */
   forgetLatencies(): void {
     this.#latency.reset();
   }
 
-  /** Hex hashes of everything that was accepted. */
+  /** The hex hashes of all accepted transactions. */
   acceptedHashes(): readonly string[] {
     return this.#accepted;
   }

@@ -3,7 +3,9 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { type LoadAccount, loadAccounts } from './accounts.ts';
 
-/** Nodes differ by some blocks; what the fastest allows, the slowest must not find too far ahead. */
+/**
+ * Nodes differ by a few blocks. An expiry height that suits the highest node must not be too far ahead for the lowest.
+ */
 const WINDOW_MARGIN_BLOCKS = 50n;
 
 export interface SignedTransaction {
@@ -12,12 +14,12 @@ export interface SignedTransaction {
   readonly bytes: string;
 }
 
-/** An endless supply of small payments, round and round between the accounts: none of them runs dry. */
+/** An endless supply of small transfers that circulate among the accounts, so that none runs out of funds. */
 export class TransactionSource {
   readonly #accounts: LoadAccount[];
   readonly #networkId: string;
   readonly #window: bigint;
-  /** Makes the nonces of this run different from those of all others. */
+  /** Makes the nonces unique to this run. */
   readonly #run = randomBytes(6).toString('hex');
   #count = 0;
 

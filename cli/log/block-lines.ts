@@ -1,30 +1,30 @@
 import { formatDuration } from '../commands/actor/format-status.ts';
 import { abbreviate, type LogLine } from './format-line.ts';
 
-/** The line of a block that was committed. */
+/** The log line of a committed block. */
 export interface BlockLine extends LogLine {
   readonly height: number;
   readonly txs: number;
   readonly proposer: string;
-  /** Since it was proposed, by the clock of its proposer. */
+  /** Time since the block was proposed, by the proposer's clock. */
   readonly ageMs: number;
 }
 
-/** Blocks that come faster are told together. */
+/** Blocks that arrive faster than this are summarised. */
 const APART_MS = 250;
-/** How often, then. */
+/** The interval between summaries. */
 const SUMMARY_MS = 5_000;
-/** Of an older block one wants to know how old it is, not how long it took. */
+/** An older block is shown with its age instead of its commit time. */
 const OLD_MS = 60_000;
 
-/** Blocks that were not told yet. */
+/** Blocks that have not been printed yet. */
 interface Run {
   readonly from: number;
   readonly txs: number;
   readonly last: BlockLine;
 }
 
-/** Tells each block in a line; of many in a second, all in a line now and then. */
+/** Prints one line per block, or periodic summaries if blocks arrive quickly. */
 export class BlockLines {
   readonly #say: (text: string, line: LogLine) => void;
   #cameMs = Number.NEGATIVE_INFINITY;
@@ -45,7 +45,7 @@ export class BlockLines {
     else this.#timer ??= setTimeout(() => this.flush(), SUMMARY_MS).unref();
   }
 
-  /** Tells what was not told yet: before another line, so that they stand in the order in which things happened. */
+  /** Prints the pending blocks. Call it before any other line to keep the log in chronological order. */
   flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -1,17 +1,17 @@
 import { printable } from '../../runtime/logging/printable.ts';
 
-/** A line of the log as a thread writes it: JSON with a few fixed fields. */
+/** A log line as a thread writes it: JSON with a few fixed fields. */
 export interface LogLine {
   readonly level: string;
   /** RFC 3339. */
   readonly time: string;
-  /** The thread that says it. */
+  /** The thread that wrote the line. */
   readonly actor: string;
   readonly msg: string;
   readonly [field: string]: unknown;
 }
 
-/** Marks a part of a line for the eye; leaves it as it is where there are no colours. */
+/** Styles part of a line. Without colour support it returns the text unchanged. */
 export type Paint = (how: 'dim' | 'bold' | 'red' | 'yellow', text: string) => string;
 
 const CODES = { dim: 2, bold: 1, red: 31, yellow: 33 } as const;
@@ -26,14 +26,14 @@ const LEVELS: Readonly<Record<string, string>> = {
   error: 'ERROR ',
   fatal: 'FATAL ',
 };
-/** Said by the line itself, or of use to programs only. */
+/** Fields that the line already shows, or that only programs need. */
 const UNSHOWN: ReadonlySet<string> = new Set(['level', 'time', 'actor', 'msg', 'trace', 'fact', 'child']);
 const STACK_LINES = 8;
 const MAX_VALUE = 300;
 
-/** What a person wants to read instead of a message and its fields; the fields that it names are not repeated. */
+/** Readable replacements for certain messages. The fields that a replacement uses are not printed again. */
 const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
-  // The thread itself says it, too, with the stack.
+  // The thread also logs this itself, with the stack.
   'actor died': ({ child, code, reason, decision }) =>
     child === undefined ? 'exited with an error' : `${child} died (${code}: ${reason}): ${decision}`,
   'actor was ended': ({ child, code, reason, decision }) => `${child} was ended (${code}: ${reason}): ${decision}`,
@@ -42,7 +42,7 @@ const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
     `connected to ${validators} validators and ${others} other nodes`,
 };
 
-/** One line of text for people; the stack of a defect follows in lines of its own. */
+/** Formats a log line as one line of text. For a bug, the stack follows on separate lines. */
 export function formatLogLine(line: LogLine, paint: Paint): string {
   const sentence = SENTENCES[line.msg]?.(line) ?? line.msg;
   const text = printable(`${line.actor === 'main' ? '' : `${line.actor}: `}${sentence}`);
@@ -56,7 +56,7 @@ export function formatLogLine(line: LogLine, paint: Paint): string {
   return `${formatPrefix(line, paint)}${text}${rest}${stackText(line, paint)}`;
 }
 
-/** Time and severity, with which every line begins. */
+/** The time and severity that begin every line. */
 export function formatPrefix({ time, level }: Pick<LogLine, 'time' | 'level'>, paint: Paint): string {
   const name = LEVELS[level] ?? `${level} `;
   const severity =
@@ -68,7 +68,7 @@ function isGrave(level: string): boolean {
   return level === 'error' || level === 'fatal';
 }
 
-/** In the time zone of who reads it: month, day and time. */
+/** Formats the month, day and time in the local time zone. */
 function localTime(time: string): string {
   const date = new Date(time);
   const two = (value: number): string => String(value).padStart(2, '0');
@@ -86,14 +86,14 @@ function valueText(value: unknown): string {
   return abbreviate(printable(JSON.stringify(value)));
 }
 
-/** Hashes and peer ids are known by a few digits; in full they are in the JSON lines. */
+/** Shortens hashes and peer IDs. The JSON log has the full values. */
 export function abbreviate(text: string): string {
   if (/^[0-9a-f]{40,}$/.test(text)) return `${text.slice(0, 8)}…`;
   if (/^12D3Koo\w{40,}$/.test(text)) return `…${text.slice(-8)}`;
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
 }
 
-/** Of an error without a code nobody knows what to do: its place is for whoever mends it. */
+/** An error without a code is a bug, and whoever fixes it needs the stack. */
 function stackText({ err }: LogLine, paint: Paint): string {
   const { code, stack } = (err ?? {}) as { code?: unknown; stack?: unknown };
   if (code !== undefined || typeof stack !== 'string') return '';

@@ -7,17 +7,17 @@ import { TextLog } from './text-log.ts';
 
 type LogConfig = NodeConfig['log'];
 
-/** The log of a node: of its main thread, and, where people read it, of all others through that one. */
+/** The logger of a node's main thread. In text format, all other threads log through it. */
 export interface NodeLog {
   readonly log: Logger;
-  /** Undefined where each thread writes JSON lines. */
+  /** Undefined if each thread writes its own JSON lines. */
   readonly relay: LogForwarder | undefined;
-  /** Goes on with another level, and in the file that has its name now. */
+  /** Sets the level and reopens the log file, which may have been rotated. */
   renew(level: LogLevel): void;
   close(): void;
 }
 
-/** People read a terminal, programs everything else. */
+/** `auto` selects text on a terminal and JSON elsewhere. */
 function isForPeople({ format, file }: LogConfig): boolean {
   if (format !== 'auto') return format === 'text';
   return file === '' && process.stderr.isTTY === true;
@@ -29,7 +29,7 @@ export function openNodeLog(config: LogConfig): NodeLog {
     return { log, relay: undefined, renew: (level) => reopenLog(log, level), close: () => undefined };
   }
   const destination = openLog(config.file || undefined);
-  // NO_COLOR and terminals without colours are known to Node.
+  // Node takes NO_COLOR and terminals without colour support into account.
   const hasColours = config.file === '' && process.stderr.isTTY === true && process.stderr.hasColors();
   const text = new TextLog((line) => destination.write(line), hasColours ? colorize : plain);
   const log = logTo('main', config.level, { write: (line) => text.take(line) });

@@ -3,7 +3,7 @@ import { formatLogLine, formatPrefix, type LogLine, type Paint } from './format-
 
 const BLOCK_MESSAGE = 'block committed';
 
-/** Turns the JSON lines of all threads into text for people. */
+/** Formats the JSON lines of all threads as text. */
 export class TextLog {
   readonly #write: (text: string) => void;
   readonly #paint: Paint;
@@ -27,7 +27,7 @@ export class TextLog {
     this.#write(`${formatLogLine(line, this.#paint)}\n`);
   }
 
-  /** Writes what waits. */
+  /** Writes any buffered output. */
   flush(): void {
     this.#blocks.flush();
   }

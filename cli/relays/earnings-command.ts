@@ -40,7 +40,7 @@ function rowOf(one: Earning): string[] {
   return [session_height, service, application.slice(0, 8), servicer.slice(0, 8), String(relays), state, upokt, reason];
 }
 
-/** None where nothing was ever served. */
+/** Returns no entries if no relay was ever served. */
 export function readEarnings(directory: string): Earnings {
   try {
     return earningsSchema.parse(JSON.parse(readFileSync(join(directory, 'earnings.json'), 'utf8')));

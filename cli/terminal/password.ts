@@ -9,26 +9,26 @@ const ENTER = new Set(['\r', '\n']);
 const BACKSPACE = new Set(['\b', '\x7f']);
 const CTRL_C = '\x03';
 const CTRL_D = '\x04';
-/** Longer than any password that a person types; ends what a program pours in. */
+/** Longer than any typed password. It limits input from a program. */
 const MAX_CHARACTERS = 1_024;
 /** A password file may have notes after its first line. */
 const MAX_FILE_BYTES = 16 * 1024;
 
-/** What a command may be told of passwords. */
+/** The password options of a command. */
 export interface PasswordFlags {
-  /** Opens what is read, and protects what is written unless something else is said. */
+  /** Decrypts the input, and also encrypts the output unless another option overrides it. */
   passwordFile?: string;
   newPasswordFile?: string;
   unencrypted?: boolean;
 }
 
-/** What was opened, and the password that a person typed for it. */
+/** The decrypted value, and the password if the user typed one. */
 export interface Unlocked<T> {
   readonly value: T;
   readonly typed?: string;
 }
 
-/** Opens something with the password of the file that was named, or with one that it asks for if there has to be one. */
+/** Decrypts a value with the password file, or prompts for a password if one is needed. */
 export async function unlockWithPassword<T>(
   { passwordFile }: PasswordFlags,
   path: string,
@@ -44,7 +44,10 @@ export async function unlockWithPassword<T>(
   return { value: await open(typed), typed };
 }
 
-/** How a file is to be protected: as was said, or like what it comes from; asks where there is nothing to go by. @throws USAGE */
+/**
+ * Chooses how to protect a file: as the options say, or else like its source. Prompts if neither applies.
+ * @throws USAGE
+ */
 export async function chooseProtection(flags: PasswordFlags, typed?: string): Promise<Protection> {
   const { passwordFile, newPasswordFile, unencrypted } = flags;
   if (unencrypted && newPasswordFile !== undefined) {
@@ -60,7 +63,7 @@ function newPasswordFromFile(path: string): string {
   return parseNewPassword(passwordFile(path), path);
 }
 
-/** What may open a key. @throws USAGE */
+/** Reads the candidate passwords for an existing key. @throws USAGE */
 export function passwordsFromFile(path: string): string[] {
   return parsePasswordCandidates(passwordFile(path), path);
 }
@@ -78,7 +81,7 @@ function passwordFile(name: string): Uint8Array {
   }
 }
 
-/** Asks on the terminal, without echo. @throws USAGE where there is no terminal, INTERRUPTED */
+/** Prompts on the terminal, without echo. @throws USAGE if there is no terminal, INTERRUPTED */
 export function promptPassword(question: string): Promise<string> {
   const { stdin, stderr } = process;
   if (!stdin.isTTY)
@@ -111,7 +114,7 @@ export function promptPassword(question: string): Promise<string> {
   });
 }
 
-/** A new password, typed twice. @throws USAGE */
+/** Prompts for a new password twice. @throws USAGE */
 async function promptNewPassword(): Promise<string> {
   const password = await promptPassword('new password: ');
   if ((await promptPassword('again: ')) !== password) throw usageError('the passwords do not match');

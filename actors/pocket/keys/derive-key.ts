@@ -1,15 +1,15 @@
 import { createHmac } from 'node:crypto';
 
-/** Account keys of Pocket are m/44'/635'/index'. */
+/** Pocket derives account keys at m/44'/635'/index'. */
 const PURPOSE = 44;
 const COIN_TYPE = 635;
 const HARDENED = 2 ** 31;
 const HALF_BYTES = 32;
 
-/** Greatest index of a child. */
+/** The highest child index. */
 export const MAX_CHILD_INDEX = HARDENED - 1;
 
-/** The seed of a child, as earlier Pocket clients derive it from a key by SLIP-0010. */
+/** Derives the seed of a child key with SLIP-0010, as earlier Pocket clients do. */
 export function deriveChildSeed(seed: Uint8Array, index: number): Uint8Array {
   return derive(seed, [PURPOSE, COIN_TYPE, index]);
 }

@@ -45,7 +45,7 @@ const encryption = z.strictObject({
 const encryptedSchema = z.strictObject({ ...identity, encryptedSeed: encryption });
 const clearSchema = z.strictObject({ ...identity, seed: hexOf(KEY_BYTES) });
 
-/** The content of a key file. Address and public key are in clear: listing keys needs no password. */
+/** The content of a key file. The address and public key are plaintext, so listing keys needs no password. */
 export type KeyFile = z.infer<typeof encryptedSchema> | z.infer<typeof clearSchema>;
 
 /** @throws CodedError KEY_FILE_INVALID */
@@ -64,8 +64,8 @@ export function parseKeyFile(text: string, path: string): KeyFile {
 }
 
 /**
- * The text of a key file for the seed.
- * @throws CodedError SEED_INVALID, KEY_PASSWORD_MISSING where the password is empty
+ * Encodes a seed as the text of a key file.
+ * @throws CodedError SEED_INVALID, or KEY_PASSWORD_MISSING if the password is empty
  */
 export async function encodeKeyFile(seed: Uint8Array, protection: Protection): Promise<string> {
   const publicKey = publicKeyOf(seed);

@@ -30,7 +30,7 @@ export interface LoadedKey extends KeyInfo {
 }
 
 export interface KeyListing {
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly keys: readonly KeyInfo[];
   /** Files that end in .json but are not usable key files, with the reason. */
   readonly broken: readonly { readonly path: string; readonly error: ErrorRecord }[];

@@ -1,7 +1,7 @@
 import { decodeText } from '../../../runtime/files/text.ts';
 
 /**
- * The password in a file, for a new key: the first line, without spaces at its end, which editors and shells add.
+ * Reads the password for a new key: the first line, without the trailing white space that editors and shells add.
  * @throws KEY_PASSWORD_UNREADABLE
  */
 export function parseNewPassword(bytes: Uint8Array, name: string): string {
@@ -9,15 +9,15 @@ export function parseNewPassword(bytes: Uint8Array, name: string): string {
 }
 
 /**
- * What the file may mean to an existing key, the likeliest first. Keys of 0.1.0 took the first line as it stood, with a byte
- * order mark and what was no UTF-8 as a part of the password; they still open with their file.
+ * Returns the passwords that the file may hold for an existing key, most likely first. Version 0.1.0 used the first
+ * line verbatim, including a byte order mark and invalid UTF-8. Its keys must still open with the same file.
  */
 export function parsePasswordCandidates(bytes: Uint8Array, name: string): string[] {
   const former = firstLine(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
   return [...new Set([readable(bytes, name), former])];
 }
 
-/** What no Unicode is was written in the code page of Western Europe, most likely: a wrong guess opens nothing. */
+/** Text that is not Unicode is assumed to use the Western European code page. A wrong guess only fails to decrypt. */
 function readable(bytes: Uint8Array, name: string): string {
   try {
     return parseNewPassword(bytes, name);

@@ -7,7 +7,7 @@ import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { equalBytes, fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
 import { openSeed, parseKeyFile } from './key-format.ts';
 
-/** Forms in which earlier Pocket clients import and export keys: `json` is encrypted, `raw` is the key in hex. */
+/** The import and export formats of earlier Pocket clients: `json` is encrypted, `raw` is the key in hex. */
 export const PORTABLE_FORMATS = ['json', 'raw'] as const;
 export type PortableFormat = (typeof PORTABLE_FORMATS)[number];
 
@@ -16,7 +16,7 @@ const SALT_BYTES = 16;
 const BOX_NONCE_BYTES = 24;
 const GCM_NONCE_BYTES = 12;
 const GCM_TAG_BYTES = 16;
-/** Of the format; 32 MiB, which is just above what Node allows by default. */
+/** Fixed by the format. They need 32 MiB, just above Node's default limit. */
 const SCRYPT: ScryptOptions = { N: 32_768, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
 
 const armouredSchema = z.object({
@@ -25,14 +25,15 @@ const armouredSchema = z.object({
     .string()
     .overwrite(normalizeHex)
     .regex(/^([0-9a-f]{2})+$/),
-  /** Only the first generation wrote it, and encrypted with AES-GCM; the second one used a secretbox. */
+  /** Present only in files of first-generation clients, which use AES-GCM. The second generation uses a secretbox. */
   secparam: z.string().optional(),
   ciphertext: z.string().regex(/^[A-Za-z0-9+/]+={0,2}$/),
 });
 type Armoured = z.infer<typeof armouredSchema>;
 
 /**
- * The seed in the text of a key file of any known form: Potoroo's own, the JSON of earlier Pocket clients, or 64 bytes in hex.
+ * Reads the seed from a key file in any known format: Potoroo's own, the JSON of earlier Pocket clients, or 64 bytes in
+ * hex.
  * @throws KEY_FILE_INVALID, KEY_PASSWORD_MISSING, KEY_PASSWORD_WRONG
  */
 export async function readPortableKey(text: string, name: string, passwords: readonly string[]): Promise<Uint8Array> {
@@ -44,7 +45,7 @@ export async function readPortableKey(text: string, name: string, passwords: rea
   throw invalid(name, `its field ${armoured.error.issues[0]!.path.join('.')} is not valid in an encrypted key`);
 }
 
-/** The text of a file that earlier Pocket clients import, for the second generation of them. */
+/** Encodes a seed as a file that second-generation Pocket clients can import. */
 export function portableKey(seed: Uint8Array, format: 'raw'): string;
 export function portableKey(seed: Uint8Array, format: 'json', password: string): string;
 export function portableKey(seed: Uint8Array, format: PortableFormat, password = ''): string {
@@ -58,7 +59,7 @@ export function portableKey(seed: Uint8Array, format: PortableFormat, password =
   return `${JSON.stringify({ kdf: 'scrypt', salt: toHex(salt), hint: '', ciphertext })}\n`;
 }
 
-/** The private key in hex. */
+/** Decrypts the private key and returns it in hex. */
 function unarmour({ salt, secparam, ciphertext }: Armoured, name: string, passwords: readonly string[]): string {
   if (passwords.length === 0) {
     throw new CodedError('KEY_PASSWORD_MISSING', `${name} is encrypted. Provide its password.`, { path: name });
@@ -83,7 +84,7 @@ function openBox(key: Uint8Array, sealed: Buffer): Uint8Array | null {
   return orNull(() => secretbox(key, Uint8Array.from(nonce)).open(Uint8Array.from(box)));
 }
 
-/** The nonce is the beginning of the key, which the salt makes another one for each file. */
+/** The nonce is a prefix of the key. The salt makes the key different for each file. */
 function openGcm(key: Uint8Array, sealed: Buffer): Uint8Array | null {
   return orNull(() => {
     const decipher = createDecipheriv('aes-256-gcm', key, key.subarray(0, GCM_NONCE_BYTES), {
@@ -94,7 +95,7 @@ function openGcm(key: Uint8Array, sealed: Buffer): Uint8Array | null {
   });
 }
 
-/** Null for what is not authentic: another password, or a damaged file. */
+/** Returns null if authentication fails, which means a wrong password or a corrupt file. */
 function orNull<T>(open: () => T): T | null {
   try {
     return open();
@@ -103,7 +104,7 @@ function orNull<T>(open: () => T): T | null {
   }
 }
 
-/** A private key of these clients is the seed and its public key. */
+/** In these clients a private key is the seed followed by the public key. */
 function seedOf(text: string, name: string): Uint8Array {
   const hex = normalizeHex(text.trim());
   if (!/^[0-9a-f]{128}$/.test(hex)) {

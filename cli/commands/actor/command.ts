@@ -7,7 +7,7 @@ import { formatActorList, formatActorTree, formatDuration, toActorJson } from '.
 import { deadLettersCommand, reportCommand } from './record-commands.ts';
 import { findActor, waitUntilRunning } from './wait.ts';
 
-/** The slowest recovery: a group that rests, or a state trie that is built anew. */
+/** Covers the slowest recovery: a group that backs off, or a rebuild of the state trie. */
 const SERVING_LIMIT_MS = 120_000;
 
 interface Flags extends TargetFlags {

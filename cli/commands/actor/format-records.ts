@@ -4,7 +4,7 @@ import type { StoredEntry } from '../../../runtime/supervision/records.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { formatDuration, formatMegabytes } from './format-status.ts';
 
-/** Bodies may be blocks of megabytes; the whole is in the file and in `--json`. */
+/** A body can be a block of several megabytes. The file and `--json` have all of it. */
 const MAX_BODY_CHARACTERS = 4_000;
 
 export function formatCrashList(reports: readonly StoredEntry<CrashReport>[]): string[] {

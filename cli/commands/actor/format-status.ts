@@ -37,7 +37,7 @@ function cells(actor: ActorStatus): string[] {
   ];
 }
 
-/** Groups, their actors in start order, and below each who is replaced with it. */
+/** Formats the groups, their actors in start order, and each actor's dependents. */
 export function formatActorTree(actors: readonly ActorStatus[]): string[] {
   const groups = new Map<string, ActorStatus[]>();
   for (const actor of actors) groups.set(actor.group, [...(groups.get(actor.group) ?? []), actor]);
@@ -58,7 +58,7 @@ function branch(actor: ActorStatus, isLast: boolean): string[] {
   ];
 }
 
-/** Three digits and a unit; a dash for what is not known. */
+/** Formats a duration as three digits and a unit, or as a dash if it is unknown. */
 export function formatDuration(valueMs: number | null): string {
   if (valueMs === null) return '-';
   if (valueMs < 1_000) return `${Math.round(valueMs)} ms`;
@@ -72,7 +72,7 @@ export function formatMegabytes(bytes: number | null): string {
   return bytes === null ? '-' : `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
 }
 
-/** As `--json` says it. */
+/** The `--json` form of an actor's status. */
 export function toActorJson({ phase, lastDeath, ...actor }: ActorStatus) {
   const death = lastDeath && {
     time: new Date(lastDeath.at_ms).toISOString(),

@@ -76,7 +76,7 @@ export function deadLettersCommand(): Command {
     });
 }
 
-/** Those that can be read; the others are named. */
+/** Returns the readable records and reports the others. */
 function readable<T extends { time: string }>(
   directory: string,
   schema: Parameters<typeof readRecords<T>>[1],

@@ -13,8 +13,8 @@ export function findActor(actors: readonly ActorStatus[], name: string): ActorSt
 }
 
 /**
- * Waits until a later life of an actor serves.
- * @throws ACTOR_NOT_RECOVERED, and whatever the node's death brings
+ * Waits until a later incarnation of an actor is running.
+ * @throws ACTOR_NOT_RECOVERED, or a connection error if the node exits
  */
 export async function waitUntilRunning(
   admin: AdminClient,

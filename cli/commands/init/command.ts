@@ -12,7 +12,7 @@ import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { fetchRelaysStartHeight } from './relays.ts';
 import { parseKeyProtection } from './validator-key.ts';
 
-/** A genesis of a million accounts has about 100 MB. */
+/** A genesis file with a million accounts is about 100 MB. */
 const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
 const GENESIS_TIMEOUT_MS = 300_000;
 
@@ -104,7 +104,7 @@ interface Network extends LoadedGenesis {
   readonly relaysFrom: number | null;
 }
 
-/** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, those of nodes */
+/** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, and the node's errors */
 async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Network> {
   if ((join === undefined) === (file === undefined)) {
     throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');

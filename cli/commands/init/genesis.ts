@@ -22,7 +22,7 @@ export function loadGenesisFile(file: string): LoadedGenesis {
   return { text, genesis, hash: hashGenesisText(text) };
 }
 
-/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, those of nodes */
+/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, and the node's errors */
 export async function fetchGenesis(client: NodeClient): Promise<LoadedGenesis> {
   const text = await client.get('/v1/genesis');
   return { text, genesis: parseGenesis(text), hash: hashGenesisText(text) };

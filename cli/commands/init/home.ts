@@ -15,7 +15,7 @@ const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
 export interface HomeOptions {
   /** Text of the genesis file. */
   readonly genesis: string;
-  /** As in the configuration; null: left out. */
+  /** The value of `relays_from_height`, or null to omit it. */
   readonly relaysFrom: number | null;
   readonly peers: readonly string[];
   /** host, or host:port. */

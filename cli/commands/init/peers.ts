@@ -31,18 +31,18 @@ export function filterDialable(told: readonly string[], url: string): string[] {
   return [...new Set(plain)].filter((address) => isHere || !isLocalAddress(address)).slice(0, MAX_PEERS);
 }
 
-/** True for an address that leads to the machine that dials it. */
+/** True for an address that points to the machine that dials it. */
 export function isLocalAddress(address: string): boolean {
   return OWN.test(hostAndPort(address)?.host ?? '');
 }
 
-/** Host and port of a multiaddr of TCP. */
+/** The host and port of a TCP multiaddr. */
 export function hostAndPort(address: string): { host: string; port: string } | null {
   const [, host, port] = DIALABLE.exec(address) ?? [];
   return host === undefined || port === undefined ? null : { host, port };
 }
 
-/** The multiaddr of `host:port`; one that is a multiaddr already stays as it is. @throws USAGE */
+/** Converts `host:port` to a multiaddr. A multiaddr is returned unchanged. @throws USAGE */
 export function parsePeerAddress(text: string): string {
   if (text.startsWith('/')) return text;
   const [, six, name, port] = /^(?:\[([0-9a-f:]+)\]|([a-z0-9._-]+)):(\d{1,5})$/i.exec(text) ?? [];

@@ -3,11 +3,11 @@ import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
-/** The network gets this parameter with the block that begins its relays. */
+/** The block that activates relays adds this parameter. */
 const FIRST_PARAM = 'session_grace';
 const paramSchema = z.object({ height: z.int().min(1) });
 
-/** First height with relays of a network whose genesis file does not say it; null where there are none yet. */
+/** The height at which relays were activated, if the genesis file does not set it. Null if they are not active yet. */
 export async function fetchRelaysStartHeight(client: NodeClient, { hasRelays }: Genesis): Promise<number | null> {
   if (hasRelays) return null;
   try {

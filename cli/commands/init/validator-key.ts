@@ -4,7 +4,7 @@ import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '..
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
-/** How the validator key is kept; the node reads the file at each start. */
+/** How the validator key is protected. The node reads the password file at each start. */
 export type KeyProtection = { readonly passwordFile: string } | { readonly unencrypted: true };
 
 /** @throws USAGE */

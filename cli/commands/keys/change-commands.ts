@@ -35,7 +35,7 @@ Examples:
     )
     .action(async (wanted: string, flags: Flags) => {
       const { value: key } = await unlockKey(wanted, flags);
-      // Without a new password, the present one would be given again.
+      // Drop the password file, or the current password would be reused as the new one.
       const { passwordFile: _, ...given } = flags;
       showKey(await protectKey(key, await chooseProtection(given)), flags.json);
       await warnIfValidatorKey(key, ({ home, passwordFile }) => {

@@ -1,7 +1,7 @@
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
-/** What the commands tell of a key, in its JSON form. */
+/** The JSON form of a key's public information. */
 export function keyToJson({ name, address, publicKey, encrypted, path }: KeyInfo) {
   return { name, address, public_key: publicKey, encrypted, path };
 }

@@ -14,7 +14,7 @@ import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
 import { warnIfValidatorKey } from './validator-home.ts';
 
-/** A key file has some 500 bytes. */
+/** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
 
 interface Flags extends TargetFlags, PasswordFlags {

@@ -13,15 +13,18 @@ import { note } from '../../terminal/terminal.ts';
 /** A home that uses a key as its validator key. */
 export interface ValidatorHome {
   readonly home: string;
-  /** Last height that the key has signed at; null where it has signed nothing. */
+  /** The last height that the key signed, or null if it has signed nothing. */
   readonly height: bigint | null;
-  /** Process that signs with it now. */
+  /** The process that is signing with the key. */
   readonly usedBy: ProcessIdentity | null;
-  /** Where the node finds the password; empty where the key has none, or it is asked for. */
+  /** The node's password file. Empty if the key is unencrypted or the password is prompted for. */
   readonly passwordFile: string;
 }
 
-/** Null for a key that no home beside it signs with. @throws CONFIG_*, SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO */
+/**
+ * Returns null if the key is not the validator key of the home that contains it.
+ * @throws CONFIG_*, SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO
+ */
 export async function findValidatorHome({ path, address }: KeyInfo): Promise<ValidatorHome | null> {
   const file = realpathSync(path);
   const layout = homeLayout(dirname(dirname(file)));
@@ -49,7 +52,7 @@ export async function warnIfValidatorKey(key: KeyInfo, text: (validator: Validat
   }
 }
 
-/** @throws KEY_OF_VALIDATOR where a process signs with the key */
+/** @throws KEY_OF_VALIDATOR if a process is signing with the key */
 export function checkUnused({ name }: KeyInfo, validator: ValidatorHome | null): void {
   const user = validator?.usedBy;
   if (!user) return;

@@ -1,11 +1,11 @@
 import { type Random, seededRandom } from '../../../runtime/random.ts';
 import type { Fault } from '../../../runtime/supervision/child-spec.ts';
 
-/** Every kind of actor that a node has. */
+/** The actors that chaos can kill. */
 export const CHAOS_ACTORS = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'] as const;
-/** How an actor is made to die: from inside, as a bug would. */
+/** Faults that crash an actor from the inside, as a bug would. */
 export const ACTOR_FAULTS = ['throw', 'loop', 'memory', 'exit'] as const satisfies readonly Fault[];
-/** What is done to the process of a node: at once, for some seconds, in order. */
+/** Signals that kill a node, suspend it for a few seconds, or shut it down gracefully. */
 export const NODE_FAULTS = ['SIGKILL', 'SIGSTOP', 'SIGTERM'] as const;
 export const CHAOS_MODES = ['actors', 'nodes', 'all'] as const;
 export type ChaosMode = (typeof CHAOS_MODES)[number];
@@ -16,18 +16,18 @@ export type ChaosAction =
   | { readonly kind: 'node'; readonly node: number; readonly by: 'SIGSTOP'; readonly forMs: number };
 
 export interface ChaosPlan {
-  /** The first so many acts cover everything: the run may end after them. */
+  /** The number of initial actions that cover every case. The run may end after them. */
   readonly coverage: number;
-  /** Without an end. */
+  /** An infinite sequence. */
   readonly acts: Generator<ChaosAction, never>;
 }
 
-/** The coverage has at least so many deaths of actors. */
+/** The minimum number of actor kills in the coverage phase. */
 const MIN_ACTOR_KILLS = 10;
-/** A stopped node is missed by its peers after some seconds, and not yet given up by anybody. */
+/** A suspension is long enough for peers to notice, but too short for them to give up on the node. */
 const MIN_STOP_MS = 3_000;
 const MAX_STOP_MS = 6_000;
-/** Share of acts on nodes after the coverage: a node costs more time than an actor. */
+/** The fraction of actions that target nodes after the coverage phase. A node recovers more slowly than an actor. */
 const NODE_SHARE = 0.2;
 
 /**
@@ -64,7 +64,7 @@ function coveringActors(random: Random, nodes: number): ChaosAction[] {
   return actors.map((actor, index) => onActor(random, nodes, actor, faults[index]!));
 }
 
-/** All of them once, and random ones up to the number of kills. */
+/** Returns every item once, then random items up to the number of kills. */
 function filledUp<T>(random: Random, all: readonly T[]): T[] {
   const more = Math.max(0, MIN_ACTOR_KILLS - all.length);
   return [...all, ...Array.from({ length: more }, () => pick(random, all))];
@@ -81,7 +81,7 @@ function onNode(random: Random, nodes: number, by: (typeof NODE_FAULTS)[number])
   return { kind: 'node', node, by, forMs };
 }
 
-/** Nodes count from 1. */
+/** Node numbers start at 1. */
 function anyNode(random: Random, nodes: number): number {
   return 1 + Math.floor(random.fraction() * nodes);
 }
@@ -100,7 +100,7 @@ function shuffled<T>(random: Random, all: readonly T[]): T[] {
   return list;
 }
 
-/** What is done to whom, for people. */
+/** Describes an action and its target for display. */
 export function formatChaosAction(act: ChaosAction): string {
   if (act.kind === 'actor') return `node ${act.node} ${act.actor} by ${act.by}`;
   return `node ${act.node} by ${act.by}${act.by === 'SIGSTOP' ? ` for ${(act.forMs / 1_000).toFixed(1)} s` : ''}`;

@@ -7,24 +7,24 @@ interface RecoveryFigures {
   readonly max: number;
 }
 
-/** What chaos did, for the report. Names and order are an interface. */
+/** The chaos section of the report. Field names and order are stable. */
 export interface ChaosStats {
   readonly seed: number;
   readonly actor_kills: number;
-  /** Processes that were ended; a suspended one is none. */
+  /** The number of terminated node processes. Suspensions do not count. */
   readonly node_kills: number;
-  /** Acts by fault, in the order of their first use. */
+  /** The number of actions per fault, in order of first use. */
   readonly by: Readonly<Record<string, number>>;
   /**
-   * From the death to serving again, by actor. `node`: from the signal, or from the end of the suspension, until it
-   * follows the chain.
+   * Time from crash to recovery, per actor. For `node`: time from the signal, or from the end of the suspension, until
+   * the node follows the chain.
    */
   readonly recovery_ms: Readonly<Record<string, RecoveryFigures>>;
 }
 
 const NODE = 'node';
 
-/** Keeps account of the acts of chaos, however long it lasts. */
+/** Collects statistics on chaos actions for a run of any length. */
 export class ChaosRecorder {
   readonly #seed: number;
   readonly #by = new Map<string, number>();
@@ -64,7 +64,7 @@ export class ChaosRecorder {
     this.#by.set(by, (this.#by.get(by) ?? 0) + 1);
     const recovery = this.#recoveryMs.get(name) ?? createHistogram();
     this.#recoveryMs.set(name, recovery);
-    // It takes whole numbers from 1.
+    // The histogram accepts only positive integers.
     recovery.record(Math.max(1, Math.round(recoveryMs)));
   }
 }

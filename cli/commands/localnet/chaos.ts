@@ -8,13 +8,13 @@ import { ChaosRecorder, type ChaosStats } from './chaos-recorder.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Localnet, Member } from './localnet.ts';
 
-/** From a recovery to the next act: a network that does nothing but recover would prove nothing. */
+/** The pause between a recovery and the next action. A network that is always recovering would prove nothing. */
 const PAUSE_MS = 2_000;
-/** The slowest recovery: a group that rests, or a state that is loaded anew, on a busy machine. */
+/** Covers the slowest recovery on a busy machine: a group that backs off, or a reload of the state. */
 const LIMIT_MS = 120_000;
-/** How often it is looked whether something is back. */
+/** The interval between recovery checks. */
 const POLL_MS = 100;
-/** Blocks that a node may be behind the best one: they are made while it is asked. */
+/** How far a node may lag behind the highest one, since blocks are committed while the nodes are queried. */
 const MAX_LAG_BLOCKS = 2;
 
 export interface ChaosOptions {
@@ -28,17 +28,17 @@ export interface ChaosOptions {
 type ActorAct = Extract<ChaosAction, { kind: 'actor' }>;
 type NodeAct = Extract<ChaosAction, { kind: 'node' }>;
 
-/** Kills one thing of a running network after the other, each when the one before has recovered. */
+/** Kills the actors and nodes of a running network one at a time, waiting for each to recover. */
 export class Chaos {
-  /** Settles when something did not recover, with CHAOS_NOT_RECOVERED; stays open otherwise. */
+  /** Resolves with CHAOS_NOT_RECOVERED if a target does not recover. Otherwise it stays pending. */
   readonly failed: Promise<CodedError>;
   readonly #network: Localnet;
   readonly #options: ChaosOptions;
   readonly #books: ChaosRecorder;
   readonly #work: Promise<void>;
-  /** No further act. */
+  /** Prevents further actions. */
   readonly #enough = new AbortController();
-  /** Nothing more at all. */
+  /** Also aborts the wait for a recovery. */
   readonly #over = new AbortController();
   #covered = false;
 
@@ -54,7 +54,7 @@ export class Chaos {
     });
   }
 
-  /** Everything that the plan has to cover was done. */
+  /** True once the plan's coverage phase is complete. */
   get covered(): boolean {
     return this.#covered;
   }
@@ -63,13 +63,13 @@ export class Chaos {
     return this.#books.figures();
   }
 
-  /** Ends when what was killed last has recovered. @throws CHAOS_NOT_RECOVERED */
+  /** Stops injecting faults and waits until the last target has recovered. @throws CHAOS_NOT_RECOVERED */
   finish(): Promise<void> {
     this.#enough.abort();
     return this.#work;
   }
 
-  /** Nothing more is done or waited for; what is suspended goes on. */
+  /** Stops without waiting for a recovery, and resumes any suspended node. */
   abort(): void {
     this.#enough.abort();
     this.#over.abort();
@@ -94,12 +94,12 @@ export class Chaos {
     return act.kind === 'actor' ? this.#hitActor(member, act, name) : this.#hitNode(member, act, name);
   }
 
-  /** Recovered: a later life of the actor serves, and so does everything else of its node. */
+  /** An actor has recovered when a later incarnation of it and all other actors of its node are running. */
   async #hitActor(member: Member, act: ActorAct, name: string): Promise<string> {
     const { node, observer } = member;
     let pid: number | null = null;
     let orderedMs = 0;
-    // Not at the first try where something else has just died there.
+    // This may need retries if another actor of the node has just crashed.
     const victim = await this.#until(`${name} could not be injected`, async () => {
       const found = findActor(await servingActors(member), act.actor);
       pid = node.status.pid;
@@ -112,7 +112,7 @@ export class Chaos {
       return found.incarnation > victim.incarnation || node.status.pid !== pid ? found : undefined;
     });
     const afterMs = performance.now() - orderedMs;
-    // The process that comes after this one knows nothing of this death.
+    // A restarted node process has no record of this crash.
     const isSameProcess = node.status.pid === pid;
     const recoveryMs = isSameProcess ? actor.recovery_ms : null;
     this.#books.actorHit(act.actor, act.by, recoveryMs ?? afterMs);
@@ -120,10 +120,10 @@ export class Chaos {
     return `serving again after ${formatDuration(afterMs)}${since}${isSameProcess ? '' : '; its node also exited'}`;
   }
 
-  /** Recovered: it runs, all its actors serve, and it follows the chain. */
+  /** A node has recovered when it and all its actors are running and it follows the chain. */
   async #hitNode(member: Member, act: NodeAct, name: string): Promise<string> {
     const { node } = member;
-    // The counters of its actors end with the process: this is the last look at them.
+    // The actors' restart counters are lost with the process, so read them now.
     await this.#until(`${name} could not start`, () => servingActors(member));
     const { pid } = node.status;
     if (act.by === 'SIGSTOP') await this.#suspend(node, act.forMs);
@@ -148,7 +148,7 @@ export class Chaos {
     }
   }
 
-  /** True, or what is missing is thrown. */
+  /** Returns true, or throws an error that says why the node is not following the chain. */
   async #follows(number: number): Promise<true> {
     const heights = await this.#network.heights();
     const height = heights[number - 1] ?? null;
@@ -157,7 +157,10 @@ export class Chaos {
     throw new Error(`height ${height ?? 'unknown'} of ${best}`);
   }
 
-  /** Looks until there is an answer. What a look throws is what was seen. @throws CHAOS_NOT_RECOVERED */
+  /**
+   * Polls until there is a result. An error from a poll is kept as the last observed state.
+   * @throws CHAOS_NOT_RECOVERED
+   */
   async #until<T>(name: string, look: () => Promise<T | undefined>): Promise<T> {
     const { limitMs = LIMIT_MS, seed } = this.#options;
     let seen = '';
@@ -180,7 +183,7 @@ export class Chaos {
   }
 }
 
-/** The actors of a node on which all of them serve; what does not is thrown. */
+/** Returns a node's actors if all of them are running. Otherwise throws an error that describes the problem. */
 async function servingActors({ node, observer }: Member): Promise<ActorStatus[]> {
   const { state } = node.status;
   if (state !== 'running') throw new Error(`the node is ${state}`);

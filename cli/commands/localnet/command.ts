@@ -142,7 +142,7 @@ function nodeCommand(): Command {
         .option('--json', 'print JSON', false)
         .addHelpText('after', `\nExample:\n  $ potoroo localnet node ${action} 2 --dir ./localnet\n`)
         .action(async (node: number, _flags: unknown, self: Command) => {
-          // `localnet` has the same two options, and takes those that stand before the sub-command.
+          // `localnet` has the same two options, and consumes those that precede the subcommand.
           const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };
           await sendNodeCommand(localnetLayout(dir), { action, node });
           if (json) printJson({ node, [done]: true });

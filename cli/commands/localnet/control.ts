@@ -4,13 +4,13 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from '../../process/control-socket.ts';
 import { type LocalnetLayout, readStatus } from './files.ts';
 
-/** The slowest order is a start with a new database. */
+/** The slowest command is a start with a new database. */
 const ORDER_TIMEOUT_MS = 120_000;
 
 const orderSchema = z.strictObject({ action: z.enum(['stop', 'kill', 'start']), node: z.int().min(1) });
 export type NodeCommand = z.infer<typeof orderSchema>;
 
-/** Lets `potoroo localnet node` steer the running network. */
+/** Serves the control socket, through which `potoroo localnet node` manages the running network. */
 export function serveControl(
   layout: LocalnetLayout,
   obey: (order: NodeCommand) => Promise<void>,
@@ -19,7 +19,7 @@ export function serveControl(
 }
 
 /**
- * Sends one order to the network that runs in the directory and waits until it is done.
+ * Sends one command to the network that runs in the directory, and waits for it to complete.
  * @throws LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER, NODE_START_FAILED, ORDER_TIMEOUT, ORDER_UNANSWERED
  */
 export async function sendNodeCommand(layout: LocalnetLayout, order: NodeCommand): Promise<void> {

@@ -4,17 +4,17 @@ import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 
-/** Where things lie in the directory of a local network. */
+/** The paths in a local network's directory. */
 export interface LocalnetLayout {
   readonly directory: string;
-  /** What other programs read: processes, homes, URLs. */
+  /** The status file for other programs, which lists processes, homes and URLs. */
   readonly status: string;
   readonly lock: string;
   /** Keys of the funded accounts, one file each. */
   readonly accounts: string;
   /** Seed of the accounts that generate load. */
   readonly loadSeed: string;
-  /** Exists while the network is being made: what is there is half of one. */
+  /** A marker file that exists while the network is being created and is still incomplete. */
   readonly unfinished: string;
   home(number: number): string;
 }
@@ -34,13 +34,13 @@ export function localnetLayout(given: string): LocalnetLayout {
 
 const port = z.int().min(1).max(65_535);
 const nodeSchema = z.strictObject({
-  /** Counts from 1. */
+  /** Starts at 1. */
   number: z.int().min(1),
   address: z.string(),
   home: z.string(),
-  /** `stopped`: by the user; `down`: it died and is started again soon. */
+  /** `stopped`: stopped by the user. `down`: crashed, and about to be restarted. */
   state: z.enum(['starting', 'running', 'down', 'stopped']),
-  /** Null while it does not run. */
+  /** Null while the node is not running. */
   pid: z.int().nullable(),
   rpc_url: z.string(),
   metrics_url: z.string(),
@@ -53,12 +53,12 @@ const nodeSchema = z.strictObject({
 export type NodeStatus = z.infer<typeof nodeSchema>;
 
 const relayPlaceSchema = z.strictObject({ node: z.int().min(1), address: z.string(), port });
-/** Who serves relays in a local network, where and what. */
+/** The servicers, gateway and services of a local network. */
 const relaysSchema = z.strictObject({
-  /** Backends by the id of the service; empty: the API of the servicer's own node. */
+  /** Backends by service ID. An empty value means the API of the servicer's own node. */
   services: z.record(z.string(), z.string()),
   servicers: z.array(relayPlaceSchema),
-  /** Its address is that of the application, which relays for itself. */
+  /** The gateway has the application's address: the application signs its own relays. */
   gateway: relayPlaceSchema,
 });
 export type LocalRelays = z.infer<typeof relaysSchema>;
@@ -69,12 +69,12 @@ const statusSchema = z.strictObject({
   validators: z.int().min(1),
   /** The operator's database server, or empty for embedded ones. */
   database_url: z.string(),
-  /** The process that runs the network; null while none does. */
+  /** The process that runs the network, or null. */
   pid: z.int().nullable(),
-  /** Unix socket that `localnet node` talks to; null while nothing runs. */
+  /** The Unix socket used by `localnet node`, or null while the network is stopped. */
   control: z.string().nullable(),
   nodes: z.array(nodeSchema),
-  /** Absent in networks that are older than relays. */
+  /** Absent in networks that were created before relays existed. */
   relays: relaysSchema.optional(),
 });
 /** Content of localnet.json. */

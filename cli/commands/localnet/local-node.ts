@@ -5,42 +5,42 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { NodeNotice, StopRequest } from '../../process/node-process.ts';
 
-/** The node gives itself 3.5 s to stop; then it is stuck. */
+/** A node allows itself 3.5 s to shut down. After that it is stuck. */
 const STOP_DEADLINE_MS = 4_000;
-/** Wait before a died node is started again; doubles with each death, and is short again after a quiet minute. */
+/** The delay before a crashed node is restarted. It doubles with each crash and resets after a minute without one. */
 const BACKOFF_MS = 500;
 const BACKOFF_CAP_MS = 10_000;
 const QUIET_MS = 60_000;
-/** A log that is larger when its node starts is put aside, one generation. */
+/** A log above this size is rotated when its node starts. One old log is kept. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 const LAST_WORDS_BYTES = 8_000;
 
-/** What this file knows of a node. */
+/** The status fields that this module needs. */
 export interface ManagedNode {
-  /** Counts from 1. */
+  /** Starts at 1. */
   readonly number: number;
   readonly home: string;
   readonly log: string;
-  /** `stopped`: by the user; `down`: it died and is started again soon. */
+  /** `stopped`: stopped by the user. `down`: crashed, and about to be restarted. */
   readonly state: 'starting' | 'running' | 'down' | 'stopped';
-  /** Null while it does not run. */
+  /** Null while the node is not running. */
   readonly pid: number | null;
 }
 
 export interface LocalNodeOptions<Status extends ManagedNode> {
-  /** Script that understands `start --home H`: the command line itself, or a stand-in in tests. */
+  /** A script that accepts `start --home H`: the CLI itself, or a fake in tests. */
   readonly script: string;
-  /** What stands before `start`; absent: nothing. */
+  /** Arguments that precede `start`, if any. */
   readonly command?: readonly string[];
   readonly status: Status;
-  /** What is known only once it runs. */
+  /** Returns the status fields that are known only after the node has started. */
   published?(status: Status): Partial<Status>;
   /** Called after every change of `status`. */
   readonly changed: () => void;
   readonly note: (text: string) => void;
 }
 
-/** One node of a local network: a process that is kept running until the user says otherwise. */
+/** One node of a local network: a process that is restarted until the user stops it. */
 export class LocalNode<Status extends ManagedNode = ManagedNode> {
   readonly #options: LocalNodeOptions<Status>;
   #status: Status;
@@ -63,12 +63,12 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     return this.#status.number;
   }
 
-  /** How often the process was started again. */
+  /** The number of process restarts. */
   get restarts(): number {
     return Math.max(0, this.#starts - 1);
   }
 
-  /** Starts the process unless it runs; resolves when the node is up. @throws NODE_START_FAILED */
+  /** Starts the process unless it is running, and resolves when the node is up. @throws NODE_START_FAILED */
   async start(): Promise<void> {
     if (this.#child !== null) return;
     clearTimeout(this.#retry);
@@ -81,14 +81,14 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     this.#set({ ...this.#options.published?.(this.#status), state: 'running' });
   }
 
-  /** Stops the node in order, by force if it does not follow. It stays down. */
+  /** Shuts the node down gracefully, and kills it if that takes too long. It is not restarted. */
   async stop(): Promise<void> {
     const child = this.#release();
     if (child === null) return;
-    // A suspended one could not follow.
+    // A suspended process cannot shut down.
     child.kill('SIGCONT');
     const order: StopRequest = { kind: 'stop' };
-    // Fails where the channel is closed, and then the node is stopping already.
+    // This fails if the channel is closed, in which case the node is already stopping.
     child.send(order, () => undefined);
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_DEADLINE_MS);
     await exited(child);
@@ -96,7 +96,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     this.#set({ state: 'stopped', pid: null });
   }
 
-  /** Ends the process at once, as a power cut would. It stays down. */
+  /** Kills the process immediately, as a power failure would. It is not restarted. */
   async kill(): Promise<void> {
     const child = this.#release();
     if (child === null) return;
@@ -106,19 +106,19 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
   }
 
   /**
-   * Sends the process a signal behind the back of the keeping: what dies by it is started again as after any death.
-   * A suspended one goes on with SIGCONT, and is woken by `stop`.
+   * Sends a signal as an external program would: if the process exits, it is restarted as after any crash. SIGCONT or
+   * `stop` resumes a suspended process.
    */
   signal(signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'): void {
     this.#child?.kill(signal);
   }
 
-  /** For the last moment of this process: no await, nothing is left behind. */
+  /** Kills the node synchronously, for use when this process exits. */
   killNow(): void {
     this.#release()?.kill('SIGKILL');
   }
 
-  /** Takes the process from the keeping: what happens to it now is intended. */
+  /** Stops supervising the process, so that its exit is not treated as a crash. */
   #release(): ChildProcess | null {
     clearTimeout(this.#retry);
     const child = this.#child;
@@ -131,8 +131,8 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     const { script, command = [] } = this.#options;
     const log = openLog(this.#status.log);
     try {
-      // A session of its own: Ctrl-C in the terminal is for this process, which then stops its nodes in order.
-      // Should this process die, the channel closes, and that ends the node too.
+      // The node runs in its own session, so Ctrl-C reaches only this process, which then shuts the nodes down
+      // gracefully. If this process dies, the IPC channel closes and the node exits too.
       return spawn(process.execPath, [script, ...command, 'start', '--home', this.#status.home], {
         stdio: ['ignore', log, log, 'ipc'],
         detached: true,
@@ -164,7 +164,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     });
   }
 
-  /** A process that ended although nobody wanted it to is started again. */
+  /** Restarts a process that exited unexpectedly. */
   #onEnd(child: ChildProcess, how: string): void {
     if (this.#child !== child) return;
     this.#child = null;
@@ -173,7 +173,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     this.#set({ state: 'down', pid: null });
     this.#options.note(`node ${this.number} exited (${how}); restarting it in ${waitMs / 1000} s`);
     this.#retry = setTimeout(() => {
-      // Its end is handled by this function again; the caller of `start` is nobody here.
+      // A failed start calls this handler again, so the rejection can be ignored.
       this.start().catch(() => undefined);
     }, waitMs);
   }
@@ -195,7 +195,7 @@ function openLog(path: string): number {
   return openSync(path, 'a', 0o644);
 }
 
-/** What the log says of the end of a process that could not tell it itself. */
+/** Reads the end of the log, for a process that exited without reporting the reason. */
 function lastWords(path: string): string {
   const lines = readFileSync(path).subarray(-LAST_WORDS_BYTES).toString().trimEnd().split('\n');
   return lines.findLast((line) => /^(error \w+:|\w*Error\b)/.test(line)) ?? lines.at(-1) ?? '';

@@ -9,19 +9,19 @@ import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './node-observer.ts';
 import { type ChainVerification, verifyChain } from './verify.ts';
 
-/** Time for the slowest node to get the last blocks that the fastest has. */
+/** Time for the slowest node to catch up with the fastest. */
 const CATCH_UP_MS = 15_000;
 const CATCH_UP_STEP_MS = 100;
 /** A page of hashes of full blocks is large, and the machine is busy with all nodes at once. */
 const VERIFY_TIMEOUT_MS = 30_000;
 
-/** One validator, and the look at it. */
+/** A validator process and its observer. */
 export interface Member {
   readonly node: LocalNode<NodeStatus>;
   readonly observer: NodeObserver;
 }
 
-/** The validators of one directory as processes, and what is known of them. localnet.json follows every change. */
+/** Runs a directory's validators as processes and tracks their status. localnet.json reflects every change. */
 export class Localnet {
   readonly #layout: LocalnetLayout;
   readonly #nodes: readonly LocalNode<NodeStatus>[];
@@ -64,7 +64,7 @@ export class Localnet {
     return Math.max(0, ...this.#observers.map((observer) => observer.peakRssMb));
   }
 
-  /** The control socket is open. */
+  /** Records that the control socket is open. */
   opened(control: string): void {
     this.#status = { ...this.#status, pid: process.pid, control };
     this.#write();
@@ -75,7 +75,7 @@ export class Localnet {
     await Promise.all(this.#nodes.map((node) => node.start()));
   }
 
-  /** Carries out what `localnet node` asks for. @throws NODE_NUMBER, NODE_START_FAILED */
+  /** Executes a `localnet node` command. @throws NODE_NUMBER, NODE_START_FAILED */
   async obey({ action, node }: NodeCommand): Promise<void> {
     await this.member(node).node[action]();
   }
@@ -87,7 +87,7 @@ export class Localnet {
     throw new CodedError('NODE_NUMBER', `There is no node ${number}. Use a number from 1 to ${this.#nodes.length}`);
   }
 
-  /** Stops all nodes, in order if they follow. */
+  /** Stops all nodes, gracefully if possible. */
   async stop(): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.stop()));
     for (const observer of this.#observers) observer.close();
@@ -99,22 +99,24 @@ export class Localnet {
     for (const node of this.#nodes) node.killNow();
   }
 
-  /** Looks at every node, for `views` and the totals. */
+  /** Polls every node to update `views` and the totals. */
   async look(): Promise<NodeView[]> {
     return Promise.all(this.#observers.map((observer) => observer.look()));
   }
 
-  /** A last count of what was restarted, as exact as can be. */
+  /** Updates the restart counts one last time. */
   async countRestarts(): Promise<void> {
     await Promise.all(this.#observers.map((observer) => observer.actors().catch(() => undefined)));
   }
 
-  /** Latest committed height of every node; null where it does not answer. */
+  /** The latest committed height of each node, or null for a node that does not respond. */
   heights(): Promise<(number | null)[]> {
     return Promise.all(this.#observers.map((observer) => observer.height()));
   }
 
-  /** Compares the chains of all nodes up to the height that all have, and looks for the transactions there. */
+  /**
+   * Compares the chains of all nodes up to their common height, and checks that they contain the accepted transactions.
+   */
   async verify(from: number, accepted: readonly string[]): Promise<ChainVerification> {
     const to = await this.#commonHeight();
     const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeoutMs: VERIFY_TIMEOUT_MS }));
@@ -125,7 +127,7 @@ export class Localnet {
     }
   }
 
-  /** The height that the fastest node has now, once all have it; else what the slowest has. */
+  /** Waits for all nodes to reach the current highest height and returns it. On timeout, returns the lowest height. */
   async #commonHeight(): Promise<number> {
     const goal = Math.max(0, ...(await this.heights()).map((height) => height ?? 0));
     const until = performance.now() + CATCH_UP_MS;

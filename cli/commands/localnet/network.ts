@@ -37,11 +37,11 @@ import {
   writeRelayKeys,
 } from './relays.ts';
 
-/** A balance that no test empties: 100 million POKT. */
+/** 100 million POKT, more than any test spends. */
 const BALANCEUPOKT = 100_000_000_000_000n;
 /**
- * Where a local network differs from the defaults. Its nodes are killed and stopped for whole minutes, by chaos, by tests and by
- * people: who is away is no offender here. And who tries out leaving, or relays, does not wait for hours of blocks.
+ * Overrides of the default parameters. Chaos, tests and users stop nodes for minutes, so downtime is tolerated. Waiting
+ * periods are short, so that unstaking and relays can be tried without waiting for hours.
  */
 const PARAMS = {
   validator_maximum_missed_blocks: '1000',
@@ -55,26 +55,26 @@ const PARAMS = {
   proof_window_open_offset: '2',
   proof_window_close_offset: '4',
 } as const;
-/** A handful of entries, or some thousand pools and parameters. */
+/** Enough for a few thousand pools and parameters. */
 const ENTRIES_BYTES_MAX = 16_000_000;
-/** Funded accounts for people to send from. */
+/** The number of funded accounts for users. */
 const PLAY_ACCOUNTS = 4;
 
 export interface NetworkOptions {
-  /** Undefined: as many as there are, 4 for a new network. */
+  /** Undefined keeps the existing count, or means 4 for a new network. */
   readonly validators: number | undefined;
-  /** Undefined: as it was; embedded servers for a new network. */
+  /** Undefined keeps the existing setting, or means embedded servers for a new network. */
   readonly databaseUrl: string | undefined;
-  /** File of genesis entries for a new network, over those that a local network has. */
+  /** A file of genesis entries that override the defaults of a new network. */
   readonly genesis?: string | undefined;
-  /** Backends for relays by the id of the service, besides the network's own API. */
+  /** Relay backends by service ID, in addition to the network's own API. */
   readonly services?: Readonly<Record<string, string>> | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean | undefined;
 }
 
 /**
- * Opens the local network of a directory, made on first use, with ports that are free now.
+ * Opens the directory's network, creating it on first use, and assigns free ports.
  * @throws LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORTS_EXHAUSTED, CONFIG_UNREADABLE, CONFIG_INVALID
  */
 export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
@@ -92,7 +92,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
   return status;
 }
 
-/** Servicers stay at the ports that they were staked with; a gateway may move. */
+/** Servicers keep the ports that they were staked with. The gateway's port may change. */
 async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[]): Promise<LocalRelays> {
   const { gateway } = relays;
   return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
@@ -181,7 +181,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   return status;
 }
 
-/** Who serves relays in a new network, and where. */
+/** The relay roles of a new network and their ports. */
 interface Serving {
   readonly keys: RelayKeys;
   readonly relays: LocalRelays;
@@ -193,7 +193,7 @@ async function planServing(validators: number, taken: readonly NodePorts[], serv
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
 
-/** What a new network is to have besides the usual, and the file that says so. */
+/** Extra genesis entries for a new network, and the file that they came from. */
 interface GenesisEntries {
   readonly name: string;
   readonly values: Readonly<Record<string, unknown>>;
@@ -214,7 +214,7 @@ function readEntries(file: string): GenesisEntries {
   return { name: file, values: entries as Record<string, unknown> };
 }
 
-/** What an earlier attempt that was cut off left behind: never a network that has run. */
+/** Removes what an interrupted creation left behind. It never removes a network that has run. */
 function removeUnfinished(layout: LocalnetLayout): void {
   if (!existsSync(layout.unfinished)) return;
   for (const name of readdirSync(layout.directory)) {
@@ -225,7 +225,7 @@ function removeUnfinished(layout: LocalnetLayout): void {
 
 interface Key {
   readonly seed: Uint8Array;
-  /** Hex, as the address. */
+  /** In hex, like the address. */
   readonly publicKey: string;
   readonly address: string;
 }
@@ -236,7 +236,7 @@ function newKey(): Key {
   return { seed, publicKey: toHex(publicKey), address: toHex(addressOf(publicKey)) };
 }
 
-/** Who is there from the beginning. */
+/** The participants in the genesis file. */
 interface Founders {
   readonly validators: readonly Key[];
   readonly ports: readonly NodePorts[];
@@ -267,13 +267,13 @@ async function writeGenesis(
     ...entries.values,
     params: { ...PARAMS, ...params, ...(entries.values.params as object | undefined) },
   };
-  // Parsed and written again: checked, and with every default spelt out.
+  // Parsing validates the entries, and serializing writes out every default.
   return genesisJson(parseGenesisFile(JSON.stringify(file), entries.name));
 }
 
 /**
- * Writes the network's own entries over those of the file, and leaves all others: who has moved the key of a node to a
- * remote signer must not find it signing here again.
+ * Overwrites the settings that the network manages and keeps all others. For example, a node whose key was moved to a
+ * remote signer must not start signing locally again.
  * @throws CONFIG_UNREADABLE, CONFIG_INVALID
  */
 function updateConfig(layout: HomeLayout, own: NetworkEntries): void {
@@ -289,18 +289,18 @@ function updateConfig(layout: HomeLayout, own: NetworkEntries): void {
   });
 }
 
-/** As it is written, without the defaults. */
+/** Reads the configuration as written, without applying defaults. */
 function readConfig(path: string): NodeConfigInput {
   const text = readConfigText(path);
   parseConfig(text, path);
   return JSON.parse(text) as NodeConfigInput;
 }
 
-/** What the network decides in the configuration of each node. */
+/** The settings that the network manages in each node's configuration. */
 type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
   Pick<NodeConfigInput, 'servicer' | 'gateway'>;
 
-/** Node `number` of the network: it listens on its ports and dials the others. */
+/** The configuration of node `number`, which listens on its own ports and dials the other nodes. */
 function nodeConfig(status: LocalnetStatus, number: number, ports: readonly NodePorts[]): NetworkEntries {
   const own = ports[number - 1]!;
   const address = ({ p2p }: NodePorts): string => `/ip4/127.0.0.1/tcp/${p2p}`;
@@ -308,7 +308,7 @@ function nodeConfig(status: LocalnetStatus, number: number, ports: readonly Node
     version: 1,
     database: {
       url: status.database_url,
-      // On one server, each node needs a schema of its own; so do two networks.
+      // On a shared server, every node of every network needs its own schema.
       ...(status.database_url === '' ? {} : { schema: `${status.network_id.replace('-', '_')}_node_${number}` }),
     },
     p2p: { listen: [address(own)], peers: ports.filter((one) => one !== own).map(address) },

@@ -6,10 +6,10 @@ import { AdminClient } from '../../process/admin.ts';
 import type { NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 
-/** A node that does not answer a look within this time is shown as silent. */
+/** A node that does not respond within this time is shown as silent. */
 const LOOK_TIMEOUT_MS = 3_000;
 
-/** What was last seen of one node. Null: it did not answer. */
+/** The last observed state of a node. A field is null if the node did not respond. */
 export interface NodeView {
   readonly number: number;
   readonly state: string;
@@ -26,13 +26,13 @@ const healthSchema = z.object({ height: z.number(), peers: z.number() });
 const stateSchema = z.object({ round: z.number() });
 const pendingSchema = z.object({ total_txs: z.number() });
 
-/** Looks at one node over HTTP and its admin socket, for the table and for the totals of the report. */
+/** Polls one node over HTTP and its admin socket, for the live table and the report's totals. */
 export class NodeObserver {
   readonly admin: AdminClient;
   readonly #node: LocalNode<NodeStatus>;
   readonly #rpc: NodeClient;
   readonly #metrics: NodeClient;
-  /** Of processes that are gone: their counters began at zero. */
+  /** Actor restarts in this node's earlier processes. Each process counts from zero. */
   #formerRestarts = 0;
   #restarts = 0;
   #pid: number | null = null;
@@ -51,12 +51,12 @@ export class NodeObserver {
     return this.#view;
   }
 
-  /** The most memory that a process of this node was seen with. */
+  /** The highest memory use observed in any process of this node. */
   get peakRssMb(): number {
     return this.#peakRssMb;
   }
 
-  /** Replacements of actors in all processes that this node had. */
+  /** The number of actor restarts across all processes of this node. */
   get actorRestarts(): number {
     return this.#formerRestarts + this.#restarts;
   }
@@ -103,7 +103,7 @@ export class NodeObserver {
     return actors;
   }
 
-  /** Takes the totals out of the metrics; returns the resident memory. */
+  /** Updates the totals from the metrics and returns the resident memory. */
   #account(metrics: string, pid: number | null): number {
     this.#countRestarts(sumMetric(metrics, 'potoroo_actor_restarts_total'), pid);
     const rssMb = sumMetric(metrics, 'process_resident_memory_bytes') / 1e6;
@@ -143,12 +143,12 @@ async function ask<T>(schema: z.ZodType<T>, answer: Promise<unknown>): Promise<T
   return parsed.success ? parsed.data : null;
 }
 
-/** Nodes answer -1 for what they do not know at the moment. */
+/** The API returns -1 for values that are currently unknown. */
 function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value;
 }
 
-/** Sum of all samples of a metric in Prometheus' text form. */
+/** Sums all samples of a metric in the Prometheus text format. */
 export function sumMetric(text: string, name: string): number {
   let sum = 0;
   for (const line of text.split('\n')) {

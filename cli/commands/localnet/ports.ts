@@ -4,12 +4,12 @@ import { CodedError } from '../../../runtime/errors.ts';
 
 const HOST = '127.0.0.1';
 /**
- * Below the ports that systems give to outgoing connections (Linux from 32768): from there, any program could
- * take the port of a node while that is down.
+ * Below the ephemeral range (from 32768 on Linux), where any outgoing connection could take a node's port while the
+ * node is down.
  */
 const FIRST_PORT = 20_000;
 const LAST_PORT = 32_000;
-/** Tries before giving up: only a machine with almost no free port fails them all. */
+/** All of these attempts fail only if the machine has almost no free ports. */
 const MAX_TRIES = 256;
 
 /** True if nothing listens on the port of the loopback interface. */
@@ -37,8 +37,8 @@ export interface NodePorts {
 }
 
 /**
- * The ports to use now: those of last time where they are still free, others where not. Ports are kept, so
- * that URLs in scripts and browsers stay valid from one start to the next.
+ * Reuses the previous ports if they are free, and replaces those that are not. This keeps URLs in scripts and browsers
+ * valid across restarts.
  */
 export async function choosePorts(count: number, former: readonly NodePorts[]): Promise<NodePorts[]> {
   const taken = new Set<number>();
@@ -56,7 +56,7 @@ export async function choosePorts(count: number, former: readonly NodePorts[]): 
   return chosen;
 }
 
-/** So many more free ports. @throws PORTS_EXHAUSTED */
+/** Chooses additional free ports. @throws PORTS_EXHAUSTED */
 export async function chooseAdditionalPorts(taken: readonly NodePorts[], count: number): Promise<number[]> {
   const all = new Set(taken.flatMap(({ rpc, metrics, p2p }) => [rpc, metrics, p2p]));
   const chosen: number[] = [];
@@ -68,7 +68,7 @@ export async function chooseAdditionalPorts(taken: readonly NodePorts[], count: 
   return chosen;
 }
 
-/** This port if it is free still, else another one. @throws PORTS_EXHAUSTED */
+/** Returns this port if it is still free, otherwise another one. @throws PORTS_EXHAUSTED */
 export async function reusePort(port: number, taken: readonly NodePorts[]): Promise<number> {
   return (await isFree(port)) ? port : (await chooseAdditionalPorts(taken, 1))[0]!;
 }

@@ -4,7 +4,7 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { readEarnings } from '../../relays/earnings-command.ts';
 import type { LocalRelays } from './files.ts';
 
-/** The service that is always there: the HTTP API of the network itself. */
+/** The built-in service, which is the network's own HTTP API. */
 const OWN_SERVICE = '0001';
 const SERVICERS = 2;
 
@@ -14,10 +14,10 @@ const SERVICER_STAKE = '15000000000';
 /** For the fees of claims and proofs. */
 const FEE_MONEY = '1000000000';
 
-/** Claims and proofs cost next to nothing, because a single relay is to be worth one. */
+/** Claim and proof fees are minimal, so that a single relay is worth claiming. */
 const PARAMS = { message_claim_fee: '1', message_proof_fee: '1' } as const;
 
-/** A new key, as a network makes it. */
+/** A key that is generated for a new network. */
 interface Key {
   readonly seed: Uint8Array;
   readonly publicKey: string;
@@ -33,10 +33,10 @@ export function relayKeys(newKey: () => Key): RelayKeys {
   return { servicers: Array.from({ length: SERVICERS }, newKey), application: newKey() };
 }
 
-/** How many ports they need. */
+/** The number of ports that the servicers and the gateway need. */
 export const RELAY_PORTS = SERVICERS + 1;
 
-/** Each servicer beside a validator of its own, the gateway beside a third, where there are so many. */
+/** Places each servicer and the gateway in a different validator's node, if there are enough validators. */
 export function planRelays(
   { servicers, application }: RelayKeys,
   {
@@ -48,7 +48,7 @@ export function planRelays(
   const nodeOf = (index: number): number => Math.min(index + 1, validators);
   return {
     services: { [OWN_SERVICE]: '', ...services },
-    // Those beside one node share its port.
+    // Servicers in the same node share a port.
     servicers: servicers.map(({ address }, index) => {
       const node = nodeOf(index);
       return { node, address, port: ports[node - 1]! };
@@ -57,7 +57,7 @@ export function planRelays(
   };
 }
 
-/** What a genesis file has for them. */
+/** The genesis entries for relays. */
 export function relayGenesis({ servicers, application }: RelayKeys, relays: LocalRelays) {
   const chains = Object.keys(relays.services);
   const staked = ({ address, publicKey }: Key) => ({ address, public_key: publicKey, output: address, chains });
@@ -72,7 +72,7 @@ export function relayGenesis({ servicers, application }: RelayKeys, relays: Loca
   };
 }
 
-/** Writes the keys into the homes of the nodes beside which they serve. */
+/** Writes the servicer and gateway keys to the homes of the nodes that run them. */
 export async function writeRelayKeys(
   { servicers, application }: RelayKeys,
   relays: LocalRelays,
@@ -85,7 +85,7 @@ export async function writeRelayKeys(
   await createKey(gatewayKeys, { seed: application.seed, unencrypted: true });
 }
 
-/** What the configuration of a node says of them. */
+/** The servicer and gateway sections of a node's configuration. */
 export function relayConfig(
   { servicers, gateway, services }: LocalRelays,
   node: number,
@@ -100,12 +100,12 @@ export function relayConfig(
   };
 }
 
-/** A request that one of the servicers answers and is paid for. */
+/** An example request that a servicer serves and is paid for. */
 export function exampleCall({ gateway }: LocalRelays): string {
   return `curl http://127.0.0.1:${gateway.port}/v1/${OWN_SERVICE}/v1/query/height`;
 }
 
-/** What has come of all relays so far, in one line. */
+/** Summarises the earnings from all relays in one line. */
 export function formatEarnings({ servicers }: LocalRelays, home: (node: number) => string): string {
   const homes = [...new Set(servicers.map(({ node }) => home(node)))];
   const all = homes.map((one) => readEarnings(homeLayout(one).relays));

@@ -2,7 +2,7 @@ import type { LoadStats } from '../../load/driver.ts';
 import type { ChaosStats } from './chaos-recorder.ts';
 import type { ChainVerification } from './verify.ts';
 
-/** The one line of `--json`. Names and order are an interface. */
+/** The `--json` output. Field names and order are stable. */
 export interface LocalnetReport {
   readonly validators: number;
   readonly height: number;
@@ -16,7 +16,7 @@ export interface LocalnetReport {
   readonly actor_restarts: number;
   readonly node_restarts: number;
   readonly rss_mb: number;
-  /** Only of a run with chaos. */
+  /** Present only in a run with --chaos. */
   readonly chaos?: ChaosStats;
 }
 
@@ -51,7 +51,7 @@ export function buildReport(parts: ReportParts): LocalnetReport {
   };
 }
 
-/** What did not hold, in words; empty if every guarantee did. */
+/** Describes each violated guarantee. Empty if all of them held. */
 export function brokenGuarantees(parts: ReportParts): string[] {
   const { verdict, accepted } = parts;
   const lost = accepted - verdict.committed;
@@ -62,7 +62,7 @@ export function brokenGuarantees(parts: ReportParts): string[] {
   ];
 }
 
-/** Nearest rank; 0 without values. */
+/** The nearest-rank percentile, or 0 if there are no values. */
 export function percentile(values: readonly number[], percent: number): number {
   if (values.length === 0) return 0;
   const sorted = [...values].sort((a, b) => a - b);

@@ -29,27 +29,27 @@ export interface LocalnetOptions {
   readonly genesis?: string | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean;
-  /** Backends for relays by the id of the service. */
+  /** Relay backends by service ID. */
   readonly services?: Readonly<Record<string, string>> | undefined;
-  /** End when every node has committed so many more blocks; undefined: run until interrupted. */
+  /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */
   readonly blocks: number | undefined;
-  /** End after so many seconds of running. */
+  /** Stop after this many seconds. */
   readonly seconds?: number | undefined;
   readonly load: number | 'max' | undefined;
-  /** Kill one thing after the other; the run ends when everything of the plan was hit, too. */
+  /** Kill targets one at a time. The run does not end before the plan's coverage phase is complete. */
   readonly chaos?: ChaosChoice | undefined;
   readonly json: boolean;
-  /** Script that runs a node: the command line itself. */
+  /** The script that runs a node: the CLI itself. */
   readonly script: string;
 }
 
-/** How often the end of the run is looked for. */
+/** The interval between checks of the stop condition. */
 const STEP_MS = 500;
-/** Time for what was accepted to be committed once the blocks are there. */
+/** Time for accepted transactions to be committed after the goal is reached. */
 const DRAIN_MS = 60_000;
-/** Running nodes that commit nothing for this long never will. */
+/** The chain is considered halted if running nodes commit nothing for this long. */
 const STALL_MS = 120_000;
-/** Who asked for a report with `--json` and then presses Ctrl-C waits so long for it; pressed again, it ends at once. */
+/** With `--json`, the time allowed for the final check after Ctrl-C. A second Ctrl-C exits immediately. */
 const HURRIED_CHECK_MS = 30_000;
 
 /** Runs a local network until it is done or interrupted; resolves with the exit code. */
@@ -63,7 +63,7 @@ export async function runLocalnet(options: LocalnetOptions): Promise<number> {
     script: options.script,
     note: (text) => screen.print(text),
   });
-  // Whatever happens to this process, no node is left behind.
+  // However this process exits, it leaves no node running.
   const lastResort = (): void => network.killNow();
   process.on('exit', lastResort);
   try {
@@ -113,7 +113,7 @@ async function run(
     );
     const failures = [load, chaos].flatMap((one) => (one ? [failure(one)] : []));
     const isInterrupted = (await Promise.race([work, wish.interrupted, ...failures])) === 'interrupted';
-    // What was killed has to come back before anybody can say that nothing was lost.
+    // The last target must recover before the run can check that nothing was lost.
     if (isInterrupted && chaos !== undefined) {
       screen.print(
         'chaos stopped: waiting for the last recovery, then comparing all nodes (press Ctrl-C again to exit now)',
@@ -164,7 +164,7 @@ function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Lo
   });
 }
 
-/** When a run is complete: whichever is given comes first; neither means never. */
+/** The stop condition. The first limit that is reached ends the run. Without limits it runs forever. */
 interface Goal {
   readonly height: number;
   readonly untilMs: number;
@@ -177,7 +177,7 @@ function goalOf({ blocks, seconds }: LocalnetOptions, from: number): Goal {
   };
 }
 
-/** What a run waits for, and what ends its waiting: `enough` is as good as the goal, after `over` nothing is waited for. */
+/** What a run waits for. `enough` ends the wait as if the goal was reached, and `over` aborts all waiting. */
 interface Work {
   readonly load: Load | undefined;
   readonly chaos: Chaos | undefined;
@@ -188,7 +188,7 @@ interface Ends {
   readonly over: AbortSignal;
 }
 
-/** Waits for the goal, then for what was killed last and for the accepted transactions. @throws CHAIN_STALLED */
+/** Waits for the goal, then for the last recovery and the accepted transactions. @throws CHAIN_STALLED */
 async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough, over }: Ends): Promise<void> {
   await untilGoal(network, chaos, goal, AbortSignal.any([enough, over]));
   if (!over.aborted) await chaos?.finish();
@@ -198,7 +198,7 @@ async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough
   while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_MS);
 }
 
-/** Waits for the height or the time, and for chaos to have hit everything. @throws CHAIN_STALLED */
+/** Waits for the target height or time, and for the chaos coverage phase to complete. @throws CHAIN_STALLED */
 async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal, over: AbortSignal): Promise<void> {
   let best = 0;
   let since = performance.now();
@@ -229,7 +229,7 @@ interface Run {
   readonly load: Load | undefined;
   readonly chaos: Chaos | undefined;
   readonly isInterrupted: boolean;
-  /** Somebody waits for the end: what takes long is not checked. */
+  /** The user is waiting to exit, so slow checks are skipped. */
   readonly hurried: boolean;
 }
 

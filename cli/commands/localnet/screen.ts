@@ -11,11 +11,11 @@ import type { LocalnetReport } from './report.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 
-/** A look asks every node for its metrics: more often would be load itself. */
+/** Each refresh fetches every node's metrics. A shorter interval would add noticeable load. */
 const LIVE_MS = 1_000;
 const LINE_MS = 4_000;
 
-/** What the user of `localnet` sees: an introduction, then a live table, or a line now and then. */
+/** The `localnet` display: an introduction, then a live table or periodic summary lines. */
 export class Screen {
   readonly #table: LiveTable;
 
@@ -27,11 +27,11 @@ export class Screen {
     this.#table.print(text);
   }
 
-  /** What to try first, and where everything is: with the table it fits a terminal of 100 × 30. */
+  /** Prints suggested commands and file locations. Together with the table, they fit a 100 × 30 terminal. */
   introduce(layout: LocalnetLayout, status: LocalnetStatus): void {
     const here = displayPath(layout.directory);
     const program = programName();
-    // `localnet` is where commands look by themselves.
+    // `localnet` is the default directory, so commands need no --dir for it.
     const there = here === 'localnet' ? '' : ` --dir ${here}`;
     const [from, to] = readdirSync(layout.accounts)
       .filter((name) => name.endsWith('.json'))
@@ -59,7 +59,7 @@ export class Screen {
     for (const line of lines) this.print(line);
   }
 
-  /** Shows the network until the returned function is called, which waits for the last drawing. */
+  /** Displays the network until the returned function is called. That function waits for the last refresh. */
   follow(network: Localnet, load: Load | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
     const periodMs = this.#table.live ? LIVE_MS : LINE_MS;

@@ -53,7 +53,7 @@ export class LiveTable {
     this.#drawn = cut.length;
   }
 
-  /** A line that stays, above the table where there is one. */
+  /** Prints a permanent line, above the table if there is one. */
   print(line: string): void {
     this.#stream.write(`${this.#up()}${this.#drawn > 0 ? '\x1b[J' : ''}${terminalText(line)}`);
     this.#drawn = 0;

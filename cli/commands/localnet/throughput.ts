@@ -1,7 +1,7 @@
 import { blockHashes, MAX_HASH_BLOCKS } from '../../client/block-hashes.ts';
 import { NodeClient } from '../../client/node-client.ts';
 
-/** Transactions that were committed per second, from the blocks of whichever node is ahead. */
+/** Measures committed transactions per second, from the blocks of the highest node. */
 export class ThroughputMeter {
   readonly #clients: readonly NodeClient[];
   #height: number | null = null;
@@ -19,7 +19,7 @@ export class ThroughputMeter {
     if (client === undefined) return 0;
     const last = this.#height;
     const now = performance.now();
-    // The first look, and one after a long silence, only set the mark.
+    // The first sample, and the first after a long gap, only set the baseline.
     if (last === null || height - last >= MAX_HASH_BLOCKS) this.#mark(height, now, 0);
     else if (height > last) {
       const rows = await blockHashes(client, last + 1, height).catch(() => []);

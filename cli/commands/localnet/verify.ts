@@ -1,13 +1,13 @@
 import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
-/** What the nodes say about one and the same chain. */
+/** The result of comparing the chains of all nodes. */
 export interface ChainVerification {
   /** Block hash and state hash are the same on all nodes at every height up to `height`. */
   readonly equal: boolean;
   /** The last height that was compared. */
   readonly height: number;
-  /** Where and how they differ, or empty. */
+  /** Describes the difference. Empty if the chains are equal. */
   readonly difference: string;
   /** Accepted transactions that every node has exactly once. */
   readonly committed: number;

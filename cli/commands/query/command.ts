@@ -26,10 +26,10 @@ interface Query {
   readonly argument?: { name: string; description: string; optional?: boolean; read(text: string): string };
   readonly atHeight?: boolean;
   readonly example: string;
-  /** Body of the POST; a GET where absent. */
+  /** The POST body. If absent, the request is a GET. */
   readonly body?: (argument: string, height: number) => object;
   readonly path: string;
-  /** With `--json` the route of this name is asked instead. */
+  /** The route to use instead with `--json`. */
   readonly jsonPath?: string;
   show(answer: unknown): [string, string][];
 }

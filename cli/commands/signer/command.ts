@@ -30,12 +30,12 @@ interface ServeFlags extends Flags {
   passwordFile?: string;
 }
 
-/** A node and its stand-ins; who allows more allows anybody. */
+/** Enough for a node and its standbys. A longer list would defeat the purpose of an allowlist. */
 const MAX_ALLOWED = 16;
-/** The form of libp2p peer ids of Ed25519 keys. */
+/** The format of a libp2p peer ID for an Ed25519 key. */
 const PEER_ID = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
 
-/** Named in full, because nothing else stands between the operator and a forked chain. */
+/** The risk is spelled out, because this confirmation is the last safeguard against a fork. */
 const SOLE_SIGNER = 'confirm that no other process signs with this key (two signers can fork the chain)';
 
 export function signerCommand(): Command {
@@ -179,7 +179,7 @@ Examples:
     )
     .action(async (flags: ServeFlags) => {
       const home = signerHome(flags);
-      // libp2p takes a while to load: the other commands do without it.
+      // Imported lazily, because libp2p is slow to load and other commands do not need it.
       const { serveSigner } = await import('./serve.ts');
       const { listen, allow, json, passwordFile } = flags;
       const password = passwordFile === undefined ? {} : { passwordFile };
@@ -218,7 +218,7 @@ function firstHeightIn(text: string): bigint {
   return height;
 }
 
-/** Works on the record of a home that no other process uses meanwhile. @throws HOME_IN_USE */
+/** Runs an operation on a home's safety record while the home is locked. @throws HOME_IN_USE */
 async function withRecord<T>(
   flags: TargetFlags,
   work: (file: string, owner: RecordOwner) => T | Promise<T>,
@@ -233,7 +233,7 @@ async function withRecord<T>(
   }
 }
 
-/** The record is not here: what the signer has to be told of this node. */
+/** For a node with a remote signer, shows what the signer needs to know about the node. */
 async function showRemote({ config }: SignerHome, json: boolean): Promise<void> {
   const { remote, remote_key_file } = config.signer;
   const { linkPeerId } = await import('./link.ts');

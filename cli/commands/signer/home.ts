@@ -9,14 +9,14 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
-/** The home of a signer, of a node or on its own, as the commands need it. */
+/** The home of a node or of a standalone signer. */
 export interface SignerHome {
   readonly layout: HomeLayout;
   readonly config: NodeConfig;
   readonly genesis: Genesis;
 }
 
-/** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_* and what else is wrong with the home */
+/** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_*, and other errors in the home */
 export function signerHome(flags: TargetFlags): SignerHome {
   const layout = homeLayout(resolveHome(flags).home);
   const config = loadConfig(layout.home);
@@ -24,8 +24,8 @@ export function signerHome(flags: TargetFlags): SignerHome {
 }
 
 /**
- * Whose record the home holds; no password is needed.
- * @throws SIGNER_ELSEWHERE where the node has a remote signer, KEY_FILE_*
+ * The owner of the home's safety record. No password is needed.
+ * @throws SIGNER_ELSEWHERE if the node has a remote signer, KEY_FILE_*
  */
 export async function recordOwner({ config, genesis }: SignerHome): Promise<RecordOwner> {
   const { remote, key_file } = config.signer;

@@ -24,7 +24,7 @@ export interface ServeOptions {
 }
 
 /**
- * Runs the signer of a home as this process until it is interrupted, or cannot go on.
+ * Runs a home's signer as this process, until it is interrupted or fails.
  * @throws KEY_*, SIGNER_RECORD_*, NODE_KEY_*, PORT_BUSY, LISTEN_FAILED
  */
 export async function serveSigner(home: SignerHome, options: ServeOptions): Promise<void> {
@@ -68,7 +68,10 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   }
 }
 
-/** Asks for the password of an encrypted key where no file is named, here or in the configuration. @throws USAGE where there is no terminal */
+/**
+ * Prompts for the password of an encrypted key, unless the options or the configuration name a password file.
+ * @throws USAGE if there is no terminal
+ */
 async function passwordsOf(
   { key_file: keyFile, password_file }: SignerHome['config']['signer'],
   passwordFile: string | undefined,
@@ -79,10 +82,10 @@ async function passwordsOf(
   return encrypted ? [await promptPassword(`password of ${keyFile}: `)] : undefined;
 }
 
-/** What ends a signer that serves: a signal, in order, or a fault of its record. */
+/** Ends a running signer: gracefully on a signal, or with an error if its safety record fails. */
 class Ending {
   readonly end: Promise<void>;
-  /** The record cannot be used any more: a person has to look. */
+  /** Called when the record has become unusable and needs an operator's attention. */
   readonly fail: (error: unknown) => void;
 
   constructor() {

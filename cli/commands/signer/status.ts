@@ -5,23 +5,23 @@ import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/r
 import type { ProcessIdentity } from '../../../runtime/files/process-identity.ts';
 import { formatProcess, remoteHostName } from '../../process/lock.ts';
 
-/** Why the record would not be signed with as it is; `ready` if it would. */
+/** `ready`, or the reason why the signer would not use the record as it is. */
 type Verdict = 'ready' | 'new' | 'copied' | 'stale' | 'foreign';
 
-/** What `potoroo signer status` tells, in its JSON form. */
+/** The JSON output of `potoroo signer status`. */
 export interface RecordStatus {
   readonly verdict: Verdict;
   readonly address: string;
   readonly network: string;
   readonly file: string;
-  /** Process that signs with it now. */
+  /** The process that is signing with the record. */
   readonly used_by: number | null;
-  /** Name of its container or machine, if that is another one. */
+  /** The host name of that process, if it runs in another container or on another machine. */
   readonly used_on: string | null;
   readonly height: bigint;
   readonly round: number;
   readonly step: number;
-  /** What the key is locked on at that height. */
+  /** The block that the key is locked on at that height. */
   readonly lock: { readonly round: number; readonly block: string } | null;
   readonly floor: bigint;
   readonly fresh: boolean;
@@ -69,7 +69,7 @@ function verdict({ stored, copied }: FoundRecord, { address, networkId }: Record
 
 const STEPS = ['none', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 
-/** For people. */
+/** Formats the status as text. */
 export function formatRecordStatus(status: RecordStatus): string[] {
   const { height, round, step, lock, floor, used_by, used_on } = status;
   const fields: [string, string][] = [

@@ -8,17 +8,17 @@ import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/r
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/files/file.ts';
 
-/** Two certificates of the largest validator set in hex, and some: nothing that is larger is read into memory. */
+/** Room for two hex-encoded certificates of the largest validator set, plus a margin. Larger files are not read. */
 const MAX_EXPORT_BYTES = 1_048_576;
 
 /**
- * Writes what the key has promised to a file of mode 0600, which must not exist. The record is locked meanwhile, so that
- * nothing is signed after it.
+ * Exports the safety record to a new file of mode 0600. The record is locked during the export, so that nothing is
+ * signed meanwhile.
  * @throws SIGNER_RECORD_*, FILE_UNUSABLE
  */
 export function exportRecord(path: string, owner: RecordOwner, out: string): ExportedRecord {
   if (!existsSync(path)) throw missing(path);
-  // Of a copy nobody knows what the original has signed since, and the export would not tell that it is of one.
+  // A copy does not show what the original has signed since, and the export would not reveal that it came from a copy.
   const { file } = RecordFile.open(path, owner);
   try {
     const exported = { owner, state: file.state, guard: file.guard };
@@ -61,7 +61,7 @@ export function importRecord(
   });
 }
 
-/** What an operator knows of how far a key has signed; without any of it the record itself must say. */
+/** What the operator knows about the last signed height. If both fields are absent, the record itself must show it. */
 export interface AcceptOptions {
   /** Height that the network has reached. */
   readonly reached?: bigint;
@@ -70,7 +70,7 @@ export interface AcceptOptions {
 }
 
 /**
- * Takes the record as it is, on the operator's word that there is no other signer.
+ * Accepts the record as it is, on the operator's confirmation that there is no other signer.
  * @throws SIGNER_RISK, SIGNER_RECORD_*
  */
 export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
@@ -93,7 +93,10 @@ export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptio
   return rewritten(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
 }
 
-/** A height that is mistyped would silence a sound key up to there, for ever, or let an old record sign again too early. */
+/**
+ * A mistyped height would irreversibly stop a healthy key from signing up to that height, or let a stale record sign
+ * too early.
+ */
 function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
   const { height } = stored.state;
   const { fresh, stale, floor } = stored.guard;

@@ -109,7 +109,7 @@ export function statusCommand({ name, route }: ActorType): Command {
     });
 }
 
-/** @throws USAGE, those of the node */
+/** @throws USAGE, and the node's errors */
 async function ask<T>(flags: AskFlags, question: (client: NodeClient, height: number) => Promise<T>): Promise<T> {
   const height = parseHeightArgument(flags.height);
   const client = new NodeClient(resolveNodeUrl(flags));

@@ -41,14 +41,14 @@ export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
 
 /** The raw observations that a status is built from. */
 export interface NodeProbe {
-  /** Of the process that holds the home; null: none runs. */
+  /** The process that holds the home, or null if none is running. */
   readonly pid: number | null;
-  /** Name of its container or machine, if that is another one. */
+  /** The host name of that process, if it runs in another container or on another machine. */
   readonly host: string | null;
-  /** When it was up, ms since the epoch; null: it still starts. */
+  /** When the node finished starting, in ms since the epoch. Null while it is starting. */
   readonly startedMs: number | null;
   readonly health: Health | null;
-  /** Why there is no health, as `CODE: message`. */
+  /** Why the health request failed, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
   readonly actors: readonly ActorSummary[];

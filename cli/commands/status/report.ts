@@ -18,7 +18,7 @@ type NodeState =
   | 'following';
 
 interface Problem extends Advice {
-  /** As /v1/health names it. */
+  /** The reason as /v1/health reports it. */
   readonly reason: string;
 }
 
@@ -32,7 +32,7 @@ export interface StatusReport {
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
   readonly pid: number | null;
-  /** Of the process, if it runs in another container or on another machine. */
+  /** The host name of the process, if it runs in another container or on another machine. */
   readonly host: string | null;
   readonly uptime_s: number | null;
   readonly memory_bytes: number | null;

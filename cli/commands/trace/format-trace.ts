@@ -4,7 +4,7 @@ import { formatColumns } from '../../terminal/columns.ts';
 const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];
 const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
 
-/** A table of what was done, by the time of its beginning; what was part of something else is indented below it. */
+/** Formats spans as a table, ordered by start time. Child spans are indented below their parent. */
 export function formatTrace(spans: readonly Span[]): string[] {
   const beganUs = Math.min(...spans.map(({ start_us }) => start_us));
   const known = new Set(spans.map(({ id }) => id));
@@ -19,7 +19,7 @@ export function formatTrace(spans: readonly Span[]): string[] {
 }
 
 function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {
-  // Where it leads to is for programs.
+  // The link to another trace is of use to programs only.
   const { waited_us, in: _, ...facts } = about;
   const told = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`);
   return [

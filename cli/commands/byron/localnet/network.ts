@@ -71,7 +71,7 @@ export class ByronLocalnet {
     return tips.size === 1 && !tips.has('');
   }
 
-  /** The control socket is open. */
+  /** Records that the control socket is open. */
   opened(control: string): void {
     this.#status = { ...this.#status, pid: process.pid, control };
     this.#write();
