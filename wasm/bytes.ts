@@ -1,19 +1,19 @@
-/** V8 keeps arrays up to this length on the heap, until native code asks for their memory. */
+/** V8 keeps typed arrays up to this length on the heap, until native code accesses their memory. */
 const SHORT_BYTES = 64;
 
-/** True if both hold the same bytes. Native where they are long: what is compared may be a whole block. */
+/** True if both hold the same bytes. Long arrays, such as whole blocks, are compared natively. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false;
   return (a.length > SHORT_BYTES ? Buffer.compare(a, b) : compareBytes(a, b)) === 0;
 }
 
 /**
- * Hashes and addresses, of which there are dozens a transaction, are turned into hex here: an object each would cost more than the
- * text. The mark lets bundles for browsers, which have no Buffer, leave it out where nobody needs it.
+ * Scratch buffer for converting hashes and addresses to hex. A transaction has dozens, and a Buffer for each would
+ * cost more than the conversion. The annotation lets browser bundles, which have no Buffer, drop it if it is unused.
  */
 const short = /* @__PURE__ */ Buffer.alloc(SHORT_BYTES);
 
-/** Lower-case, no prefix. Native: certificates are looked up by their bytes, and have a kilobyte. */
+/** Lowercase hex without a prefix. Native, because certificates of about 1 KB are looked up by their bytes. */
 export function toHex(bytes: Uint8Array): string {
   if (bytes.length > short.length) {
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex');
@@ -22,7 +22,7 @@ export function toHex(bytes: Uint8Array): string {
   return short.toString('hex', 0, bytes.length);
 }
 
-/** Byte by byte, the shorter first where one begins the other: the order of the lower-case hex texts. */
+/** Lexicographic order, with a prefix before the longer array. This matches the order of the lowercase hex strings. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {

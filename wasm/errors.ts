@@ -1,4 +1,4 @@
-/** Codes this module throws, one line each. Documentation is generated from this table. */
+/** The error codes of this module. The error reference is generated from this table. */
 export const WASM_ERRORS = {
   KERNEL_FAILED: 'A WebAssembly kernel failed during a call. The next call uses a new instance.',
   KERNEL_MESSAGE_TOO_LONG: 'A message exceeds the input buffer of the hash kernel (1 MiB).',

@@ -8,23 +8,23 @@ import { CodedError, isTrap, KERNEL_TRAP } from '../runtime/errors.ts';
 /** The kernels, wasm/assembly/NAME.ts. */
 export type KernelName = 'ed25519' | 'hash' | 'trie';
 
-/** Builds of a kernel, from the one that runs everywhere to the one that asks most of the machine. */
+/** The builds of a kernel, from the most portable to the one that needs the most CPU features. */
 export type Build = 'plain' | 'simd' | 'relaxed';
 
-/** What every kernel exports: memory, functions by pointer, addresses as globals. */
+/** The exports of every kernel: its memory, functions that take pointers, and addresses as globals. */
 export interface KernelExports extends Record<string, unknown> {
   readonly memory: WebAssembly.Memory;
 }
 
-/** Relative to the folder of this file, or of its bundle, in dist/. */
+/** Relative to the directory of this file, or of its bundle, in dist/. */
 const BUILD_URL = new URL('../../wasm/build/', import.meta.url);
 
-/** A module whose only function does `i8x16.splat(0); drop`: it is valid where vectors are known. */
+/** A module whose only function is `i8x16.splat(0); drop`. It validates only if SIMD is supported. */
 const USES_SIMD = Uint8Array.from([
   0, 97, 115, 109, 1, 0, 0, 0, 1, 4, 1, 96, 0, 0, 3, 2, 1, 0, 10, 9, 1, 7, 0, 65, 0, 253, 15, 26, 11,
 ]);
 
-/** A module that exports `f(x, y, z)`, which is x * y + z by the relaxed multiply-add of doubles. */
+/** A module that exports `f(x, y, z)`, which computes x * y + z with the relaxed multiply-add on doubles. */
 const MULTIPLIES_AND_ADDS = Uint8Array.from([
   0, 97, 115, 109, 1, 0, 0, 0, 1, 8, 1, 96, 3, 124, 124, 124, 1, 124, 3, 2, 1, 0, 7, 5, 1, 1, 102, 0, 0, 10, 22, 1, 20,
   0, 32, 0, 253, 20, 32, 1, 253, 20, 32, 2, 253, 20, 253, 135, 2, 253, 33, 0, 11,
@@ -33,19 +33,21 @@ const MULTIPLIES_AND_ADDS = Uint8Array.from([
 let simd: boolean | undefined;
 let relaxed: boolean | undefined;
 
-/** The best build of a kernel of two builds that this machine runs. */
+/** The best supported build for kernels that have no relaxed SIMD build. */
 export function vectorBuild(): 'plain' | 'simd' {
   simd ??= WebAssembly.validate(USES_SIMD);
   return simd ? 'simd' : 'plain';
 }
 
-/** The best build of a kernel of three builds that this machine runs; where the thread that started this one shares the relaxed one, that. */
+/**
+ * The best supported build, including relaxed SIMD. If the parent thread shared the relaxed build, that one is used.
+ */
 export function bestBuild(): Build {
   relaxed ??= getEnvironmentData(sharedAs('ed25519.relaxed.wasm')) !== undefined || fusesMultiplyAdd();
   return relaxed ? 'relaxed' : vectorBuild();
 }
 
-/** True if the relaxed multiply-add is there and rounds once, which the standard leaves to the machine. */
+/** True if the relaxed multiply-add is available and rounds only once. The standard leaves this to the platform. */
 function fusesMultiplyAdd(): boolean {
   let module: WebAssembly.Module;
   try {
@@ -54,15 +56,15 @@ function fusesMultiplyAdd(): boolean {
     return false;
   }
   const multiplyAdd = new WebAssembly.Instance(module).exports.f as (x: number, y: number, z: number) => number;
-  // (1 + e)(1 - e) = 1 - e^2, which a rounding in between makes 1.
+  // (1 + e)(1 - e) = 1 - e^2. An intermediate rounding would give 1.
   const e = 2 ** -30;
   return multiplyAdd(1 + e, 1 - e, -1) === -(e * e);
 }
 
 /**
- * Node 20 knows the relaxed multiply-add behind a flag of V8, for the whole process. It is set only meanwhile: with other flags than its own,
- * Node does not use what it has compiled before, and each thread starts a quarter slower.
- * @throws WebAssembly.CompileError where V8 does not know it at all
+ * Node 20 has the relaxed multiply-add behind a process-wide V8 flag. The flag is set only during compilation: with
+ * changed flags, Node ignores its code cache and every thread starts a quarter slower.
+ * @throws WebAssembly.CompileError if V8 does not support the instruction at all
  */
 function compile(bytes: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   if (WebAssembly.validate(bytes)) return new WebAssembly.Module(bytes);
@@ -75,8 +77,8 @@ function compile(bytes: Uint8Array<ArrayBuffer>): WebAssembly.Module {
 }
 
 /**
- * A new instance of a kernel. Its module is compiled once for this thread and all that it starts from then on. A function
- * that traps throws KERNEL_TRAP and says where; what it left in its memory is not to be used, so that ends the actor.
+ * Creates an instance of a kernel. The module is compiled once for this thread and all threads that it starts later. A
+ * trap throws KERNEL_TRAP with its location. It ends the actor, because the kernel's memory may be corrupt.
  * @throws CodedError KERNEL_MISSING
  */
 export function instantiateKernel<Exports extends KernelExports>(name: KernelName, build: Build): Exports {
@@ -89,7 +91,7 @@ export function instantiateKernel<Exports extends KernelExports>(name: KernelNam
 
 type KernelFunction = (...parameters: unknown[]) => unknown;
 
-/** The same function, whose traps say what was called. */
+/** Wraps a function so that a trap reports the call that caused it. */
 function reporting(context: { kernel: string; build: Build; call: string }, call: CallableFunction): KernelFunction {
   return (...parameters) => {
     try {
@@ -104,8 +106,8 @@ function reporting(context: { kernel: string; build: Build; call: string }, call
 }
 
 /**
- * Compiles all kernels for the threads that this one starts afterwards. They share the code, also what V8 has made of it by then:
- * an actor that is replaced does not begin with slow code.
+ * Compiles all kernels for the threads that this one starts later. They share the code, including V8's optimizations,
+ * so a restarted actor does not begin with slow code.
  * @throws CodedError KERNEL_MISSING, ADDRESS_SPACE_LIMIT
  */
 export function shareKernels(): void {

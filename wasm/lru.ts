@@ -1,8 +1,8 @@
 /**
- * Remembers the last `capacity` entries that were used, and at most as many before them.
+ * A cache of the `capacity` most recently used entries, and up to as many older ones.
  *
- * The entries are of two generations, and the older is forgotten as a whole. To forget one at a time costs far more: a Map looks for its
- * first entry among all that were deleted before it.
+ * It has two generations and drops the older one as a whole. Evicting entries one by one is much slower, because a Map
+ * scans past all deleted entries to find its first one.
  */
 export class LruMap<K, V> {
   readonly #capacity: number;

@@ -18,7 +18,7 @@ import { Node } from './views/node.tsx';
 import { Parameters, Relays, Staked, Supply } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
-/** By the first segment of the route. */
+/** The views, by the first segment of the route. */
 const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   network: Network,
   node: Node,

@@ -20,10 +20,10 @@ import type { SignedMessage } from './verify-format.ts';
  */
 
 const SEED_BYTES = 32;
-/** Parsing PKCS#8 costs several signatures. A node signs with one or two keys, a load generator with a few hundred. */
+/** Parsing PKCS#8 costs as much as several signatures. A node uses one or two keys, a load generator a few hundred. */
 const PRIVATE_KEYS_MAX = 256;
 
-/** The fixed head of a PKCS#8 Ed25519 private key (RFC 8410); the seed follows. */
+/** The fixed prefix of a PKCS#8 Ed25519 private key (RFC 8410). The seed follows it. */
 const PKCS8_HEAD = Uint8Array.from([0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20]);
 
 const privateKeys = new LruMap<string, KeyObject>(PRIVATE_KEYS_MAX);
@@ -37,8 +37,8 @@ export function verify(publicKey: Uint8Array, message: Uint8Array, signature: Ui
 }
 
 /**
- * The verdicts on many signatures, in their order: the same as one by one, in as little as an eighth of the time. It holds the
- * thread up for 20 ms per thousand.
+ * Verifies many signatures and returns the results in order. They equal those of `verify`, in as little as an eighth
+ * of the time. Blocks the thread for 20 ms per thousand signatures.
  * @throws CodedError KERNEL_MISSING, KERNEL_FAILED
  */
 export function verifyBatch(items: readonly SignedMessage[]): boolean[] {
@@ -46,7 +46,7 @@ export function verifyBatch(items: readonly SignedMessage[]): boolean[] {
 }
 
 /**
- * True if all of them are valid: for certificates, which are good or not. Half-true ones cost no more than true ones.
+ * True if all signatures are valid. Use it for certificates: a partly invalid one costs no more than a valid one.
  * @throws CodedError KERNEL_MISSING, KERNEL_FAILED
  */
 export function verifyAll(items: readonly SignedMessage[]): boolean {

@@ -4,21 +4,22 @@ import { type Build, bestBuild, instantiateKernel, type KernelExports, vectorBui
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
 
 const CHALLENGE_BYTES = 64;
-/** A combination of signatures of which one is bad passes with a chance of 2^-128. */
+/** A batch that contains an invalid signature passes with probability 2^-128. */
 const COEFFICIENT_BYTES = 16;
 const FACTORS_BYTES = 32;
 /** R, the first half of a signature. */
 const COMMITMENT_BYTES = 32;
 
 /**
- * Of a batch with bad signatures, this many times its size is combined anew in the search for them; what is left is verified
- * one by one. A few bad ones are found with less, and many cost no more than three times what they would singly.
+ * Budget for bisecting a failed batch, as a multiple of its size. The remaining signatures are verified one by one. A
+ * few invalid signatures are found within the budget, and many cost at most three times as much as single
+ * verification.
  */
 const SEARCH_FACTOR = 3;
 
 type Pointer = WebAssembly.Global<'i32'>;
 
-/** What wasm/assembly/ed25519.ts exports: functions by pointer, addresses as globals. */
+/** The exports of wasm/assembly/ed25519.ts: functions that take pointers, and addresses as globals. */
 interface Ed25519Exports extends KernelExports {
   readonly ITEMS_MAX: Pointer;
   readonly SIGNATURES: Pointer;
@@ -38,8 +39,8 @@ interface Ed25519Exports extends KernelExports {
 }
 
 /**
- * An instance of the Ed25519 kernel: the rule of ed25519/ed25519.ts, for one signature and for many. It keeps the points of the
- * last 4096 keys it saw. Its memory never grows, so the views stay valid.
+ * An instance of the Ed25519 kernel, which verifies single signatures and batches by the rule in ed25519/ed25519.ts.
+ * It caches the decoded points of the last 4,096 keys. Its memory never grows, so the views stay valid.
  */
 export class Ed25519Kernel {
   readonly #exports: Ed25519Exports;
@@ -50,10 +51,10 @@ export class Ed25519Kernel {
   readonly #coefficients: Uint8Array;
   readonly #wellFormed: Uint8Array;
   readonly #messages: Uint8Array;
-  /** Little-endian, like every machine that Node runs on with a JIT for WebAssembly. */
+  /** Little-endian, like every platform on which Node has a WebAssembly JIT. */
   readonly #offsets: Uint32Array;
   readonly #selected: Uint32Array;
-  /** Signatures that the search for bad ones may still combine. */
+  /** The remaining bisection budget, in signatures. */
   #searchLeft = 0;
 
   /** @throws CodedError KERNEL_MISSING */
@@ -75,7 +76,7 @@ export class Ed25519Kernel {
     new Uint8Array(buffer, exports.FACTORS.value, FACTORS_BYTES).set(factors);
   }
 
-  /** The verdict on one signature. Wrong lengths give false; it never throws. */
+  /** Verifies one signature. Returns false for wrong lengths, and never throws. */
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
     if (publicKey.length !== PUBLIC_KEY_BYTES || signature.length !== SIGNATURE_BYTES) return false;
     this.#write([{ publicKey, message, signature }]);
@@ -84,8 +85,8 @@ export class Ed25519Kernel {
   }
 
   /**
-   * The verdicts on many signatures, in their order: the same as one by one.
-   * @param random gives that many bytes that nobody could know who made the signatures
+   * Verifies many signatures and returns the results in order. They equal those of `verify`.
+   * @param random returns that many bytes, which the signers must not be able to predict
    */
   verifyBatch(items: readonly SignedMessage[], random: (bytes: number) => Uint8Array = randomBytes): boolean[] {
     const verdicts = new Array<boolean>(items.length).fill(false);
@@ -102,12 +103,12 @@ export class Ed25519Kernel {
   }
 
   /**
-   * True if every signature is valid. Which one is not is not looked for, so that bad ones cost no more than good ones.
-   * @param random as of `verifyBatch`
+   * True if every signature is valid. It does not search for the invalid ones, so they cost no more than valid ones.
+   * @param random as for `verifyBatch`
    */
   verifyAll(items: readonly SignedMessage[], random: (bytes: number) => Uint8Array = randomBytes): boolean {
     const [first] = items;
-    // Alone it needs no coefficient, and to draw one takes as long as to verify.
+    // A single signature needs no coefficient, and generating one takes as long as the verification.
     if (first !== undefined && items.length === 1) return this.verify(first.publicKey, first.message, first.signature);
     if (!items.every(hasLengths)) return false;
     for (let from = 0; from < items.length; from += this.#itemsMax) {
@@ -119,7 +120,7 @@ export class Ed25519Kernel {
     return true;
   }
 
-  /** Writes items of the right lengths for a combination. Gives the numbers of those that are well-formed. */
+  /** Writes items of valid lengths for batch verification. Returns the indices of the well-formed ones. */
   #prepare(items: readonly SignedMessage[], random: (bytes: number) => Uint8Array): number[] {
     this.#write(items);
     this.#coefficients.set(random(items.length * COEFFICIENT_BYTES));
@@ -127,7 +128,7 @@ export class Ed25519Kernel {
     return [...items.keys()].filter((item) => this.#wellFormed[item] === 1);
   }
 
-  /** Writes items into the kernel, hashing as many messages at a time as there is room for. */
+  /** Writes items into the kernel, hashing as many messages at a time as fit. */
   #write(items: readonly SignedMessage[]): void {
     let first = 0;
     let end = 0;
@@ -151,21 +152,21 @@ export class Ed25519Kernel {
     this.#hash(first, items.length, end);
   }
 
-  /** Hashes the messages of items from `first` to before `next`, the last of which ends at `end`. */
+  /** Hashes the messages of the items in [first, next). The last message ends at `end`. */
   #hash(first: number, next: number, end: number): void {
     this.#offsets[next - first] = end;
     this.#exports.hashMessages(first, next - first);
   }
 
-  /** Of prepared and well-formed items, the valid ones. */
+  /** Returns the valid items among prepared, well-formed ones. */
   #validItems(items: readonly number[]): number[] {
     this.#searchLeft = items.length * (SEARCH_FACTOR + 1);
     return this.#search(items, false);
   }
 
   /**
-   * The valid ones among some items. A combination that fails has a bad item for certain, and if its first half has none
-   * the second one does.
+   * Finds the valid items by bisection. A failed batch always has an invalid item, so if its first half passes, the
+   * second half must contain one.
    */
   #search(items: readonly number[], hasBad: boolean): number[] {
     if (items.length === 0) return [];
@@ -193,7 +194,7 @@ function hasLengths({ publicKey, signature }: SignedMessage): boolean {
   return publicKey.length === PUBLIC_KEY_BYTES && signature.length === SIGNATURE_BYTES;
 }
 
-/** For a message that does not fit the kernel. */
+/** Computes the challenge hash of a message that is too long for the kernel. */
 function challengeOf({ publicKey, message, signature }: SignedMessage): Uint8Array {
   const commitment = signature.subarray(0, COMMITMENT_BYTES);
   return createHash('sha512').update(commitment).update(publicKey).update(message).digest();
@@ -202,9 +203,9 @@ function challengeOf({ publicKey, message, signature }: SignedMessage): Uint8Arr
 let kernel: Ed25519Kernel | undefined;
 
 /**
- * Works with the kernel of this thread, made at the first call in the best build that gives a known answer. After a
- * failure in the midst of its work (a stack that overflows, for one) its memory cannot be trusted: the next call makes
- * a new one, which loses nothing but the points of known keys.
+ * Runs `work` with this thread's kernel, which is created on first use from the best build that passes the
+ * known-answer tests. After a failure during a call, such as a stack overflow, its memory cannot be trusted. The next
+ * call then creates a new instance, and only the key cache is lost.
  * @throws CodedError KERNEL_MISSING, KERNEL_FAILED
  */
 export function withEd25519Kernel<Result>(work: (kernel: Ed25519Kernel) => Result): Result {
@@ -223,7 +224,7 @@ function answering(build: Build): Ed25519Kernel | undefined {
   return candidate.verifyBatch(KNOWN).toString() === 'true,false,true' ? candidate : undefined;
 }
 
-/** Vectors 2 and 3 of RFC 8032, the former also with another message. */
+/** Test vectors 2 and 3 of RFC 8032, and vector 2 with a wrong message. */
 const KNOWN: readonly SignedMessage[] = [
   [
     '3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c',

@@ -10,14 +10,14 @@ export const SIGNATURE_BYTES = 64;
 const LENGTH_BYTES = 4;
 const HEAD_BYTES = PUBLIC_KEY_BYTES + SIGNATURE_BYTES + LENGTH_BYTES;
 
-/** What a signature occupies when packed. */
+/** The packed size of a signature. */
 export function packedBytes(item: SignedMessage): number {
   return HEAD_BYTES + item.message.length;
 }
 
 /**
- * All signatures in one buffer, which moves to another thread without a copy: key, signature, length of the message
- * (u32), message. Cloning the objects one by one costs more than a tenth of their verification.
+ * Packs signatures into one buffer that can be transferred to another thread without a copy. Each has the key, the
+ * signature, the message length (u32) and the message. Cloning the objects would add more than 10% to verification.
  */
 export function packSignatures(items: readonly SignedMessage[]): Uint8Array<ArrayBuffer> {
   const packed = new Uint8Array(items.reduce((bytes, item) => bytes + packedBytes(item), 0));

@@ -7,33 +7,33 @@ import { PUBLIC_KEY_BYTES, packedBytes, packSignatures, SIGNATURE_BYTES, type Si
 export type { SignedMessage } from './verify-format.ts';
 
 /**
- * Up to this many signatures are verified at once where they arrive. Measured on two busy cores: a task occupies the
- * caller for 0.07 to 0.1 ms whatever its size, and its answer comes 0.3 ms later than one made in place. Eight signatures
- * in place hold the actor up for less than 0.3 ms (one: 0.1 ms), which no consensus message notices and which saves
- * waking a thread, the first time starting one. Of sixteen, the hand-over is a fifth of the work or less.
+ * Batches up to this size are verified on the calling thread. On two busy cores, a pool task of any size costs the
+ * caller 0.07 to 0.1 ms and adds 0.3 ms of latency. Eight signatures block the actor for less than 0.3 ms (one: 0.1
+ * ms), which does not affect consensus and avoids waking or starting a thread. At sixteen, the handover is at most a
+ * fifth of the work.
  */
 export const MAX_INLINE_BATCH = 8;
 
 /**
- * Signatures per task: a batch is shared among the threads, but in parts no smaller than this, for more of them together cost
- * less each (64: 22 µs, 256: 16 µs) ...
+ * Minimum signatures per task when a batch is split among threads. Larger tasks cost less per signature (64: 22 µs,
+ * 256: 16 µs).
  */
 const TASK_SIGNATURES_MIN = 64;
-/** ... and no larger: 4 ms of work, little to do again after a crash. */
+/** Maximum signatures per task: 4 ms of work, which is cheap to repeat after a crash. */
 const TASK_SIGNATURES_MAX = 256;
 
-/** Signatures accepted but not yet answered. One core needs 0.2 s for them; older ones are stale news. */
+/** Maximum pending signatures. One core verifies them in 0.2 s; with a longer queue the results would be stale. */
 const PENDING_SIGNATURES_MAX = 8192;
-/** Bytes of the same, packed, for the rare large messages. */
+/** Maximum packed size of the pending signatures. It matters only for large messages. */
 const PENDING_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Idle threads end after this, and a node that sees no bursts has none. A new one needs 50 ms. */
+/** Idle threads exit after this time, so a node without bursts has none. Starting one takes 50 ms. */
 const IDLE_MS = 30_000;
 
 export interface VerifyPoolOptions {
-  /** Threads at most: the cores that the actors leave free. */
+  /** Maximum number of threads: the cores that the actors leave free. */
   readonly threads: number;
-  /** Module that does the work; tests put a failing one here. */
+  /** The worker module. Tests substitute one that fails. */
   readonly worker?: URL;
 }
 
@@ -45,13 +45,13 @@ export interface VerifyPoolCounts {
   readonly pooled: number;
   /** Signatures refused because the queue was full. */
   readonly refused: number;
-  /** Tasks repeated because the thread that had them died. */
+  /** Tasks retried because their thread died. */
   readonly retried: number;
 }
 
 /**
- * Verifies large batches of signatures on threads of its own, under the rule of ed25519/ed25519.ts.
- * Its queue is bounded: callers look at `ready` and stop taking work from outside while it is false.
+ * Verifies large batches of signatures on worker threads, by the rule in ed25519/ed25519.ts. The queue is bounded:
+ * callers must stop accepting external work while `ready` is false.
  */
 export class VerifyPool {
   readonly #pool: Piscina<Uint8Array, Uint8Array>;
@@ -62,7 +62,7 @@ export class VerifyPool {
   #closed = false;
 
   constructor(options: VerifyPoolOptions) {
-    // The worker is compiled with this file, or is run as it is by a Node that strips types.
+    // The worker is either compiled with this file, or run directly by a Node version that strips types.
     const worker = options.worker ?? new URL(`./verify-worker${extname(import.meta.url)}`, import.meta.url);
     this.#threads = Math.max(1, options.threads);
     this.#pool = new Piscina({
@@ -70,12 +70,12 @@ export class VerifyPool {
       minThreads: 0,
       maxThreads: this.#threads,
       idleTimeout: IDLE_MS,
-      // Waiting in Atomics.wait would keep a thread deaf to its termination and was slower in every measurement.
+      // A thread blocked in Atomics.wait does not notice its termination, and was slower in every measurement.
       atomics: 'disabled',
     });
   }
 
-  /** False while the queue is more than half full: the moment to stop taking work from outside. */
+  /** False while the queue is more than half full. Callers should then stop accepting external work. */
   get ready(): boolean {
     return this.#pendingSignatures < PENDING_SIGNATURES_MAX / 2 && this.#pendingBytes < PENDING_BYTES_MAX / 2;
   }
@@ -85,10 +85,10 @@ export class VerifyPool {
   }
 
   /**
-   * The verdicts, in the order of the items. Items with a key or signature of a wrong length are invalid.
-   * The items must not be changed before the answer.
-   * @throws CodedError VERIFY_QUEUE_FULL: nothing was verified; VERIFY_POOL_FAILED: threads died twice over one task;
-   * VERIFY_POOL_CLOSED; KERNEL_MISSING, KERNEL_FAILED
+   * Returns the results in the order of the items. A key or signature of the wrong length is invalid. Do not modify
+   * the items until the promise settles.
+   * @throws CodedError VERIFY_QUEUE_FULL (nothing was verified), VERIFY_POOL_FAILED (a task killed two threads),
+   * VERIFY_POOL_CLOSED, KERNEL_MISSING, KERNEL_FAILED
    */
   async verifyBatch(items: readonly SignedMessage[]): Promise<boolean[]> {
     if (this.#closed) throw closed();
@@ -101,7 +101,7 @@ export class VerifyPool {
     this.#reserve(wellFormed.length, bytes);
     try {
       const tasks = tasksOf(wellFormed, this.#threads).map((task) => this.#run(task));
-      // All of them, even if one fails: what still runs still counts as pending.
+      // Wait for all tasks even if one fails, because running tasks still count as pending.
       await Promise.allSettled(tasks);
       const verdicts = (await Promise.all(tasks)).flat();
       this.#counts.pooled += wellFormed.length;
@@ -113,7 +113,7 @@ export class VerifyPool {
     }
   }
 
-  /** Ends the threads; what they still had fails with VERIFY_POOL_CLOSED. */
+  /** Stops the threads. Unfinished tasks fail with VERIFY_POOL_CLOSED. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#pool.destroy();
@@ -134,7 +134,7 @@ export class VerifyPool {
     this.#pendingBytes += bytes;
   }
 
-  /** Verification itself never throws: a task fails only with its thread, and is then tried once more on another. */
+  /** Verification never throws, so a task fails only if its thread dies. It is then retried once on another thread. */
   async #run(task: readonly SignedMessage[]): Promise<boolean[]> {
     try {
       return await this.#runOnce(task);

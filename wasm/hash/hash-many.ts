@@ -2,14 +2,14 @@ import { hash } from 'node:crypto';
 import { type Algorithm, assertFits, digestBytes, type HashKernel, hashKernel } from './kernel.ts';
 
 /**
- * Of SHA-256, longer messages are hashed by OpenSSL: its instructions for SHA-256 are twice as fast as the kernel
- * per byte, and from here on that outweighs the 0.6 µs that a call of it costs.
+ * Longer SHA-256 messages are hashed by OpenSSL. Its hardware instructions are twice as fast per byte, which above
+ * this size outweighs the call overhead of 0.6 µs.
  */
 const SHA256_IN_KERNEL_BYTES = 1_300;
 
 /**
- * The digests of many messages, one after the other. Worth it from two messages on: the kernel hashes
- * four at once (SHA-256), and none of them costs a call into OpenSSL.
+ * Returns the concatenated digests of many messages. It pays off from two messages: the kernel computes four SHA-256
+ * digests at once and avoids the calls into OpenSSL.
  * @throws CodedError KERNEL_MESSAGE_TOO_LONG (1 MiB; SHA-256 has no limit), KERNEL_MISSING
  */
 export function hashMany(
@@ -28,9 +28,9 @@ export function hashMany(
 }
 
 /**
- * Hashes as many messages, from `first` on, as fit into the kernel, and leaves their digests in its output.
- * @returns the index after the last one
- * @throws CodedError KERNEL_MESSAGE_TOO_LONG where not even the first one fits
+ * Hashes as many messages as fit into the kernel, starting at `first`, and leaves the digests in its output.
+ * @returns the index after the last hashed message
+ * @throws CodedError KERNEL_MESSAGE_TOO_LONG if the first message does not fit
  */
 function hashNext(kernel: HashKernel, algorithm: Algorithm, messages: readonly Uint8Array[], first: number): number {
   const { input, offsets, batchMax, output } = kernel;
@@ -42,7 +42,7 @@ function hashNext(kernel: HashKernel, algorithm: Algorithm, messages: readonly U
     const message = messages[next] as Uint8Array;
     const isLong = message.length > most;
     if (!isLong && at + message.length > input.length) break;
-    // In the kernel a message that is hashed elsewhere is an empty one.
+    // A message that OpenSSL hashes is passed to the kernel as an empty one.
     offsets[next - first] = at;
     if (isLong) {
       elsewhere.push(next);

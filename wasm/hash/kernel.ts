@@ -1,7 +1,7 @@
 import { CodedError } from '../../runtime/errors.ts';
 import { type Build, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
 
-/** What wasm/assembly/hash.ts exports: functions by pointer, addresses as globals. */
+/** The exports of wasm/assembly/hash.ts: functions that take pointers, and addresses as globals. */
 interface HashExports extends KernelExports {
   readonly INPUT: WebAssembly.Global<'i32'>;
   readonly INPUT_BYTES: WebAssembly.Global<'i32'>;
@@ -19,11 +19,11 @@ interface HashExports extends KernelExports {
   markBelow(digests: number, count: number, target: number, bitmap: number): void;
 }
 
-/** Bytes of a digest of most hashes. */
+/** The digest size of most algorithms. */
 export const DIGEST_BYTES = 32;
 const LONGEST_DIGEST_BYTES = 64;
 
-/** What a batch of messages of different lengths can be hashed with. */
+/** The algorithms that support batches of mixed-length messages. */
 export type Algorithm = 'sha256' | 'sha3-256' | 'blake2b-256' | 'blake2b-224' | 'sha512';
 
 const FUNCTIONS = {
@@ -42,17 +42,17 @@ export function digestBytes(algorithm: Algorithm): number {
 /** An instance of the hash kernel. Its memory never grows, so the views stay valid. */
 export class HashKernel {
   readonly #exports: HashExports;
-  /** Where messages are written. */
+  /** The message buffer. */
   readonly input: Uint8Array;
-  /** Where messages of different lengths begin in `input`, and where the last one ends: little-endian like this machine. */
+  /** The start of each mixed-length message in `input`, then the end of the last one. Little-endian, like the host. */
   readonly offsets: Uint32Array;
-  /** Where digests appear, one after the other. */
+  /** The concatenated digests. */
   readonly output: Uint8Array;
   /** A 256-bit number, big-endian. */
   readonly target: Uint8Array;
   /** One bit per digest: bit i % 8 of byte i / 8. */
   readonly bitmap: Uint8Array;
-  /** Messages of one call at most. */
+  /** Maximum number of messages per call. */
   readonly batchMax: number;
 
   /** @throws CodedError KERNEL_MISSING */
@@ -68,19 +68,19 @@ export class HashKernel {
     this.bitmap = new Uint8Array(buffer, exports.BITMAP.value, this.batchMax / 8);
   }
 
-  /** Hashes `count` messages of `length` bytes that stand in `input` from its start, `stride` bytes apart. */
+  /** Hashes `count` messages of `length` bytes, placed `stride` bytes apart from the start of `input`. */
   hashEqual(count: number, length: number, stride: number): void {
     const { INPUT, OUTPUT } = this.#exports;
     this.#exports.hashEqual(INPUT.value, count, length, stride, OUTPUT.value);
   }
 
-  /** Hashes `count` messages that follow each other in `input`, where `offsets` says. */
+  /** Hashes `count` consecutive messages in `input`, delimited by `offsets`. */
   hashMixed(count: number, algorithm: Algorithm = 'sha256'): void {
     const { INPUT, OFFSETS, OUTPUT } = this.#exports;
     this.#exports[FUNCTIONS[algorithm]](INPUT.value, OFFSETS.value, count, OUTPUT.value);
   }
 
-  /** Sets the bits of `bitmap` where the first `count` digests in `output` are less than `target`. */
+  /** Sets a bit in `bitmap` for each of the first `count` digests in `output` that is less than `target`. */
   markBelow(count: number): void {
     const { OUTPUT, TARGET, BITMAP } = this.#exports;
     this.#exports.markBelow(OUTPUT.value, count, TARGET.value, BITMAP.value);
@@ -89,16 +89,13 @@ export class HashKernel {
 
 let kernel: HashKernel | undefined;
 
-/**
- * The kernel of this thread, instantiated at the first call.
- * @throws CodedError KERNEL_MISSING
- */
+/** This thread's kernel, instantiated on first use. @throws CodedError KERNEL_MISSING */
 export function hashKernel(): HashKernel {
   kernel ??= new HashKernel();
   return kernel;
 }
 
-/** @throws CodedError KERNEL_MESSAGE_TOO_LONG where a message does not fit the memory */
+/** @throws CodedError KERNEL_MESSAGE_TOO_LONG if the message does not fit in the kernel's memory */
 export function assertFits(length: number, { input }: HashKernel): void {
   if (length <= input.length) return;
   const message = `The kernel hashes messages of at most ${input.length} bytes.`;

@@ -1,9 +1,9 @@
 import { assertFits, DIGEST_BYTES, hashKernel } from './kernel.ts';
 
 /**
- * Hashes `count` messages of `length` bytes each in the kernel, as many per call as fit its memory. `fill` writes message
- * `i` at `offset` of the buffer, `take` reads its digest at `offset`; neither may keep the buffer, nor hash meanwhile.
- * @throws CodedError KERNEL_MISSING; KERNEL_MESSAGE_TOO_LONG where not even one message fits (1 MiB)
+ * Hashes `count` messages of `length` bytes, as many per kernel call as fit. `fill` writes message `i` at `offset` in
+ * the buffer, and `take` reads its digest at `offset`. Neither callback may keep the buffer or compute a hash.
+ * @throws CodedError KERNEL_MISSING; KERNEL_MESSAGE_TOO_LONG if a single message does not fit (1 MiB)
  */
 export function sha256Batch(
   count: number,

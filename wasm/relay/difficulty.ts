@@ -1,10 +1,10 @@
 import { CodedError } from '../../runtime/errors.ts';
 import { assertFits, DIGEST_BYTES, type HashKernel, hashKernel } from '../hash/kernel.ts';
 
-/** Relays one after the other: relay i from offsets[i] to offsets[i + 1]. */
+/** Concatenated relays. Relay i spans offsets[i] to offsets[i + 1]. */
 export interface PackedRelays {
   readonly bytes: Uint8Array;
-  /** One more than there are relays, ascending, the first is 0. */
+  /** Ascending from 0, with one more entry than there are relays. */
   readonly offsets: Uint32Array;
 }
 
@@ -12,11 +12,11 @@ export interface PackedRelays {
 export interface RelayVerdicts {
   /** SHA-256 of each relay, 32 bytes each. */
   readonly digests: Uint8Array;
-  /** Bit i % 8 of byte i / 8: relay i counts. */
+  /** Bit i % 8 of byte i / 8 is set if relay i is below the target. */
   readonly bitmap: Uint8Array;
 }
 
-/** Puts relays one after the other. Who receives them one by one does that as they come. */
+/** Concatenates relays. A caller that receives them one by one can pack them as they arrive instead. */
 export function packRelays(relays: readonly Uint8Array[]): PackedRelays {
   const offsets = new Uint32Array(relays.length + 1);
   relays.forEach((relay, i) => {
@@ -30,9 +30,9 @@ export function packRelays(relays: readonly Uint8Array[]): PackedRelays {
 }
 
 /**
- * Hashes serialized relays and compares each digest with the difficulty's target: strictly less, as 256-bit big-endian
- * numbers (relay mining, B2: the digest of all ones never counts).
- * @throws CodedError TARGET_INVALID, KERNEL_MESSAGE_TOO_LONG (a relay of more than 1 MiB), KERNEL_MISSING
+ * Hashes serialized relays and checks whether each digest is strictly less than the difficulty target, as 256-bit
+ * big-endian numbers (relay mining, B2: the digest of all ones never counts).
+ * @throws CodedError TARGET_INVALID, KERNEL_MESSAGE_TOO_LONG (a relay above 1 MiB), KERNEL_MISSING
  */
 export function relayDifficulty(
   { bytes, offsets }: PackedRelays,
@@ -57,7 +57,7 @@ export function relayDifficulty(
   return { digests, bitmap };
 }
 
-/** Writes as many relays as fit into the kernel, from `first` on, and says how many. */
+/** Writes as many relays as fit into the kernel, starting at `first`, and returns their number. */
 function write(bytes: Uint8Array, offsets: Uint32Array, first: number, kernel: HashKernel): number {
   const begin = offsets[first] as number;
   const last = Math.min(offsets.length - 1, first + kernel.batchMax);
@@ -69,7 +69,7 @@ function write(bytes: Uint8Array, offsets: Uint32Array, first: number, kernel: H
   return end - first;
 }
 
-/** A batch need not begin with a whole byte. */
+/** A batch may start in the middle of a byte of the bitmap. */
 function copyBits(source: Uint8Array, count: number, target: Uint8Array, first: number): void {
   for (let i = 0; i < count; i++) {
     const bit = ((source[i >> 3] as number) >> (i & 7)) & 1;

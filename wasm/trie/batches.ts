@@ -2,34 +2,34 @@ import { CodedError } from '../../runtime/errors.ts';
 import type { TrieKernel } from './kernel.ts';
 import { HASH_BYTES, PATH_ROOM, requireKey, requirePath, requireWeight, TOTALS_BYTES } from './spec.ts';
 
-/** One key to set, or with a null value to delete. */
+/** Sets a key, or deletes it if the value is null. */
 export interface TrieEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
-  /** Of a sum trie only: unsigned 64-bit. Default 0. */
+  /** Sum tries only. Unsigned 64-bit, 0 by default. */
   readonly weight?: bigint;
 }
 
-/** Many entries of one size in few arrays. Keys follow each other, and values do. */
+/** Entries of equal size, with all keys concatenated in one array and all values in another. */
 export interface PackedEntries {
   readonly count: number;
   readonly keys: Uint8Array;
   readonly keyBytes: number;
   readonly values: Uint8Array;
   readonly valueBytes: number;
-  /** Of a sum trie only. */
+  /** Sum tries only. */
   readonly weights?: BigUint64Array;
 }
 
-/** A leaf as another trie with the same options holds it. */
+/** A leaf in the stored form of another trie with the same options. */
 export interface ImportedLeaf {
   readonly path: Uint8Array;
-  /** What the leaf holds: the digest of its value where the trie hashes values, else the value. */
+  /** The digest of the value if the trie hashes values, otherwise the value. */
   readonly stored: Uint8Array;
   readonly weight?: bigint;
 }
 
-/** Bytes of one batch, unless a single entry has more: they stay in the cache while they are hashed. */
+/** Maximum batch size, unless a single entry is larger. A batch stays in the CPU cache while it is hashed. */
 const BATCH_BYTES = 262_144;
 
 /** @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID, TRIE_MEMORY_FULL */
@@ -64,7 +64,7 @@ export function stageLeaves(kernel: TrieKernel, leaves: readonly ImportedLeaf[])
 class BatchWriter {
   readonly #kernel: TrieKernel;
   readonly #raw: boolean;
-  /** Of a value that is not hashed: bytes of its encoding before and behind it. */
+  /** For unhashed values: the bytes of the leaf encoding before and after the value. */
   readonly #head: number;
   readonly #tail: number;
   #keys: Uint8Array[] = [];
@@ -106,7 +106,7 @@ class BatchWriter {
     this.#bytes = 0;
   }
 
-  /** Imported paths take the room that paths have in the kernel. */
+  /** An imported path is padded to the kernel's path size. */
   #keyBytes(key: Uint8Array): number {
     return this.#raw ? PATH_ROOM : key.length;
   }
@@ -124,7 +124,7 @@ class BatchWriter {
     return at;
   }
 
-  /** True if there was one to delete. */
+  /** Returns true if any entry is a deletion. */
   #writeValues(address: number): boolean {
     const { bytes, valueOffsets } = this.#kernel.views;
     const flags = this.#kernel.deleteFlags;
@@ -142,7 +142,7 @@ class BatchWriter {
     return deletes;
   }
 
-  /** The one length of all keys, and of all values; -1 where there are several. */
+  /** The common length of the keys, and of the values; -1 if they vary. */
   #lengths(): { keyBytes: number; valueBytes: number } {
     return { keyBytes: oneLength(this.#keys), valueBytes: oneLength(this.#values) };
   }
@@ -154,10 +154,7 @@ function oneLength(arrays: readonly (Uint8Array | null)[]): number {
   return length;
 }
 
-/**
- * Entries of one size go to the kernel as they are, many at a time.
- * @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL
- */
+/** Copies entries of equal size to the kernel in bulk. @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL */
 export function stagePacked(kernel: TrieKernel, entries: PackedEntries): void {
   const { count, keys, keyBytes, values, valueBytes, weights } = entries;
   requirePacked(kernel, entries);
@@ -192,7 +189,7 @@ function requirePacked({ spec }: TrieKernel, entries: PackedEntries): void {
   });
 }
 
-/** Values that are not hashed take the way of single ones: each stands in an encoding of its own. */
+/** Unhashed values are staged as single entries, because each needs its own leaf encoding. */
 function unpack({ count, keys, keyBytes, values, valueBytes, weights }: PackedEntries): TrieEntry[] {
   return Array.from({ length: count }, (_, i) => ({
     key: keys.subarray(i * keyBytes, (i + 1) * keyBytes),

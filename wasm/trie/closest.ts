@@ -5,21 +5,21 @@ import { bitAt, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 import { checkProof, type ProofCheck } from './verify.ts';
 
 /**
- * That a leaf is the one that a walk along `path` ends at when it crosses to the other side wherever its own side is
- * empty. Of an empty trie: one flip at 0, depth 0, no value.
+ * Proves that a walk along `path` ends at a leaf, if it takes the other branch wherever its own is empty. For an empty
+ * trie the proof has one flip at 0, depth 0 and no value.
  */
 export interface ClosestProof {
   readonly path: Uint8Array;
-  /** Depths at which the walk found its own side empty, ascending. */
+  /** The depths at which the path's branch was empty, ascending. */
   readonly flippedBits: readonly number[];
   readonly depth: number;
   readonly closestPath: Uint8Array;
-  /** What the leaf holds, in a sum trie with weight and count behind it; null of an empty trie. */
+  /** The leaf's stored value, followed in a sum trie by weight and count. Null for an empty trie. */
   readonly closestValueHash: Uint8Array | null;
   readonly closestProof: Proof;
 }
 
-/** The same with numbers as shortest big-endian bytes and a compact inner proof. */
+/** A `ClosestProof` with minimal big-endian numbers and a compact inner proof. */
 export interface CompactClosestProof {
   readonly path: Uint8Array;
   readonly flippedBits: readonly Uint8Array[];
@@ -30,13 +30,13 @@ export interface CompactClosestProof {
 }
 
 /**
- * What it takes to know if the proof shows the closest leaf to its own `path`: the caller compares that with the path it
- * asked for.
+ * Prepares the check that a proof shows the leaf closest to its `path`. The caller must compare that path with the one
+ * it requested.
  *
- * The published verifier binds neither the depth to the number of side nodes nor the flips to empty branches, so a
- * proof of any leaf passes it as closest, and a claimant can choose which of his leaves he is sampled on. This one is
- * strict: the walk is replayed bit by bit, which every honestly made proof passes. And it takes `closestValueHash` for
- * what the leaf holds, while the published one hashes it once more and so refuses honest proofs of hashed values.
+ * The Go verifier binds neither the depth to the number of side nodes nor the flips to empty branches. It accepts any
+ * leaf as the closest, so a claimant could choose which leaf is sampled. This verifier replays the walk bit by bit,
+ * which every honest proof passes. It also treats `closestValueHash` as the stored value. The Go verifier hashes it
+ * again, and so rejects honest proofs of hashed values.
  * @throws CodedError PROOF_MALFORMED
  */
 export function prepareClosestCheck(spec: TrieSpec, proof: ClosestProof): ProofCheck {
@@ -72,9 +72,9 @@ function isEmptyTrieProof(spec: TrieSpec, proof: ClosestProof): boolean {
 }
 
 /**
- * The strict rule. The flips are exactly the levels above the leaf where path and closest path differ, and at each of
- * them the path's own side is empty.
- * @throws CodedError PROOF_MALFORMED where the flips do not lead to the closest path, as the published verifier does.
+ * The strict rule: the flips are exactly the levels above the leaf where the path and the closest path differ, and the
+ * path's branch is empty at each of them.
+ * @throws CodedError PROOF_MALFORMED if the flips do not lead to the closest path, like the Go verifier
  */
 function isHonestWalk(spec: TrieSpec, proof: ClosestProof): boolean {
   const { path, closestPath, depth, flippedBits } = proof;

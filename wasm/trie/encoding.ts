@@ -1,26 +1,26 @@
 import { CodedError } from '../../runtime/errors.ts';
 import { HASH_BYTES, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 
-/** First byte of an encoding; keeps a leaf from being read as an inner node and the reverse. */
+/** The first byte of an encoding. It separates the domains of leaves and inner nodes. */
 const LEAF = 0;
 const INNER = 1;
 export const EXTENSION = 2;
 
 export const LEAF_PREFIX = Uint8Array.of(LEAF);
 
-/** What it takes to check proofs. */
+/** The hash operations that proof verification needs. */
 export interface ProofHasher {
   readonly spec: TrieSpec;
-  /** Of messages that come in parts. */
+  /** Hashes messages that are each given in parts. */
   sha256(messages: readonly (readonly Uint8Array[])[]): Uint8Array[];
-  /** The digest at level `from` of a subtree whose only leaves are under `digest` at level `to`, along `path`. */
+  /** The digest at level `from` of a subtree along `path` whose only leaves are under `digest` at level `to`. */
   climb(digest: Uint8Array, path: Uint8Array, from: number, to: number): Uint8Array;
-  /** The roots that side nodes give, of up to as many proofs as `lanes` says. */
+  /** Computes the roots of up to `lanes` proofs from their side nodes. */
   fold(folds: readonly Fold[]): Uint8Array[];
   readonly lanes: number;
 }
 
-/** Side nodes, from the lowest up, beside the way from `digest` at the end of `path` to the root. */
+/** The side nodes, lowest first, between `digest` at the end of `path` and the root. */
 export interface Fold {
   readonly path: Uint8Array;
   readonly digest: Uint8Array;
@@ -57,10 +57,7 @@ export function parseLeaf(spec: TrieSpec, encoding: Uint8Array): { path: Uint8Ar
   return { path: encoding.subarray(1, 1 + spec.pathBytes), stored: encoding.subarray(1 + spec.pathBytes) };
 }
 
-/**
- * The form of an encoded node of any kind.
- * @throws CodedError PROOF_MALFORMED
- */
+/** Checks the structure of an encoded node of any kind. @throws CodedError PROOF_MALFORMED */
 export function checkEncoding(spec: TrieSpec, encoding: Uint8Array): void {
   switch (encoding[0]) {
     case LEAF:
@@ -90,7 +87,7 @@ function extensionBytes(spec: TrieSpec): number {
   return 3 + spec.pathBytes + spec.digestBytes + (spec.sum ? TOTALS_BYTES : 0);
 }
 
-/** In a sum trie the totals that end the encoding stand behind the hash. */
+/** In a sum trie, the totals at the end of the encoding are appended to the hash. */
 export function digestOf(spec: TrieSpec, hash: Uint8Array, ending: Uint8Array): Uint8Array {
   if (!spec.sum) return hash;
   const digest = new Uint8Array(spec.digestBytes);

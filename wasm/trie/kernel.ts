@@ -12,24 +12,24 @@ import {
   type TrieSpec,
 } from './spec.ts';
 
-/** Where an arena lives and how far it may grow. */
+/** The memory limit and kernel build of an arena. */
 export interface ArenaLimits {
-  /** Memory of the arena at most, in bytes. Default 2 GiB, some ten million leaves; WebAssembly ends at 4 GiB. */
+  /** Maximum memory of the arena. The default is 2 GiB, about ten million leaves. WebAssembly allows at most 4 GiB. */
   readonly maxBytes?: number;
-  /** Default: the best that this machine runs. */
+  /** Defaults to the best supported build. */
   readonly build?: Build;
 }
 
 const MAX_BYTES_DEFAULT = 2 ** 31;
-/** 64 KiB below what an address of 32 bits reaches, so that the end of memory has an address. */
+/** 64 KiB less than the 32-bit address space, so that the end of memory has an address. */
 const MAX_BYTES_MOST = 2 ** 32 - 65_536;
 
-/** Longer messages than this are hashed outside: no proof that someone sends makes the arena grow by its size. */
+/** Longer messages are hashed outside the kernel, so that an untrusted proof cannot grow the arena by its size. */
 const HASHED_HERE_BYTES = 65_536;
 
 type Address = WebAssembly.Global<'i32'>;
 
-/** Addresses and sizes that never change: read once, since reading a global takes longer than what it is read for. */
+/** Constant addresses and sizes. They are read once, because reading a global costs more than the work that uses it. */
 const CONSTANTS = [
   'BATCH_MAX',
   'KEY_OFFSETS',
@@ -50,7 +50,7 @@ const CONSTANTS = [
 ] as const;
 type Constant = (typeof CONSTANTS)[number];
 
-/** What wasm/assembly/trie.ts exports. Nodes and addresses come as signed numbers and are used as unsigned ones. */
+/** The exports of wasm/assembly/trie.ts. Nodes and addresses are returned signed and must be treated as unsigned. */
 interface TrieExports extends KernelExports, Record<Constant, Address> {
   readonly growth: Address;
   readonly leaves: Address;
@@ -95,7 +95,7 @@ interface TrieExports extends KernelExports, Record<Constant, Address> {
   climb(from: number, to: number): void;
 }
 
-/** Views of the memory, good until it grows. */
+/** Views of the memory, valid until it grows. */
 interface Views {
   readonly bytes: Uint8Array;
   readonly walked: Uint32Array;
@@ -105,19 +105,19 @@ interface Views {
   readonly weights: BigUint64Array;
 }
 
-/** What a walk came to. The arrays are copies. */
+/** The result of a walk. The arrays are copies. */
 export interface WalkResult {
-  /** From the lowest up to the root's child. */
+  /** Ordered from the lowest to the root's child. */
   readonly sideNodes: Uint8Array[];
   readonly siblingData: Uint8Array | null;
   /** The leaf at the end, or 0. */
   readonly leaf: number;
-  /** True if that is the leaf at the very path. */
+  /** True if that leaf is at exactly the requested path. */
   readonly found: boolean;
   readonly flippedBits: number[];
 }
 
-/** Where the parts of a batch stand, see `stageBatch` in the kernel. Lengths of -1: the offsets tell. */
+/** The addresses of a batch's parts; see `stageBatch` in the kernel. A length of -1 means that offsets are used. */
 export interface Batch {
   readonly count: number;
   readonly keys: number;
@@ -125,24 +125,24 @@ export interface Batch {
   readonly values: number;
   readonly valueBytes: number;
   readonly deletes: boolean;
-  /** Keys are paths in 32 bytes, and hashed values are digests. */
+  /** Keys are already 32-byte paths, and hashed values are already digests. */
   readonly raw: boolean;
 }
 
-/** Answers of `stageBatch`. */
+/** Return values of `stageBatch`. */
 const FULL = 1;
 const OF_ANOTHER_SHARD = 2;
 
 /**
- * The memory that tries with the same options share: one instance of the trie kernel. A trie is a root in it, and this
- * class passes roots in and out; `SparseMerkleTrie` is what to use.
+ * An instance of the trie kernel: the arena that tries with the same options share. A trie is a root in the arena, and
+ * this class works on raw roots. Use `SparseMerkleTrie` instead.
  *
- * A trap in the kernel is a bug, and leaves a memory that nobody must read: from then on every call fails with the same
- * trap. It ends the actor, whose successor builds the tries anew, in another arena, from what they were made of.
+ * A trap is a bug and may corrupt the memory, so every later call fails with the same trap. That ends the actor, which
+ * after its restart rebuilds the tries from their source data in a new arena.
  */
 export class TrieKernel implements ProofHasher {
   readonly spec: TrieSpec;
-  /** Proofs that are verified at a time. */
+  /** The number of proofs verified at a time. */
   readonly lanes = 4;
   readonly #exports: TrieExports;
   readonly #at: Readonly<Record<Constant, number>>;
@@ -171,15 +171,15 @@ export class TrieKernel implements ProofHasher {
     return this.#at.BATCH_MAX;
   }
 
-  /** What stands in the memory at present: of all tries that nobody released. */
+  /** Current memory usage of all unreleased tries. */
   get usage(): { leaves: number; branches: number; bytes: number } {
     const { leaves, branches } = this.#exports;
     return { leaves: leaves.value, branches: branches.value, bytes: this.#exports.usedBytes() >>> 0 };
   }
 
-  /** Views of the memory as it is now. */
+  /** Current views of the memory. */
   get views(): Views {
-    // Memory that has grown leaves its old buffer without a byte.
+    // Growing the memory detaches the old buffer, which then has length 0.
     if (this.#views !== undefined && this.#views.bytes.length !== 0) return this.#views;
     const { buffer } = this.#exports.memory;
     const { KEY_OFFSETS, VALUE_OFFSETS, WEIGHTS, WALKED, FOUND, BATCH_MAX } = this.#at;
@@ -194,12 +194,12 @@ export class TrieKernel implements ProofHasher {
     return this.#views;
   }
 
-  /** Where the flags of entries to delete stand, a byte each. */
+  /** The address of the deletion flags, one byte per entry. */
   get deleteFlags(): number {
     return this.#at.DELETE_FLAGS;
   }
 
-  /** An address to write `bytes` to. @throws CodedError TRIE_MEMORY_FULL */
+  /** Returns an address with room for `bytes` of input. @throws CodedError TRIE_MEMORY_FULL */
   openInput(bytes: number): number {
     const address = this.#call('openInput', (kernel) => kernel.openInput(bytes));
     if (address === 0) throw this.#full();
@@ -211,7 +211,7 @@ export class TrieKernel implements ProofHasher {
     if (this.#call('open', (kernel) => kernel.open(count)) === 0) throw this.#full();
   }
 
-  /** Takes a batch that was written to the memory. @throws CodedError TRIE_MEMORY_FULL, TRIE_KEY_INVALID */
+  /** Stages a batch that was written to the memory. @throws CodedError TRIE_MEMORY_FULL, TRIE_KEY_INVALID */
   stage({ count, keys, keyBytes, values, valueBytes, deletes, raw }: Batch): void {
     const answer = this.#call('stage', (kernel) =>
       kernel.stageBatch(count, keys, keyBytes, values, valueBytes, +deletes, +raw),
@@ -224,15 +224,15 @@ export class TrieKernel implements ProofHasher {
     });
   }
 
-  /** Gives up the update that was begun. */
+  /** Aborts the open update. */
   abandon(): void {
     if (this.isSound) this.#call('abandon', (kernel) => kernel.abandon());
   }
 
   /**
-   * A root of the caller's own, and by how many leaves it grew. With `consume`, the old one, of a trie of `size` leaves, is not
-   * the caller's any more.
-   * @throws CodedError TRIE_MEMORY_FULL; then nothing has changed, and the update is still open
+   * Returns a new root, which the caller owns, and the change in the number of leaves. With `consume`, the caller
+   * gives up the old root, whose trie has `size` leaves.
+   * @throws CodedError TRIE_MEMORY_FULL; nothing has changed, and the update is still open
    */
   commit(root: number, size: number, consume: boolean): { root: number; growth: number } {
     const next = this.#call('commit', (kernel) => kernel.commit(root, +consume, size)) >>> 0;
@@ -240,7 +240,7 @@ export class TrieKernel implements ProofHasher {
     return { root: next, growth: this.#exports.growth.value };
   }
 
-  /** One more reference to a root. */
+  /** Adds a reference to a root. */
   retain(root: number): void {
     if (root !== 0) this.#call('retain', (kernel) => kernel.retain(root));
   }
@@ -260,7 +260,7 @@ export class TrieKernel implements ProofHasher {
     return this.#call('find', (kernel) => kernel.find(root)) >>> 0;
   }
 
-  /** The places of those keys that have a leaf. @throws CodedError TRIE_KEY_INVALID */
+  /** The indices of the keys that have a leaf. @throws CodedError TRIE_KEY_INVALID */
   findEach(root: number, keys: Uint8Array, keyBytes: number): number[] {
     const count = keys.length / keyBytes;
     if (!Number.isInteger(count) || keyBytes > HASHED_HERE_BYTES) {
@@ -285,14 +285,14 @@ export class TrieKernel implements ProofHasher {
     return this.#copy(this.#exports.leafPath(leaf) >>> 0, this.spec.pathBytes);
   }
 
-  /** The value, in a sum trie with weight and count behind it. */
+  /** The stored value, followed in a sum trie by weight and count. */
   storedOf(leaf: number): Uint8Array {
     const stored = new Uint8Array(this.#storedBytes(leaf));
     this.#writeStored(leaf, stored, 0);
     return stored;
   }
 
-  /** The published encoding of a leaf. */
+  /** The encoding of a leaf, in the format of the Go library. */
   encodingOf(leaf: number): Uint8Array {
     const { pathBytes } = this.spec;
     const path = this.#exports.leafPath(leaf) >>> 0;
@@ -334,7 +334,7 @@ export class TrieKernel implements ProofHasher {
     const { digestBytes } = this.spec;
     const { bytes, walked } = this.views;
     const [count, flips, leaf, sibling, siblingBytes] = walked as unknown as [number, number, number, number, number];
-    // One piece of memory for all: twenty small ones take longer than the walk.
+    // Use one allocation for all side nodes: twenty small ones take longer than the walk.
     const { SIDES, FLIPS } = this.#at;
     const sideBytes = count * digestBytes;
     const { buffer } = bytes.slice(SIDES, SIDES + sideBytes + siblingBytes);
@@ -422,7 +422,7 @@ export class TrieKernel implements ProofHasher {
     }
   }
 
-  /** The digest of a message, to where the kernel looks for a path. */
+  /** Hashes a message into the kernel's path buffer. */
   #hash(message: Uint8Array): void {
     const input = this.openInput(HASHED_HERE_BYTES);
     this.views.bytes.set(message, input);
@@ -443,7 +443,7 @@ export class TrieKernel implements ProofHasher {
     return this.views.bytes.slice(at, at + length);
   }
 
-  /** A trap goes on as what it is, so that it ends the actor, with what is known about it. */
+  /** Rethrows a trap with added context, so that it still ends the actor. */
   #call<Result>(operation: string, run: (kernel: TrieExports) => Result): Result {
     if (this.#trap !== undefined) throw this.#trap;
     try {

@@ -2,11 +2,11 @@ import { equalBytes } from '../bytes.ts';
 import { malformedProofError } from './encoding.ts';
 import { bitAt, type TrieSpec } from './spec.ts';
 
-/** That a key has a value, or that it has none. */
+/** A membership or non-membership proof for a key. */
 export interface Proof {
-  /** Digests of the siblings on the way from the leaf, or from the empty place, up to the root. */
+  /** The sibling digests from the leaf, or the empty position, up to the root. */
   readonly sideNodes: readonly Uint8Array[];
-  /** Where the place is taken by the leaf of another key: that leaf's encoding. */
+  /** If another key's leaf occupies the position, the encoding of that leaf. */
   readonly nonMembershipLeafData: Uint8Array | null;
   /** Encoding of the lowest sibling; lets a holder of the proof delete the leaf and compute the new root. */
   readonly siblingData: Uint8Array | null;
@@ -22,7 +22,7 @@ export interface CompactProof {
   readonly siblingData: Uint8Array | null;
 }
 
-/** What a proof is asked to show. An empty value (in a sum trie: with weight 0) means that the key is absent. */
+/** The statement to prove. An empty value (in a sum trie: with weight 0) means that the key is absent. */
 export interface Claim {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;

@@ -1,15 +1,15 @@
 import { CodedError } from '../../runtime/errors.ts';
 import { digestOf, encodeInner, type ProofHasher } from './encoding.ts';
 
-/** What the root of the whole needs to know about one shard, see `TrieOptions.shard`. A trie has both. */
+/** What `combineShards` needs from one shard; see `TrieOptions.shard`. A trie implements it. */
 export interface Shard {
   readonly root: Uint8Array;
   readonly size: number;
 }
 
 /**
- * The root of the trie that 2^bits shards are together, in the order of their index: the root which one trie with all
- * their leaves has, also where shards are empty or hold a single leaf.
+ * Computes the root of 2^bits shards, given in index order. It equals the root of a single trie with all their leaves,
+ * even if some shards are empty or have only one leaf.
  * @throws CodedError TRIE_OPTIONS_INVALID
  */
 export function combineShards(hasher: ProofHasher, shards: readonly Shard[]): Uint8Array {
@@ -30,7 +30,7 @@ export function combineShards(hasher: ProofHasher, shards: readonly Shard[]): Ui
   return Uint8Array.from((level[0] as Shard).root);
 }
 
-/** A leaf that is alone floats up as it is, and nothing stays nothing; all else is hashed. */
+/** A lone leaf moves up unchanged, and two empty subtrees stay empty. Everything else is hashed. */
 function parent(hasher: ProofHasher, left: Shard, right: Shard): Shard {
   const size = left.size + right.size;
   if (size <= 1) return left.size === 1 ? left : right;

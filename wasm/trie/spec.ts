@@ -2,31 +2,31 @@ import { CodedError } from '../../runtime/errors.ts';
 
 /** How a trie turns keys and values into leaves. Tries with different options have different roots. */
 export interface TrieOptions {
-  /** True: a sum trie; every leaf has a weight, every digest carries the sum and the count below it. Default false. */
+  /** If true, every leaf has a weight and every digest carries the sum and count of its subtree. Default false. */
   readonly sum?: boolean;
   /** 'sha256' (default): a leaf holds the digest of its value. 'none': the value itself. */
   readonly valueHasher?: 'sha256' | 'none';
-  /** 'sha256' (default): the path is the digest of the key. A number: the path is the first so many bytes of the key. */
+  /** 'sha256' (default): the path is the digest of the key. A number n: the path is the first n bytes of the key. */
   readonly pathHasher?: 'sha256' | number;
   /**
-   * The trie is one of 2^bits that together are a whole one: the one of the paths whose first bits are `index`. Its root is
-   * that of a subtree at depth `bits`; `combineShards` makes the root of the whole of them. Default: the whole.
+   * Makes the trie one of 2^bits shards, holding the paths whose first bits are `index`. Its root is that of a subtree
+   * at depth `bits`, and `combineShards` computes the overall root. By default the trie is not sharded.
    */
   readonly shard?: { readonly bits: number; readonly index: number };
 }
 
 export const HASH_BYTES = 32;
-/** Sum and count, each a big-endian u64, behind the hash in every digest of a sum trie. */
+/** Sum and count, each a big-endian u64, which follow the hash in every digest of a sum trie. */
 export const TOTALS_BYTES = 16;
 /** The start and end of an extension are single bytes in its encoding. */
 const PATH_BYTES_MAX = 32;
-/** A path in the memory of the kernel, with zeros behind a shorter one. */
+/** The size of a path in the kernel's memory. Shorter paths are padded with zeros. */
 export const PATH_ROOM = 32;
-/** 65,536 instances are more than a machine holds. */
+/** No machine can hold more than 65,536 instances. */
 const SHARD_BITS_MAX = 16;
 const WEIGHT_MAX = 2n ** 64n - 1n;
 
-/** The options, resolved: what every part of the trie needs to know about it. */
+/** The resolved options of a trie. */
 export interface TrieSpec {
   readonly sum: boolean;
   readonly hashesValues: boolean;
@@ -37,7 +37,7 @@ export interface TrieSpec {
   readonly digestBytes: number;
   /** Digest of an empty subtree: zero bytes. */
   readonly placeholder: Uint8Array;
-  /** The trie holds the paths whose first `shardBits` bits are `shardIndex`; 0 and 0: all. */
+  /** The trie holds the paths whose first `shardBits` bits are `shardIndex`. Both are 0 if it is not sharded. */
   readonly shardBits: number;
   readonly shardIndex: number;
 }
@@ -80,7 +80,7 @@ export function requireWeight(weight: bigint): void {
   throw new CodedError('TRIE_WEIGHT_INVALID', 'The weight of a leaf is an unsigned 64-bit number.', { weight });
 }
 
-/** @throws CodedError TRIE_KEY_INVALID where the trie takes its paths from the keys and this key is too short. */
+/** @throws CodedError TRIE_KEY_INVALID if the trie uses unhashed keys as paths and this key is too short */
 export function requireKey(spec: TrieSpec, key: Uint8Array): void {
   if (spec.hashesPaths || key.length >= spec.pathBytes) return;
   throw new CodedError('TRIE_KEY_INVALID', `This trie needs keys of at least ${spec.pathBytes} bytes.`, {
@@ -88,7 +88,7 @@ export function requireKey(spec: TrieSpec, key: Uint8Array): void {
   });
 }
 
-/** @throws CodedError TRIE_KEY_INVALID where a path (not a key) has not the length of the trie's paths. */
+/** @throws CodedError TRIE_KEY_INVALID if the path (not a key) has the wrong length for this trie */
 export function requirePath(spec: TrieSpec, path: Uint8Array): void {
   if (path.length === spec.pathBytes) return;
   throw new CodedError('TRIE_KEY_INVALID', `A path of this trie has ${spec.pathBytes} bytes.`, { length: path.length });
@@ -99,7 +99,7 @@ export function bitAt(path: Uint8Array, index: number): number {
   return ((path[index >> 3] as number) >> (7 - (index & 7))) & 1;
 }
 
-/** Index of the first bit in which two paths of one length differ, or their length in bits. */
+/** Index of the first bit in which two paths of equal length differ, or their length in bits. */
 export function firstDifference(a: Uint8Array, b: Uint8Array): number {
   for (let i = 0; i < a.length; i++) {
     const difference = (a[i] as number) ^ (b[i] as number);

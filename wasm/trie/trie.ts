@@ -25,24 +25,25 @@ export { TrieKernel } from './kernel.ts';
 export type { Claim, CompactProof, Proof } from './proof.ts';
 export type { TrieOptions } from './spec.ts';
 
-/** A root that somebody holds in an arena. */
+/** A reference to a root in an arena. */
 interface Held {
   readonly kernel: TrieKernel;
   readonly root: number;
 }
 
-/** The net under those who forget to release: an arena is memory that the garbage collector does not see. */
+/** Releases tries that their owners forgot to release. The garbage collector cannot see an arena's memory. */
 const forgotten = new FinalizationRegistry<Held>(({ kernel, root }) => kernel.release(root));
 
 /**
- * A canonical sparse Merkle trie: its root is a function of the set of keys and values and of nothing else.
+ * A canonical sparse Merkle trie: its root depends only on the set of keys and values.
  *
- * A trie never changes. `update` gives a new one that shares every untouched node with the old one, which stays valid:
- * this is how the committed state, the branches staged on it and the roots of recent heights live side by side, each
- * at the cost of what it changed. To go back to an older root is to use the older trie.
+ * A trie is immutable. `update` returns a new trie that shares all unchanged nodes with the old one, which stays
+ * valid. The committed state, staged branches and recent roots therefore coexist, each costing only its changes. To
+ * roll back, use the older trie.
  *
- * The nodes are in the memory of a kernel, one for all tries of the same options unless one is given: whoever is done with
- * a trie says `release`, and the nodes that only it used are free. What is collected without that is released then.
+ * The nodes live in a kernel's memory. Unless a kernel is given, all tries with the same options share one. Call
+ * `release` when you are done with a trie, to free the nodes that only it uses. Otherwise it is released when it is
+ * garbage collected.
  */
 export class SparseMerkleTrie {
   readonly #kernel: TrieKernel;
@@ -64,30 +65,30 @@ export class SparseMerkleTrie {
   }
 
   /**
-   * The trie after the changes, hashed and ready. Of several entries of one key the last holds; deleting what is not
-   * there changes nothing. Many entries in one call cost less than one by one: a node above ten of them is hashed once.
-   * @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID, TRIE_MEMORY_FULL; this trie is as it was
+   * Returns the updated, fully hashed trie. The last entry for a key wins, and deleting an absent key has no effect. A
+   * batch is cheaper than single updates, because common ancestors are hashed once.
+   * @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID, TRIE_MEMORY_FULL; this trie is unchanged
    */
   update(entries: readonly TrieEntry[]): SparseMerkleTrie {
     return this.#next(entries.length, false, () => stageEntries(this.#kernel, entries));
   }
 
   /**
-   * The same where nobody needs this trie any more: it is released, and what no other trie sees is changed in place.
-   * @throws CodedError as `update`; then this trie is as it was, and not released
+   * Like `update`, but releases this trie and modifies unshared nodes in place.
+   * @throws CodedError as `update`; this trie is then unchanged and not released
    */
   advance(entries: readonly TrieEntry[]): SparseMerkleTrie {
     return this.#next(entries.length, true, () => stageEntries(this.#kernel, entries));
   }
 
-  /** `advance` with entries in few arrays. @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL */
+  /** `advance` with packed entries. @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL */
   advancePacked(entries: PackedEntries): SparseMerkleTrie {
     return this.#next(entries.count, true, () => stagePacked(this.#kernel, entries));
   }
 
   /**
-   * `advance` with leaves as another trie holds them: nothing but their digests is hashed. A whole trie is imported in
-   * calls of some thousand leaves each, best in ascending order of their paths.
+   * `advance` with leaves in their stored form, so keys and values are not hashed again. Import a whole trie a few
+   * thousand leaves at a time, ideally in ascending path order.
    * @throws CodedError TRIE_KEY_INVALID, TRIE_VALUE_INVALID, TRIE_WEIGHT_INVALID, TRIE_MEMORY_FULL
    */
   import(leaves: readonly ImportedLeaf[]): SparseMerkleTrie {
@@ -109,14 +110,14 @@ export class SparseMerkleTrie {
     }
   }
 
-  /** The same trie for one more holder, who releases his own. */
+  /** Returns another reference to this trie, which must be released separately. */
   share(): SparseMerkleTrie {
     const root = this.#held();
     this.#kernel.retain(root);
     return new SparseMerkleTrie(this.#kernel, root, this.size);
   }
 
-  /** Frees what only this trie used. It must not be used any more. */
+  /** Frees the nodes that only this trie uses. The trie must not be used afterwards. */
   release(): void {
     if (this.#released) return;
     this.#letGo();
@@ -134,21 +135,18 @@ export class SparseMerkleTrie {
     return this.#root;
   }
 
-  /** 32 bytes; of a sum trie 48: hash, sum and count. A copy: the caller may do with it what he likes. */
+  /** A copy of the root: 32 bytes, or 48 for a sum trie (hash, sum and count). */
   get root(): Uint8Array {
     return this.#kernel.digest(this.#held());
   }
 
-  /**
-   * The sum of all weights, modulo 2^64.
-   * @throws CodedError TRIE_OPTIONS_INVALID where the trie does not sum.
-   */
+  /** The sum of all weights, modulo 2^64. @throws CodedError TRIE_OPTIONS_INVALID if this is not a sum trie */
   get sum(): bigint {
     if (!this.#kernel.spec.sum) throw new CodedError('TRIE_OPTIONS_INVALID', 'Only a sum trie has a sum.');
     return new DataView(this.root.buffer).getBigUint64(HASH_BYTES);
   }
 
-  /** What stands in the memory of this trie: of all tries that share it and that nobody released. */
+  /** Memory usage of this trie's arena, including all unreleased tries that share it. */
   get usage(): TrieKernel['usage'] {
     return this.#kernel.usage;
   }
@@ -158,22 +156,22 @@ export class SparseMerkleTrie {
   }
 
   /**
-   * As `has` for many keys of one size that follow each other: the places of those that are there.
+   * `has` for concatenated keys of equal size. Returns the indices of those present.
    * @throws CodedError TRIE_KEY_INVALID
    */
   whichOf(keys: Uint8Array, keyBytes: number): number[] {
     return this.#kernel.findEach(this.#held(), keys, keyBytes);
   }
 
-  /** What the leaf of a key holds, in a sum trie with weight and count behind it; null if there is none. */
+  /** The stored value of a key, followed in a sum trie by weight and count. Null if the key is absent. */
   get(key: Uint8Array): Uint8Array | null {
     const leaf = this.#kernel.find(this.#held(), key);
     return leaf === 0 ? null : this.#kernel.storedOf(leaf);
   }
 
   /**
-   * A proof that the key is in the trie, or that it is not.
-   * @throws CodedError TRIE_OPTIONS_INVALID where the trie is a shard: the levels above are not in it.
+   * Returns a membership or non-membership proof.
+   * @throws CodedError TRIE_OPTIONS_INVALID for a shard, which lacks the upper levels
    */
   prove(key: Uint8Array): Proof {
     this.#requireWhole();
@@ -183,8 +181,8 @@ export class SparseMerkleTrie {
   }
 
   /**
-   * A proof of the leaf closest to a path (not a key: no hashing), see `ClosestProof`.
-   * @throws CodedError TRIE_KEY_INVALID where the path has not the length of the trie's paths; as `prove`.
+   * Proves the leaf closest to a path, which unlike a key is not hashed. See `ClosestProof`.
+   * @throws CodedError TRIE_KEY_INVALID if the path has the wrong length; otherwise as `prove`
    */
   proveClosest(path: Uint8Array): ClosestProof {
     const kernel = this.#kernel;
@@ -226,8 +224,8 @@ export class SparseMerkleTrie {
   }
 
   /**
-   * The verdict on each of many proofs under one root: true, false, or the error that `verify` throws. Hashed four at a
-   * time, they take a third of what they take one by one.
+   * Verifies many proofs under one root. Each result is true, false, or the error that `verify` would throw. Proofs
+   * are hashed four at a time, which is three times as fast as one by one.
    */
   static verifyMany(
     root: Uint8Array,
@@ -264,8 +262,8 @@ export class SparseMerkleTrie {
 }
 
 /**
- * One arena for all tries of the same options in this thread: records have the sizes that the options ask for, tries of
- * the same kind share nodes, and an instance costs a third of a MiB before its first leaf.
+ * The arenas of this thread, one per set of options. The options determine the record sizes, tries of one kind share
+ * nodes, and an empty instance already costs a third of a MiB.
  */
 const shared = new Map<string, TrieKernel>();
 
@@ -274,14 +272,14 @@ function kernelOf(options: TrieOptions | TrieKernel): TrieKernel {
   const { sum, hashesValues, hashesPaths, pathBytes, shardBits, shardIndex } = resolveSpec(options);
   const name = [sum, hashesValues, hashesPaths, pathBytes, shardBits, shardIndex].join();
   const present = shared.get(name);
-  // After a trap, those who build their tries anew do it in a memory that nobody broke.
+  // After a trap, tries are rebuilt in a fresh arena.
   if (present?.isSound) return present;
   const kernel = new TrieKernel(options);
   shared.set(name, kernel);
   return kernel;
 }
 
-/** The verdict on the one proof that was asked about. */
+/** Unwraps the result for a single proof. */
 function certain([verdict]: Verdict[]): boolean {
   if (verdict instanceof CodedError) throw verdict;
   return verdict as boolean;

@@ -12,22 +12,22 @@ import {
 import type { Claim, Proof } from './proof.ts';
 import { firstDifference, requireKey, requireWeight, TOTALS_BYTES, type TrieSpec } from './spec.ts';
 
-/** What is to be hashed and folded to know if a proof shows what it should. */
+/** The data to hash and fold in order to verify a proof. */
 export interface ProofCheck {
   readonly proof: Proof;
   readonly path: Uint8Array;
-  /** The encoding of the leaf at the end of the path, in parts; null: the place is empty. */
+  /** The encoding of the leaf at the end of the path, in parts. Null if the position is empty. */
   readonly leaf: readonly Uint8Array[] | null;
-  /** The proof shows nothing, whatever it folds to. */
+  /** True if the proof is invalid whatever root it folds to. */
   readonly isVoid: boolean;
 }
 
-/** True, false, or what is malformed. */
+/** The result of a verification, or the error for a malformed proof. */
 export type Verdict = boolean | CodedError;
 
 const EMPTY = new Uint8Array(0);
 
-/** The questions that claims put, all keys and values hashed together; or what is malformed. */
+/** Prepares the check of each claim, hashing all keys and values in one batch. Malformed ones yield an error. */
 export function prepareClaimChecks(
   hasher: ProofHasher,
   claims: readonly (Claim & { proof: Proof })[],
@@ -69,7 +69,7 @@ function askAbsence(spec: TrieSpec, path: Uint8Array, proof: Proof): ProofCheck 
   if (leafData === null) return { proof, path, leaf: null, isVoid: false };
   const leaf = parseLeaf(spec, leafData);
   if (equalBytes(leaf.path, path)) throw malformedProofError('its leaf data is the leaf of the queried key');
-  // A trie built by an adversary could hold a leaf in another leaf's place; such a leaf shows nothing about this key.
+  // An adversarial trie could hold a leaf at the wrong position. Such a leaf proves nothing about this key.
   const isVoid = firstDifference(leaf.path, path) < proof.sideNodes.length;
   return { proof, path, leaf: [leafData], isVoid };
 }
@@ -83,8 +83,8 @@ function totalsOf({ weight = 0n, count = 1n }: Claim): Uint8Array {
 }
 
 /**
- * The form of a proof, before anything is hashed. Sizes are checked exactly, stricter than the published code, which cuts
- * or pads side nodes of a wrong size where no sibling data comes with them.
+ * Checks the structure of a proof before anything is hashed. Sizes must be exact. The Go library is less strict:
+ * without sibling data, it truncates or pads side nodes of the wrong size.
  * @throws CodedError PROOF_MALFORMED
  */
 export function checkProof(spec: TrieSpec, { sideNodes, nonMembershipLeafData, siblingData }: Proof): void {
@@ -97,7 +97,7 @@ export function checkProof(spec: TrieSpec, { sideNodes, nonMembershipLeafData, s
   if (siblingData !== null && sideNodes.length > 0) checkEncoding(spec, siblingData);
 }
 
-/** The verdicts on proofs under one root: all leaves and siblings hashed together, then as many folds as there are lanes. */
+/** Verifies proofs under one root. Hashes all leaves and siblings in one batch, then folds one proof per lane. */
 export function runProofChecks(
   hasher: ProofHasher,
   root: Uint8Array,
@@ -138,12 +138,12 @@ export function runProofChecks(
   return verdicts;
 }
 
-/** The sibling's encoding where its hash is its digest: of a leaf or an inner node. */
+/** The sibling's encoding, if its hash is its digest. That holds for a leaf or an inner node. */
 function hashedSibling({ siblingData, sideNodes }: Proof): Uint8Array | null {
   return siblingData === null || sideNodes.length === 0 || siblingData[0] === EXTENSION ? null : siblingData;
 }
 
-/** The digest of a sibling that has one-child levels: they are hashed one by one. */
+/** The digest of a sibling with single-child levels, which are hashed one by one. */
 function climbed(hasher: ProofHasher, { siblingData, sideNodes }: Proof): Uint8Array | null {
   if (siblingData === null || sideNodes.length === 0) return null;
   const { pathBytes, digestBytes } = hasher.spec;

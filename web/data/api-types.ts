@@ -2,7 +2,7 @@ import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
 import type * as api from '../../actors/pocket/rpc/core/responses.ts';
 
-/** An answer of the API as JSON.parse gives it: its integers are numbers. */
+/** An API response as JSON.parse returns it, with integers as numbers. */
 type Parsed<T> = T extends bigint ? never : T extends object ? { readonly [K in keyof T]: Parsed<T[K]> } : T;
 
 export type Actor = Parsed<api.ActorResponse>;

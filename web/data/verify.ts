@@ -2,7 +2,7 @@ import type { VerifiedBalance, VerifyRequest } from '../light-client/worker.ts';
 import { fetchApi } from './api.ts';
 import { ApiError } from './query.ts';
 
-/** File of the light client, beside this one. The build knows its name. */
+/** File name of the light client bundle, next to this one. The build defines it. */
 declare const LIGHT_CLIENT: string;
 
 /** The last header that this browser verified on a network, and when its chain of trust started. */

@@ -3,8 +3,8 @@ import { sha3_256 } from '@noble/hashes/sha3.js';
 import { Buffer } from 'buffer/';
 
 /**
- * What the light client uses of Node's modules, for browsers: the build puts this file in the place of all of them. Signatures
- * and tries are checked by the same kernels as in a node; these are for single messages.
+ * Browser replacements for the Node modules that the light client uses. The build substitutes this file for all of
+ * them. Signatures and tries are verified by the same kernels as in a node; the hashes here are for single messages.
  */
 
 export { Buffer };
@@ -37,17 +37,17 @@ const environment = new Map<string, unknown>();
 export const getEnvironmentData = (key: string): unknown => environment.get(key);
 export const setEnvironmentData = (key: string, value: unknown): void => void environment.set(key, value);
 
-/** Only the kernels would be read, and the worker has fetched them before. */
+/** The light client reads only the kernels, and the worker has already fetched those. */
 export function readFileSync(url: URL): never {
   throw new Error(`${url} was not fetched`);
 }
 export const fileURLToPath = String;
 export const setFlagsFromString = (): void => undefined;
 
-/** Nobody signs here. */
+/** The light client never signs. */
 function refuse(): never {
   throw new Error('a light client has no keys');
 }
 
-/** Of what is stored, not of what is proven. */
+/** The light client needs none of these to verify a proof. */
 export { refuse as createPrivateKey, refuse as createPublicKey, refuse as sign, refuse as crc32 };

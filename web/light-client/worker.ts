@@ -19,11 +19,11 @@ import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
  * verifies one proof.
  */
 
-/** Names of the files of kernels beside this one, by those of the build. */
+/** Maps the kernels' build names to their file names next to this worker. */
 declare const KERNELS: Readonly<Record<string, string>>;
 
 export interface VerifyRequest {
-  /** Answer of /v1/proof/account. */
+  /** The response of /v1/proof/account. */
   readonly proof: unknown;
   /** Hex address that the proof must be about. */
   readonly address: string;
@@ -40,7 +40,7 @@ export interface VerifiedBalance {
   /** Canonical bytes of the newly trusted header, hex. */
   readonly header: string;
   readonly state_hash: string;
-  /** Root of the trie of accounts. */
+  /** Root of the account trie. */
   readonly root: string;
   readonly signers: number;
   readonly validators: number;
@@ -82,7 +82,7 @@ function trustOf(trust: VerifyRequest['trust']): Trust {
   }
 }
 
-/** Kernels are read where threads of a node find them, too. */
+/** Puts a kernel into the environment data, where the threads of a node also look for it. */
 async function loadKernel(file: string): Promise<void> {
   const name = KERNELS[file];
   if (name === undefined) return;

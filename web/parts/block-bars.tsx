@@ -2,7 +2,7 @@ import type { BlockLine } from '../data/api-types.ts';
 import { toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
-/** The lowest bar: a block without transactions is a block. */
+/** Minimum bar height, so that empty blocks are visible. */
 const LEAST = 0.04;
 
 /** Recent blocks as bars. The height shows the transaction count; blocks that needed extra rounds are marked. */

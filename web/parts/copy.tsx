@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 
-/** What a screen reader is told after something was copied. */
+/** The screen reader announcement after a value is copied. */
 export const copied = signal('');
 
-/** @param what names the value to those who do not see it */
+/** @param what the value's name for screen readers */
 export function Copy({ value, what }: { value: string; what: string }) {
   const isDone = copied.value === value;
   return (
@@ -21,11 +21,11 @@ export function Copy({ value, what }: { value: string; what: string }) {
   );
 }
 
-/** How long the tick stays, ms. */
+/** How long the check mark is shown. */
 const SHOWN_MS = 1_500;
 
 async function copy(value: string): Promise<void> {
-  // A page that did not come by TLS or from this machine has no clipboard of its own.
+  // The Clipboard API is available only over TLS or from localhost.
   if (navigator.clipboard) await navigator.clipboard.writeText(value);
   else copyBySelection(value);
   copied.value = value;

@@ -1,6 +1,6 @@
 import { type Route, toHref } from '../data/route.ts';
 
-/** Views below Explore, with their ids where one has several lists. */
+/** The views under Explore, with an id if a view has several lists. */
 const SECTIONS = [
   ['Overview', 'explore', ''],
   ['Blocks', 'blocks', ''],
@@ -14,7 +14,7 @@ const SECTIONS = [
   ['Parameters', 'parameters', ''],
 ] as const;
 
-/** Lists that these belong to. */
+/** The list that each detail view belongs to. */
 const LISTS: Readonly<Record<string, string>> = { block: 'blocks', transaction: 'transactions' };
 
 export function Sections({ view, id }: Route) {

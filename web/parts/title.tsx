@@ -1,9 +1,9 @@
 import { useEffect } from 'preact/hooks';
 
 interface TitleProps {
-  /** What the view shows; the browser's history and tabs name it so, too. */
+  /** The view's heading. It is also the document title in tabs and history. */
   readonly children: string;
-  /** Where the eye sees it without words. */
+  /** Hides the heading visually, for views that need none. */
   readonly isHidden?: boolean;
 }
 

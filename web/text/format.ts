@@ -1,4 +1,4 @@
-/** Numbers and times as people read them: digits by the reader's locale, units in one language with the rest of the page. */
+/** Formats numbers and times for display. Digits follow the user's locale, and units are in the page's language. */
 
 const whole = new Intl.NumberFormat();
 const exact = new Intl.NumberFormat(undefined, { maximumFractionDigits: 6 });
@@ -8,14 +8,14 @@ const fixed = [0, 1, 2, 3].map(
 const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 
-/** What stands for a value that is not known. */
+/** Placeholder for an unknown value. */
 export const UNKNOWN = '–';
 
 export function formatNumber(value: number | bigint): string {
   return whole.format(value);
 }
 
-/** With always as many digits, so that a value that changes does not jump. */
+/** Uses a fixed number of digits, so that a changing value does not shift the layout. */
 export function formatDecimal(value: number, digits: 0 | 1 | 2 | 3): string {
   return fixed[digits]!.format(value);
 }
@@ -24,7 +24,7 @@ export function formatPercent(share: number): string {
   return `${formatDecimal(share * 100, 0)} %`;
 }
 
-/** uPOKT of any size, as the API gives them, in POKT: a millionth is the smallest part, so nothing is rounded. */
+/** Formats a uPOKT amount of any size as POKT, without rounding. */
 export function formatPokt(upokt: string | number | bigint): string {
   const amount = BigInt(upokt);
   const [size, sign] = amount < 0n ? [-amount, '-'] : [amount, ''];

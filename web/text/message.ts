@@ -19,7 +19,7 @@ export function messageName(type: string): string {
   return NAMES[name] ?? name;
 }
 
-/** Fields of the API as people read them: `from_addr` is `From address`. */
+/** The display name of an API field: `from_addr` becomes `From address`. */
 export function fieldName(field: string): string {
   const words = field
     .replaceAll('_', ' ')

@@ -15,7 +15,7 @@ import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';
 import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
 const LINES = 25;
-/** Balances beside the transactions; all of them have a view of their own. */
+/** The number of balances shown next to the transactions. The full history has its own view. */
 const FIRST = 10;
 
 interface BalancesAnswer {

@@ -8,9 +8,9 @@ import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 
-/** Lines of the lists on the first view. */
+/** Rows per list in the overview. */
 const FIRST = 8;
-/** Lines of a page. */
+/** Rows per page. */
 const LINES = 25;
 
 interface TxsAnswer {

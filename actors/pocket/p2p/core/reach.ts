@@ -6,11 +6,11 @@ import { findAddressProblem } from './address.ts';
 /** From where an address can be dialled: 0 this machine only, 1 the same private network, 2 anywhere. */
 export type Reach = 0 | 1 | 2;
 
-/** Addresses of one peer that are kept: a machine with a few networks has as many. */
+/** Maximum addresses kept per peer, enough for a machine on several networks. */
 const MAX_ADDRESSES = 8;
 const ANY_HOST = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0']);
 
-/** Of the address of a connection, or of one that is to be dialled. */
+/** The reach of a connection's address or of a dial target. */
 export function reachOf(address: Multiaddr): Reach {
   const host = address.getComponents().find(({ name }) => name !== 'ip6zone')?.value;
   if (isLoopback(address) || host === 'localhost') return 0;
@@ -18,8 +18,8 @@ export function reachOf(address: Multiaddr): Reach {
 }
 
 /**
- * The addresses at which a peer can be dialled by whoever is as far away as `reach` says. Those of its own machine are of
- * use only where it has no other: on the machine of somebody else they lead to somebody else.
+ * The addresses that a node at the given `reach` can dial. Loopback addresses are used only if the peer has no others,
+ * because on another machine they lead to the wrong node.
  */
 export function dialableFrom(reach: Reach, addresses: readonly Multiaddr[]): Multiaddr[] {
   const dialable = addresses.filter((address) => isDialable(address) && reachOf(address) >= reach);
@@ -36,12 +36,12 @@ function isDialable(address: Multiaddr): boolean {
   );
 }
 
-/** `address` with the peer that must answer there. */
+/** Appends the expected peer id to `address`. */
 export function pinned(address: Multiaddr, peerId: string): Multiaddr {
   return multiaddr(`${unpinned(address)}/p2p/${peerId}`);
 }
 
-/** The text of `address` without a peer. */
+/** `address` as text, without a peer id. */
 export function unpinned(address: Multiaddr): string {
   return address.toString().replace(/\/p2p\/[^/]*$/, '');
 }
