@@ -1,6 +1,6 @@
 /**
- * Measures the validation of stored Byron blocks in one thread, many at once and one by one, beside gouroboros, which gets the same
- * files. They take turns, so that whatever else the machine does troubles both.
+ * Measures single-threaded validation of stored Byron blocks, in bulk and one by one, compared with gouroboros on the
+ * same files. The two alternate, so that background load affects both equally.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,17 +18,17 @@ import { ACCOUNTS, type ChainFiles, makeChain } from './byron/synthetic-chain.ts
 import { goProgram } from './go-program.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
-/** Main blocks of the main network in its first epoch. */
+/** The number of main blocks in mainnet's first epoch. */
 const EPOCH_BLOCKS = 21_591;
 const PAYING_BLOCKS = 100;
 const PAYMENTS = 50;
 
 const { values: flags } = parseArgs({
   options: {
-    /** Stored blocks of a public network, from the first object on. */
+    /** Stored blocks of a public network, starting with its first block. */
     blocks: { type: 'string' },
     genesis: { type: 'string' },
-    /** The least of so many passes counts. */
+    /** The fastest pass counts. */
     passes: { type: 'string', default: '9' },
     out: { type: 'string', default: RESULTS },
   },
@@ -36,7 +36,7 @@ const { values: flags } = parseArgs({
 if ((flags.blocks === undefined) !== (flags.genesis === undefined))
   throw new Error('usage: npm run bench -- byron [--blocks FILE --genesis FILE]');
 
-/** µs of processor time for each block, or for each transaction where there are some. */
+/** CPU time in µs per block, or per transaction if the blocks have any. */
 interface Row {
   readonly chain: string;
   readonly blocks: number;

@@ -1,6 +1,6 @@
 /**
- * Measures how quickly a node that has lost everything comes back: four real nodes in this process make a chain, one of
- * them is wiped and started again, with blocks or with a snapshot, while the others go on.
+ * Measures how fast a wiped node catches up. Four real nodes in this process build a chain. One is wiped and
+ * restarted, and syncs from blocks or from a snapshot while the others continue.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -10,22 +10,22 @@ import { InProcessNetwork } from '../test/support/in-process-network.ts';
 import { parseExposition } from './exposition.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 
-/** Blocks as quickly as they are decided. */
+/** Produce blocks as fast as consensus allows. */
 const GENESIS = { block_interval_ms: 20, empty_block_interval_ms: 20 };
 const LATE = 4;
-/** Heights waited for at a time. */
+/** The number of blocks to wait for at a time. */
 const STRIDE = 20;
 const LOOK_MS = 50;
-/** A snapshot in the background is ready by then. */
+/** Time allowed for a background snapshot to finish. */
 const SNAPSHOT_MS = 30_000;
 
 const { values: flags } = parseArgs({
   options: {
-    /** Length of the chain that is missed. */
+    /** The number of blocks that the node misses. */
     blocks: { type: 'string', default: '2000' },
-    /** Transactions per second, of all nodes together; 0: empty blocks. */
+    /** Transactions per second across all nodes. 0 gives empty blocks. */
     load: { type: 'string', default: '0' },
-    /** Blocks between snapshots; 0: none, all blocks are fetched. */
+    /** Blocks between snapshots. With 0 there are none, and all blocks are fetched. */
     snapshots: { type: 'string', default: '0' },
     out: { type: 'string', default: RESULTS },
   },
@@ -43,12 +43,12 @@ interface Result {
   readonly command: string;
   /** Height of the chain when the late node was started. */
   readonly missed_blocks: number;
-  /** From the first fetched block until the node took part again. */
+  /** From the first fetched block until the node rejoined consensus. */
   readonly seconds: number;
   readonly blocks_per_second: number;
-  /** Height of the snapshot that was taken; null: none. */
+  /** Height of the restored snapshot, or null. */
   readonly snapshot: number | null;
-  /** Blocks that each peer served, the most first. */
+  /** Blocks served by each peer, in descending order. */
   readonly served: readonly number[];
 }
 
@@ -66,7 +66,7 @@ async function stateOf(network: InProcessNetwork, number: number): Promise<State
   return stateSchema.parse(await network.clients[number - 1]!.getJson('/v1/consensus/state'));
 }
 
-/** Looks at the late node until it takes part again. */
+/** Polls the late node until it rejoins consensus. */
 async function watch(network: InProcessNetwork): Promise<{ seconds: number; snapshot: number | null }> {
   let beganMs: number | null = null;
   let snapshot: number | null = null;

@@ -1,6 +1,6 @@
 /**
- * Measures four validators of Potoroo beside four of CometBFT on the same payments: speed, latency, what they cost, and how they
- * are on a busy machine. The two take turns, each time with a new chain.
+ * Compares four Potoroo validators with four CometBFT validators on the same transfers: throughput, latency, resource
+ * usage, and behaviour on a busy machine. The two alternate, each time with a new chain.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ import { type Load, measureUnderLoad, WARM_UP_SECONDS } from './cluster/under-lo
 import { cometBft, potoroo, type System } from './cluster/validator.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
-/** So many payments a second are signed in advance for a load without a rate: more than are committed. */
+/** Transfers per second to presign for an unthrottled load. This is more than the network commits. */
 const MOST = 4_000;
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },
@@ -25,20 +25,20 @@ const LOADS: Readonly<Record<string, Load>> = {
 };
 const CATCH_UP = 'catch-up';
 const EVERYTHING = [...Object.keys(LOADS), CATCH_UP];
-/** For catching up: blocks as quickly as they are decided. */
+/** For the catch-up workload: produce blocks as fast as consensus allows. */
 const QUICK = { block_interval_ms: 20, empty_block_interval_ms: 20 };
 
 const { values: flags } = parseArgs({
   options: {
-    /** Measurements, by commas. */
+    /** Comma-separated workloads. */
     only: { type: 'string', default: EVERYTHING.join() },
-    /** By commas. */
+    /** Comma-separated systems. */
     systems: { type: 'string', default: 'potoroo,cometbft' },
-    /** Of each window. */
+    /** Length of each measurement window. */
     seconds: { type: 'string', default: '60' },
-    /** Length of the chain that is caught up with. */
+    /** The number of blocks to catch up on. */
     blocks: { type: 'string', default: '400' },
-    /** Shows the processor time of every thread, too. */
+    /** Also show the CPU time of each thread. */
     profile: { type: 'boolean', default: false },
     out: { type: 'string', default: RESULTS },
   },
@@ -49,7 +49,7 @@ const wanted = flags.only.split(',');
 const unknown = wanted.find((name) => !EVERYTHING.includes(name));
 if (unknown !== undefined) throw new Error(`--only takes ${EVERYTHING.join()}; not ${unknown}`);
 
-/** The systems that were asked for, and can be had. */
+/** The requested systems that are available. */
 function systems(): Map<string, System> {
   const found = new Map<string, System>();
   if (flags.systems.includes('potoroo')) found.set('Potoroo', potoroo);
@@ -58,7 +58,7 @@ function systems(): Map<string, System> {
   return found;
 }
 
-/** Makes keys, ports and genesis of a network, and removes all that it leaves. */
+/** Creates the keys, ports and genesis file of a network, and cleans up afterwards. */
 async function withGenesis(
   entries: Record<string, unknown>,
   use: (network: LocalnetStatus, accounts: Accounts) => Promise<void>,
@@ -68,7 +68,7 @@ async function withGenesis(
     const genesis = join(directory, 'entries.json');
     writeFileSync(genesis, JSON.stringify(entries));
     const layout = localnetLayout(directory);
-    // CometBFT has nothing that would match relays.
+    // CometBFT has no equivalent of relays.
     const network = await prepareNetwork(layout, { validators: 4, databaseUrl: undefined, genesis, relays: false });
     await use(network, accountsOf(layout));
   } finally {
@@ -76,7 +76,7 @@ async function withGenesis(
   }
 }
 
-/** Has each system do the same on a chain of its own. */
+/** Runs the workload on each system, with a new chain for each. */
 async function measure(measurement: string): Promise<void> {
   const load = LOADS[measurement];
   await withGenesis(load === undefined ? QUICK : {}, async (network, accounts) => {
@@ -109,7 +109,7 @@ ${formatTable(rows)}
 The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.
 
 ${computeCpuShares(rows.filter(({ system }) => system === 'Potoroo'))}`;
-// A part is for who works on it; the result is of one whole run.
+// Only a complete run writes a result. Partial runs are for development.
 if (wanted.length === EVERYTHING.length && measured.size === 2)
   writeResult(flags.out, 'cluster', { date: today(), machine: began, rows }, text);
 else process.stdout.write(text);

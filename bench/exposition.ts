@@ -1,4 +1,4 @@
-/** Samples of Prometheus' text form. */
+/** A sample in the Prometheus text format. */
 export interface Sample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;

@@ -2,7 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from './measure.ts';
 
-/** Builds the program of a folder in bench/peers; null where that cannot be done, which is said. @param title of the peer */
+/**
+ * Builds the Go program in a directory of bench/peers. If that fails, prints a message and returns null.
+ * @param title the program's display name
+ */
 export function goProgram(name: string, title: string): string | null {
   const program = join(ROOT, 'dist', name);
   const folder = join(ROOT, 'bench', 'peers', name);

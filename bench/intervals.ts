@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '../cli/commands/localnet/report.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 
-/** Heights of one tx_hashes request. */
+/** Maximum heights per tx_hashes request. */
 const MAX_HEIGHTS = 200;
 
-/** What a network did in a while; times lie between its blocks. */
+/** A network's activity in one window. The times are intervals between blocks. */
 export interface Intervals {
   readonly blocks: number;
   readonly transactions: number;
@@ -14,7 +14,7 @@ export interface Intervals {
   readonly max_ms: number;
 }
 
-/** Looks at a network for a while, by the times in its blocks. */
+/** Measures block intervals over a window, using the block timestamps. */
 export async function measureBlockIntervals(network: LocalNetwork, seconds: number): Promise<Intervals> {
   const first = await network.height(1);
   await sleep(seconds * 1_000);

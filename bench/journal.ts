@@ -1,7 +1,6 @@
 /**
- * Measures what the journal of consensus costs: the time that one validator of a simulated network spends on it for each
- * block, what it writes, and how long a replay takes. The cores and the journal are the real ones; the network around
- * them is the simulation's, so that nothing else is on this processor meanwhile.
+ * Measures the cost of the consensus journal for one validator: time and bytes per block, and the time to replay. The
+ * cores and the journal are real. The network is simulated, so that nothing else uses the CPU.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,9 +16,9 @@ import { modelKeys, rulesWith } from '../test/simulation/node/keys.ts';
 import { World } from '../test/simulation/world/world.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 
-/** Blocks after which code is compiled. */
+/** Blocks to run before measuring, so that the code is optimized. */
 const WARM_UP = 10;
-/** As in a node. */
+/** The same limit as in a node. */
 const MAX_BYTES = 64 << 20;
 
 const { values: flags } = parseArgs({
@@ -37,14 +36,14 @@ interface Row {
   readonly bytes: number;
   readonly append_us: number;
   readonly renew_us: number;
-  /** All of a block's time in the journal, ms. */
+  /** Total journal time per block. */
   readonly p50_ms: number;
   readonly p99_ms: number;
-  /** A whole height is replayed, ms. */
+  /** Time to replay a whole height. */
   readonly replay_ms: number;
 }
 
-/** Time of this process on a processor, which does not count what others do meanwhile. */
+/** CPU time of this process, which excludes other load on the machine. */
 function cpuTime<T>(action: () => T): { ms: number; result: T } {
   const since = process.cpuUsage();
   const result = action();
@@ -52,7 +51,7 @@ function cpuTime<T>(action: () => T): { ms: number; result: T } {
   return { ms: (user + system) / 1_000, result };
 }
 
-/** Time in a journal since it was asked last, and what was written. */
+/** Accumulates journal time and writes since the last reading. */
 class Meter {
   spent_ms = 0;
   renewed_ms = 0;
@@ -73,7 +72,7 @@ class Meter {
   }
 }
 
-/** The journal, each call of it timed. */
+/** Wraps the journal so that every call is timed. */
 function metered(journal: Journal, meter: Meter): Pick<Journal, keyof Journal> {
   return {
     recover: (start, nowMs) => journal.recover(start, nowMs),

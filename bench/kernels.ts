@@ -1,4 +1,4 @@
-/** Measures the WebAssembly kernels against what one would use instead, side by side in one process. */
+/** Compares the WebAssembly kernels with alternative libraries in one process. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -16,7 +16,7 @@ const { values: flags } = parseArgs({
   options: {
     /** Only rows whose id contains this. */
     filter: { type: 'string', default: '' },
-    /** Writes the result there as JSON. */
+    /** Also write the result to this file as JSON. */
     json: { type: 'string' },
     out: { type: 'string', default: RESULTS },
   },

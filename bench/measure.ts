@@ -4,19 +4,19 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LocalNetwork } from '../test/support/local-network.ts';
 
-/** From the compiled file back to the repository. */
+/** The repository root, relative to the compiled file. */
 export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-/** Where results go unless told otherwise. */
+/** The default directory for results. */
 export const RESULTS = join(ROOT, 'bench', 'results');
 
-/** What a result was measured on: figures of different machines do not compare. */
+/** The machine that produced a result. Figures from different machines are not comparable. */
 export interface Machine {
   readonly cpu: string;
   readonly cores: number;
   readonly memory_gb: number;
   readonly system: string;
   readonly node: string;
-  /** Load average of the minute before the measurement: others that kept the machine busy. */
+  /** The one-minute load average before the measurement, which shows other activity on the machine. */
   readonly load_before: number;
 }
 
@@ -37,7 +37,7 @@ export function describeMachine({ cores, cpu, memory_gb, system, node, load_befo
   return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node} (load average before: ${load_before})`;
 }
 
-/** Measures a network of the command that users run, in a directory of its own; nothing of it is left. */
+/** Runs a measurement on a `potoroo localnet` in a temporary directory, and removes it afterwards. */
 export async function withNetwork<T>(
   parameters: readonly string[],
   measure: (network: LocalNetwork) => Promise<T>,
@@ -52,7 +52,7 @@ export async function withNetwork<T>(
   }
 }
 
-/** What `localnet --json` said at its end, and its exit code. */
+/** The final report of `localnet --json`, and its exit code. */
 export async function readLocalnetReport(
   network: LocalNetwork,
 ): Promise<{ code: number; report: Record<string, unknown> }> {
@@ -66,7 +66,7 @@ export function today(): string {
   return new Date().toISOString().slice(0, 10);
 }
 
-/** Writes `<folder>/<name>.json` and `.md`, and shows the text. */
+/** Writes `<folder>/<name>.json` and `.md`, and prints the text. */
 export function writeResult(folder: string, name: string, result: unknown, text: string): void {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(result, null, 2)}\n`);

@@ -6,11 +6,11 @@ export const TICKS_PER_SECOND = 100;
 interface ProcessStat {
   readonly parent: number;
   readonly cpuSeconds: number;
-  /** Since the machine was started. */
+  /** Seconds since boot. */
   readonly startedSeconds: number;
 }
 
-/** All processes of one moment, their CPU time with that of ended children. Linux only. */
+/** A snapshot of all processes. CPU times include exited children. Linux only. */
 export class ProcessTable {
   readonly #stats = new Map<number, ProcessStat>();
   readonly #nowSeconds = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
@@ -23,12 +23,12 @@ export class ProcessTable {
     }
   }
 
-  /** Of the process alone. */
+  /** CPU time of the process alone. */
   cpuOf(pid: number): number {
     return this.#stats.get(pid)?.cpuSeconds ?? 0;
   }
 
-  /** Of everything that the process started: for a node, its database. */
+  /** CPU time of the process's descendants. For a node, that is its database. */
   cpuOfDescendants(pid: number): number {
     let sum = 0;
     for (const [child, { parent, cpuSeconds }] of this.#stats) {
@@ -37,7 +37,7 @@ export class ProcessTable {
     return sum;
   }
 
-  /** Of everything that the process started, and what that started. */
+  /** The process's children, recursively. */
   descendants(pid: number): number[] {
     const children = [...this.#stats].filter(([, { parent }]) => parent === pid).map(([child]) => child);
     return children.flatMap((child) => [child, ...this.descendants(child)]);
@@ -47,13 +47,13 @@ export class ProcessTable {
     return this.#stats.get(pid)?.parent;
   }
 
-  /** Time since it was started; undefined if it is gone. */
+  /** Time since the process started, or undefined if it has exited. */
   ageOf(pid: number): number | undefined {
     const stat = this.#stats.get(pid);
     return stat && Math.max(0, this.#nowSeconds - stat.startedSeconds);
   }
 
-  /** The processes that work in a directory: a database server and its backends. */
+  /** The processes with this working directory: a database server and its backends. */
   workingIn(directory: string): number[] {
     return [...this.#stats.keys()].filter((pid) => workingDirectory(pid) === directory);
   }
@@ -70,8 +70,8 @@ function workingDirectory(pid: number): string {
 function statOf(pid: string): ProcessStat | null {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // After the name in parentheses: state, parent, …; user, system, children's user and system time from the 12th on,
-    // the time of its start as the 20th.
+    // The fields after the parenthesized name are state, parent and so on. From the 12th: user time, system time, and
+    // the same for children. The 20th is the start time.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
     return {
@@ -80,7 +80,7 @@ function statOf(pid: string): ProcessStat | null {
       startedSeconds: Number(fields[19]) / TICKS_PER_SECOND,
     };
   } catch {
-    // It ended while we looked.
+    // The process exited during the scan.
     return null;
   }
 }

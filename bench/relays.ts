@@ -1,6 +1,6 @@
 /**
- * Measures what a relay costs a servicer, singly and in batches, beside a plain HTTP proxy before the same backend: relays that one
- * core serves in a second, by the processor time of its threads, and latency.
+ * Measures a servicer's cost per relay, singly and in batches, compared with a plain HTTP proxy in front of the same
+ * backend. Reports latency, and relays per second and core based on the CPU time of its threads.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -30,26 +30,26 @@ import { ProcessTable } from './processes.ts';
 
 const { values: flags } = parseArgs({
   options: {
-    /** Calls of each measurement; batches have more. */
+    /** Calls per measurement. Batched measurements make more. */
     count: { type: 'string', default: '50000' },
     out: { type: 'string', default: RESULTS },
   },
 });
 
-/** Requests under way at once: what a gateway with some load has. */
+/** Concurrent requests, typical of a moderately loaded gateway. */
 const AT_ONCE = 32;
 const BATCH = 32;
-/** What serves for months has long been compiled. */
+/** Calls before measuring, so that the code is optimized as in a long-running servicer. */
 const WARM_UP = 20_000;
 const CALL = Buffer.from('{"jsonrpc":"2.0","id":1,"method":"eth_getBalance","params":["0x5e9c4ab5ae2e2d4f","latest"]}');
 
 interface Figures {
   readonly name: string;
-  /** Processor time for each relay, µs. */
+  /** CPU time per relay. */
   readonly cpu_us: number;
-  /** Relays that a core serves in a second. */
+  /** Relays per second and core. */
   readonly per_core: number;
-  /** On this machine, which client and backend share. */
+  /** Actual throughput on this machine, which also runs the client and the backend. */
   readonly per_second: number;
   readonly p50_ms: number;
   readonly p99_ms: number;
@@ -58,7 +58,7 @@ interface Figures {
 const children: ChildProcess[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
 const node = await StandInNode.start();
-// Its one block is to stay fresh.
+// Keep the node's only block from becoming stale.
 node.ageMs = -3_600_000;
 const servicer = testKey(1);
 
@@ -74,7 +74,7 @@ async function plain(...parameters: string[]): Promise<{ url: string; pid: numbe
   return { url: line.toString().trim(), pid: one.pid! };
 }
 
-/** The command that people run, apart from the node. */
+/** Starts the real servicer command, as a separate process from the node. */
 async function startServicer(backend: string): Promise<{ url: string; metrics: string }> {
   const layout = homeLayout(join(folder, 'servicer'));
   await createKey(layout.servicerKeys, { seed: servicer.seed, unencrypted: true });
@@ -92,7 +92,7 @@ function addressIn(file: string): string | undefined {
   return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
 }
 
-/** @returns how long each request took, ms, and all of them together, s */
+/** @returns the latency of each request in ms, and the total duration in seconds */
 async function load(url: string, path: string, bodies: readonly Uint8Array[], check: (body: Uint8Array) => void) {
   const origin = new HttpClient(url, { connections: AT_ONCE, maxBytes: 2 ** 24 });
   const took: number[] = [];
@@ -144,7 +144,7 @@ function batches(count: number, size: number): Uint8Array[] {
   });
 }
 
-/** Of the threads that serve and record. */
+/** CPU time of the threads that serve and record relays. */
 async function relayCpuSeconds(metrics: string): Promise<number> {
   const samples = parseExposition(await (await fetch(`${metrics}/metrics`)).text());
   const own = samples.filter(

@@ -1,6 +1,6 @@
 /**
- * Measures how long an actor is away when it dies: from its death until it serves again, as its supervisor times it, for
- * every actor of the nodes of a running network.
+ * Measures the recovery time of every actor in a running network, from its crash until it is ready again, as timed by
+ * the supervisor.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -11,20 +11,20 @@ import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
-/** Code is compiled and the mesh is complete. */
+/** Time for the code to be optimized and the mesh to connect. */
 const WARM_UP_MS = 10_000;
-/** The longest of all: a state trie that is built anew. */
+/** Allows for the slowest recovery, which rebuilds the state trie. */
 const LIMIT_MS = 120_000;
-/** The others have taken note of the new life. */
+/** Time for the other actors to notice the restart. */
 const PAUSE_MS = 1_000;
 
 const { values: flags } = parseArgs({
   options: {
-    /** Deaths of every actor. */
+    /** Crashes per actor. */
     count: { type: 'string', default: '20' },
     load: { type: 'string', default: '20' },
     validators: { type: 'string', default: '4' },
-    /** Ways to die, in turn, by commas. */
+    /** Comma-separated faults, used in turn. */
     by: { type: 'string', default: 'throw' },
     out: { type: 'string', default: RESULTS },
   },
@@ -44,7 +44,7 @@ function isFault(way: string): way is Fault {
 const ways = flags.by.split(',').filter(isFault);
 if (ways.length < flags.by.split(',').length) throw new Error(`--by takes ${FAULTS.join(', ')}; not ${flags.by}`);
 
-/** Has one actor of one node die; resolves when the whole node is back. */
+/** Crashes one actor of one node, and resolves when the whole node has recovered. */
 async function die(network: LocalNetwork, actor: string, node: number, by: Fault): Promise<Death> {
   const admin = new AdminClient(network.node(node).home);
   const { incarnation: after } = findActor(await admin.status(), actor);
@@ -65,7 +65,7 @@ async function measure(network: LocalNetwork): Promise<Death[]> {
     for (const { name } of await new AdminClient(home).status()) homes.set(name, [...(homes.get(name) ?? []), number]);
   }
   const deaths: Death[] = [];
-  // In turn over actors and nodes: no actor dies again while its supervisor still counts the death before.
+  // Rotate over actors and nodes, so that no actor crashes again while its supervisor still counts the last crash.
   for (let round = 0; round < Number(flags.count); round++) {
     for (const [index, [actor, numbers]] of [...homes].entries()) {
       const number = numbers[(round + index) % numbers.length]!;

@@ -1,6 +1,6 @@
 /**
- * Measures whether a network holds out while one of its nodes is besieged: by connections that say nothing, a peer whose messages
- * are worth nothing, and a client that promises its money twice.
+ * Measures how a network performs while one node is flooded with idle connections, invalid peer messages and double
+ * spends.
  */
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
@@ -16,31 +16,31 @@ import { IdleConnections } from './siege/idle-connections.ts';
 import { pssMb } from './soak/resource-usage.ts';
 
 const WARM_UP_MS = 20_000;
-/** How often memory is looked at in the siege: what swells with its length is seen between one time and the next. */
+/** Memory samples during the flood. Growth with its duration shows between samples. */
 const LOOKS = 4;
 
 const { values: flags } = parseArgs({
   options: {
     silent: { type: 'string', default: '1000' },
-    /** Worthless messages a second. */
+    /** Invalid messages per second. */
     messages: { type: 'string', default: '10000' },
-    /** Of each window. */
+    /** Length of each measurement window. */
     seconds: { type: 'string', default: '120' },
-    /** Honest payments a second. */
+    /** Valid transfers per second. */
     load: { type: 'string', default: '50' },
     out: { type: 'string', default: RESULTS },
   },
 });
 const seconds = Number(flags.seconds);
 
-/** Of the besieged node, and of one that is left alone: young nodes grow, too. */
+/** Memory of the flooded node, and of another one for comparison, because new nodes also grow. */
 function memory(network: LocalNetwork): { besieged: number; other: number } {
   const mb = (number: number): number => Math.round(pssMb(network.node(number).pid!));
   return { besieged: mb(1), other: mb(3) };
 }
 
 async function besieged(network: LocalNetwork) {
-  // On a real day the besiegers have processors of their own.
+  // Real attackers would not compete for this machine's CPU.
   setPriority(constants.priority.PRIORITY_LOW);
   const node = network.node(1);
   const { network_id: networkId } = network.status;

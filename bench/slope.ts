@@ -4,20 +4,20 @@ export interface Point {
 }
 
 export interface Slope {
-  /** Of y per x. */
+  /** Change in y per unit of x. */
   readonly slope: number;
   /** Standard error of the slope. */
   readonly error: number;
   readonly points: number;
 }
 
-/** Beyond this, residuals say nothing about how far the slope can be trusted. */
+/** Above this autocorrelation, the residuals say nothing about the reliability of the slope. */
 const MAX_CORRELATION = 0.99;
 
 /**
- * The least-squares slope that groups of points have in common, each group at a level of its own: points are compared with
- * others of their group only. The standard error is widened by what neighbouring residuals have in common (lag 1), because
- * samples that follow each other closely are not independent. Null where there are too few points to tell.
+ * Fits one least-squares slope to several groups of points, each with its own intercept. The standard error is widened
+ * by the lag-1 autocorrelation of the residuals, because consecutive samples are not independent. Returns null if
+ * there are too few points.
  */
 export function fitCommonSlope(groups: readonly (readonly Point[])[]): Slope | null {
   const used = groups.filter((group) => group.length > 1);
@@ -39,7 +39,7 @@ export function fitSlope(points: readonly Point[]): Slope | null {
   return fitCommonSlope([points]);
 }
 
-/** How much wider the error is than that of as many independent residuals. */
+/** The factor by which the error exceeds that of independent residuals. */
 function widening(residuals: readonly number[], square: number): number {
   if (square === 0) return 1;
   const products = residuals.slice(1).map((one, index) => one * residuals[index]!);

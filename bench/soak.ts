@@ -1,6 +1,6 @@
 /**
- * Runs a local network for an hour, with chaos if it is told so, and looks from outside for what grows: memory, threads,
- * descriptors, ports, files, restarts. Samples are written as they are taken: an hour that is cut off leaves them.
+ * Runs a local network for an hour, optionally with chaos, and watches for growth in memory, threads, descriptors,
+ * ports, files and restarts. Samples are written immediately, so they survive an interrupted run.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -18,15 +18,15 @@ const { values: flags } = parseArgs({
     seconds: { type: 'string', default: '3600' },
     load: { type: 'string', default: '100' },
     validators: { type: 'string', default: '4' },
-    /** `off`: none. */
+    /** `off` injects no faults. */
     chaos: { type: 'string', default: 'all' },
     seed: { type: 'string' },
     /** Seconds between samples. */
     every: { type: 'string', default: '10' },
-    /** Chaos kills about one target in two seconds; one in a second, all the time, is not its work. */
+    /** Chaos kills about one target every two seconds. A sustained rate of one per second has another cause. */
     storm: { type: 'string', default: '60' },
     out: { type: 'string', default: RESULTS },
-    /** Makes the report of samples that were taken before, instead of taking any. */
+    /** Build the report from an existing sample file instead of running a network. */
     from: { type: 'string' },
   },
 });
@@ -72,7 +72,7 @@ function conclude(file: string, report: SoakResult['report']): void {
   writeResult(flags.out, name, result, formatSoakReport(result, `${name}.svg`));
 }
 
-/** What the network reported at the end of the run whose samples these are; null where it was cut off. */
+/** The network's final report for the run that produced these samples, or null if it was interrupted. */
 function reportBeside(samples: string): SoakResult['report'] {
   const file = samples.replace(/\.jsonl$/, '.json');
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SoakResult).report : null;
@@ -84,7 +84,7 @@ async function soak(): Promise<number> {
   rmSync(file, { force: true });
   process.stderr.write(`${command}\nsamples: ${file}\n`);
   return withNetwork([...parameters, ...chaos, ...seed, '--json'], async (network) => {
-    // Ended before its time, it still says what it has seen.
+    // An interrupted run still writes its report.
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => network.end());
     await watch(network, file);
     const outcome = await readLocalnetReport(network).catch((error) => {

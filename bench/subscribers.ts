@@ -1,6 +1,6 @@
 /**
- * Measures whether those who follow a node hold up its network: the time between blocks without them and with them, under the
- * same load, some of them reading slowly.
+ * Measures whether event subscribers slow a network down. Compares block intervals under the same load without and
+ * with subscribers, some of which read slowly.
  */
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
@@ -12,16 +12,16 @@ import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
 import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 
 const WARM_UP_MS = 15_000;
-/** Everything that there is. */
+/** All event types. */
 const EVENTS = 'block,transaction,validators,consensus,actor,node';
-/** A slow client reads so many bytes a second. */
+/** Bytes per second that a slow client reads. */
 const SLOW_BYTES = 1_024;
 
 const { values: flags } = parseArgs({
   options: {
     clients: { type: 'string', default: '200' },
     slow: { type: 'string', default: '20' },
-    /** Of each window. */
+    /** Length of each measurement window. */
     seconds: { type: 'string', default: '120' },
     load: { type: 'string', default: '200' },
     validators: { type: 'string', default: '4' },
@@ -29,7 +29,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-/** Clients of one node that count what they are sent. */
+/** Subscribers of one node, which count the events that they receive. */
 class Crowd {
   readonly #clients: WebSocket[] = [];
   readonly #pulses: NodeJS.Timeout[] = [];

@@ -2,14 +2,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
-/** gouroboros in a process of its own, with one chain. */
+/** A gouroboros process that has loaded one chain. */
 export interface Peer {
-  /** Validates the chain from the first main block on; resolves with the processor time, µs. */
+  /** Validates the chain from its first main block, and returns the CPU time in µs. */
   pass(): Promise<number>;
   end(): void;
 }
 
-/** @param program of bench/peers/gouroboros */
+/** @param program the binary built from bench/peers/gouroboros */
 export function startPeer(program: string, genesis: string, blocks: string): Peer {
   const child = spawn(program, [genesis, blocks], { stdio: ['pipe', 'pipe', 'inherit'] });
   const answers = createInterface(child.stdout);

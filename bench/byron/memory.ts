@@ -1,4 +1,4 @@
-/** Validates stored blocks in a process that does nothing else, and says how much memory that has then: `memory.js GENESIS BLOCKS`. */
+/** Validates stored blocks in an otherwise idle process and prints its memory usage: `memory.js GENESIS BLOCKS`. */
 import { readFileSync } from 'node:fs';
 import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';

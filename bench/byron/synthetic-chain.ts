@@ -6,7 +6,7 @@ import { addressOfKey, makeTransaction } from '../../actors/byron/chain/make-tra
 import { type Account, accountOf } from '../../cli/commands/byron/localnet/accounts.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 
-/** A network like the main one: its k, its makers, its accounts. */
+/** A network with the same k and the same numbers of delegates and accounts as mainnet. */
 const MAGIC = 42;
 const K = 2_160;
 const MAKERS = 7;
@@ -22,8 +22,8 @@ export interface ChainFiles {
 }
 
 /**
- * Makes a chain of so many main blocks behind the boundary block.
- * @param payments in each block; every account pays once, so all together must not be more than there are accounts
+ * Builds a chain of `count` main blocks after the boundary block.
+ * @param payments transfers per block. Each account pays once, so the total must not exceed the number of accounts
  */
 export function makeChain(count: number, payments: number): ChainFiles {
   const accounts = Array.from({ length: ACCOUNTS }, (_, i) => account(i));
@@ -63,7 +63,7 @@ function account(number: number): Account {
   return accountOf(seed, new Uint8Array(32));
 }
 
-/** Spends what the account has from the start. */
+/** Spends the account's genesis balance. */
 function payment({ key, seed }: Account) {
   const address = addressOfKey(key, MAGIC);
   const change = { address, lovelace: BALANCE - AMOUNT - FEE };

@@ -6,13 +6,13 @@ import type { Accounts } from './transfers.ts';
 import { type LoadMetrics, startCluster } from './under-load.ts';
 import type { Validator } from './validator.ts';
 
-/** Payments a second while the chain is made. */
+/** Transfers per second while the chain is built. */
 const RATE = 50;
 const CHAIN_MS = 600_000;
 
 /**
- * Makes a chain, has the last validator lose everything, and starts it again while the others go on. Blocks a second, from its
- * first block until it has all that it missed.
+ * Builds a chain, then wipes and restarts the last validator while the others continue. Measures blocks per second
+ * from its first block until it has all that it missed.
  */
 export async function catchUp(
   validators: readonly Validator[],
@@ -29,7 +29,7 @@ export async function catchUp(
     await late.stop();
     late.wipe();
     const missed = Number(driver.height);
-    // From its first block: it may have many before it says that it is up.
+    // Time from its first block, because it may sync many before it reports that it is up.
     const [first] = await Promise.all([heightFrom(client, 1), late.start()]);
     const last = await heightFrom(client, missed);
     return { blocks_per_s: (1_000 * (last.height - first.height)) / (last.atMs - first.atMs) };
@@ -39,7 +39,7 @@ export async function catchUp(
   }
 }
 
-/** The first height from there on that a validator is seen with. */
+/** The first observed height of a validator that is at least the given one. */
 function heightFrom(client: NodeClient, least: number): Promise<{ height: number; atMs: number }> {
   const look = async (): Promise<{ height: number; atMs: number } | undefined> => {
     const height = await latestHeight(client).catch(() => 0);

@@ -1,4 +1,4 @@
-/** A thread that signs payments and ends. */
+/** A worker thread that signs transfers and exits. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { TransactionSource } from '../../cli/load/transactions.ts';
 import type { SigningOrder } from './transfers.ts';

@@ -1,6 +1,6 @@
 import type { LoadMetrics } from './under-load.ts';
 
-/** What one system showed in one measurement, as far as that looks at it. */
+/** The result of one workload on one system. Figures that the workload does not measure are absent. */
 export interface Row extends Partial<LoadMetrics> {
   readonly measurement: string;
   readonly system: string;
@@ -26,7 +26,7 @@ export function formatTable(rows: readonly Row[]): string {
   return markdown(titles, body);
 }
 
-/** Percent of the processor time by actor; helper threads and the processes of PostgreSQL are one part each. */
+/** CPU time by actor, in percent. Helper threads form one group, and PostgreSQL processes another. */
 export function computeCpuShares(rows: readonly Row[]): string {
   const partOf = (thread: string): string => thread.split(' ')[0]!;
   const profiled = rows.filter(({ threads }) => threads !== undefined);
@@ -43,7 +43,7 @@ function markdown(titles: readonly string[], body: readonly string[][]): string 
   return [titles, titles.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
-/** Cores by thread, of all nodes together; what uses almost nothing is left out. */
+/** Cores by thread, summed over all nodes. Nearly idle threads are omitted. */
 export function formatProfile({ threads = {}, cores = 0 }: Row): string {
   return Object.entries(threads)
     .filter(([, used]) => used > cores / 200)

@@ -15,7 +15,7 @@ export function threadTimes(nodes: readonly number[]): ThreadTimes {
   return times;
 }
 
-/** Cores by name, of all nodes together, the busiest first. */
+/** Cores by thread name, summed over all nodes, busiest first. */
 export function coresBetween(before: ThreadTimes, after: ThreadTimes, seconds: number): Record<string, number> {
   const cores = new Map<string, number>();
   for (const [id, { name, cpuSeconds }] of after) {
@@ -25,7 +25,7 @@ export function coresBetween(before: ThreadTimes, after: ThreadTimes, seconds: n
   return Object.fromEntries([...cores].filter(([, used]) => used > 0).sort(([, a], [, b]) => b - a));
 }
 
-/** Actors name their threads; the helpers of V8 and libuv all have the name of the process, and are counted by age. */
+/** Actors name their threads. V8 and libuv helpers all have the process name, so they are numbered by age. */
 function threadsOf(pid: number): { id: number; name: string; cpuSeconds: number }[] {
   const ids = readdirSync(`/proc/${pid}/task`).map(Number);
   let helpers = 0;
@@ -43,7 +43,10 @@ function threadsOf(pid: number): { id: number; name: string; cpuSeconds: number 
     });
 }
 
-/** PostgreSQL says in its command line what a process is for: `postgres: walwriter`, `postgres: user database [local] idle`. */
+/**
+ * A PostgreSQL process shows its role in its command line: `postgres: walwriter`, `postgres: user database [local]
+ * idle`.
+ */
 function titleOf(pid: number): string {
   try {
     const [, title = 'server'] = /^postgres: (.*?)[\s\0]*$/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? [];

@@ -7,14 +7,14 @@ import type { SignedTransaction } from '../../cli/load/transactions.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 
-/** What the load generator needs to know of a network. */
+/** What the load generator needs to know about a network. */
 export interface Accounts {
   readonly seed: Uint8Array;
   readonly networkId: string;
   readonly txWindowBlocks: number;
 }
 
-/** What one thread signs. */
+/** The work of one signing thread. */
 export interface SigningOrder {
   readonly accounts: Accounts;
   readonly count: number;
@@ -26,7 +26,7 @@ export function accountsOf(layout: LocalnetLayout): Accounts {
   return { seed, networkId: genesis.networkId, txWindowBlocks: genesis.txWindowBlocks };
 }
 
-/** Payments that are signed before the clock starts, on all cores; valid from genesis on. */
+/** Signs transfers on all cores before the measurement starts. They are valid from genesis. */
 export async function signTransfers(accounts: Accounts, count: number): Promise<SignedTransaction[]> {
   const threads = availableParallelism();
   const workerData: SigningOrder = { accounts, count: Math.ceil(count / threads) };
@@ -37,7 +37,7 @@ export async function signTransfers(accounts: Accounts, count: number): Promise<
   return (await Promise.all(parts)).flat();
 }
 
-/** The same payments again for the next system, which begins at genesis, too. */
+/** Replays the same transfers for each system, which also starts from genesis. */
 export function supplyOf(payments: readonly SignedTransaction[]): { next(): SignedTransaction } {
   let used = 0;
   return {

@@ -12,36 +12,36 @@ import { type Accounts, supplyOf } from './transfers.ts';
 import type { Validator } from './validator.ts';
 
 /**
- * Until caches are warm, the mempools have found their level, and V8 has compiled what runs often: validators run for months. On two
- * cores that takes Potoroo two minutes, and longest where there is little to do.
+ * Time for caches to fill, mempools to stabilize and V8 to optimize hot code, as on a long-running validator. On two
+ * cores Potoroo needs two minutes, and longest under light load.
  */
 export const WARM_UP_SECONDS = 120;
-/** Uncommitted payments at most; a mempool of CometBFT takes 5,000. */
+/** Maximum uncommitted transfers. CometBFT's mempool holds 5,000. */
 const OPEN = 4_000;
-/** How exactly a time without blocks is known. */
+/** The resolution at which pauses between blocks are measured. */
 const TICK_MS = 50;
-/** Reading the memory of a process holds it up for some ms. */
+/** Reading a process's memory usage stalls it for a few milliseconds. */
 const MEMORY_EVERY_MS = 5_000;
 const START_MS = 60_000;
 
 export interface Load {
-  /** Payments a second; 0: none. */
+  /** Transfers per second. 0 means no load. */
   readonly rate: number | 'max';
-  /** Processes that do nothing but keep a processor busy. */
+  /** The number of competing CPU-bound processes. */
   readonly others: number;
 }
 
-/** What a network did in the window; CPU and memory with the databases, without the load generator. */
+/** The metrics of one window. CPU and memory include the databases but not the load generator. */
 export interface LoadMetrics extends Partial<LoadFigures> {
   readonly blocks_per_s: number;
-  /** All validators together. */
+  /** Total of all validators. */
   readonly cores: number;
   readonly largest_node_mb: number;
-  /** Cores by thread of the nodes and process of their databases. */
+  /** Cores by node thread and by database process. */
   readonly threads: Readonly<Record<string, number>>;
 }
 
-/** What only a load shows. */
+/** Figures that exist only under load. */
 interface LoadFigures {
   readonly payments_per_s: number;
   readonly cpu_us_per_payment: number;
@@ -59,7 +59,7 @@ export async function startCluster(validators: readonly Validator[]): Promise<vo
   client.close();
 }
 
-/** Gives a network its load, and looks at it for a while once it is warm. */
+/** Applies the load, waits for the warm-up and measures one window. */
 export async function measureUnderLoad(
   validators: readonly Validator[],
   { rate, others }: Load,
@@ -80,7 +80,7 @@ export async function measureUnderLoad(
   }
 }
 
-/** A process that ends with this one at the latest; in a session of its own, as the validators are. */
+/** A CPU-bound process that exits with this one. It runs in its own session, like the validators. */
 function endlessLoop() {
   const script = 'const parent = process.ppid; while (process.ppid === parent);';
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
@@ -120,7 +120,7 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   };
 }
 
-/** Until then: the longest time without a block that the load generator saw, and the most memory that one node had. */
+/** Tracks the longest pause between blocks that the load generator sees, and the peak memory of any node. */
 async function watch(driver: LoadDriver, pids: readonly number[], endMs: number) {
   let [pauseMs, memoryMb, height] = [0, 0, driver.height];
   let [changedMs, measuredMs] = [performance.now(), 0];

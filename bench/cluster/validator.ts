@@ -12,20 +12,20 @@ import { goProgram } from '../go-program.ts';
 /** CometBFT's validator stops within a second. */
 const STOP_MS = 10_000;
 
-/** One validator on this machine, of either system. Both take the requests of Potoroo's load generator at their URL. */
+/** A local validator of either system. Both accept the requests of Potoroo's load generator at their URL. */
 export interface Validator {
   readonly url: string;
   readonly pid: number;
   start(): Promise<void>;
   stop(): Promise<void>;
-  /** One that does not run begins from nothing at its next start. */
+  /** Deletes the data of a stopped validator, so that it next starts from genesis. */
   wipe(): void;
 }
 
-/** Makes the validators of a network from what `potoroo localnet` would run. */
+/** Creates a network's validators from the layout that `potoroo localnet` would run. */
 export type System = (network: LocalnetStatus) => Validator[];
 
-/** Without the command that otherwise keeps the nodes: it looks at them, and that is load. */
+/** Runs the nodes without `potoroo localnet`, whose polling would add load. */
 export const potoroo: System = ({ nodes }) =>
   nodes.map((status) => {
     const note = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -41,7 +41,7 @@ export const potoroo: System = ({ nodes }) =>
     };
   });
 
-/** Builds the program of bench/peers/cometbft; null where that cannot be done, which is said. */
+/** Builds bench/peers/cometbft. If that fails, prints a message and returns null. */
 export function cometBft(): System | null {
   const program = goProgram('cometbft', 'CometBFT');
   if (program === null) return null;
@@ -54,7 +54,7 @@ class CometBftValidator implements Validator {
   readonly #command: readonly [string, ...string[]];
   #child: ChildProcess | undefined;
 
-  /** @param node whose ports and genesis it takes */
+  /** @param node the node whose ports and genesis file it uses */
   constructor(program: string, { number, home, ports, rpc_url }: NodeStatus, all: readonly NodeStatus[]) {
     this.url = rpc_url;
     this.#home = `${home}-cometbft`;
@@ -71,7 +71,7 @@ class CometBftValidator implements Validator {
     mkdirSync(this.#home, { recursive: true });
     const log = openSync(join(this.#home, 'log'), 'a');
     const [program, ...parameters] = this.#command;
-    // A session of its own, as Potoroo's nodes have: Linux may share the processor between sessions.
+    // Use a separate session, like Potoroo's nodes, because Linux may divide CPU time by session.
     this.#child = spawn(program, parameters, { stdio: ['pipe', log, log], detached: true });
     closeSync(log);
     await once(this.#child, 'spawn');
@@ -81,7 +81,7 @@ class CometBftValidator implements Validator {
     const child = this.#child;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'exit');
-    // It ends with its standard input, and so with this process.
+    // It exits when its standard input closes, and therefore with this process.
     child.stdin?.end();
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
     await ended;

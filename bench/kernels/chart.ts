@@ -9,7 +9,7 @@ const TOP = 30;
 const REACHED = '#0072b2';
 const MISSED = '#d55e00';
 
-/** Ratios as bars, with a mark where the target is, as SVG. */
+/** An SVG bar chart of the ratios, with a mark at each target. */
 export function ratioChart(rows: readonly Row[]): string {
   const most = Math.max(1, ...rows.map(({ ratio, at_least }) => Math.max(ratio, at_least)));
   const x = (ratio: number): number => Math.round(LEFT + (ratio / most) * (WIDTH - LEFT - RIGHT));

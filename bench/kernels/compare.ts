@@ -1,26 +1,26 @@
 import { mitata } from './peers.ts';
 
-/** One way to do some work. */
+/** One implementation under comparison. */
 export interface Candidate {
   readonly name: string;
-  /** How often one call does the work. */
+  /** Operations per call. */
   readonly operations: number;
   work(): unknown;
 }
 
-/** Time of one operation of a candidate, ns. */
+/** A candidate's time per operation, in ns. */
 export interface Timing {
   readonly name: string;
   readonly median_ns: number;
   readonly best_ns: number;
 }
 
-/** Every candidate has its turn in every round, so that what else the machine does hits all of them alike. */
+/** Every candidate runs in every round, so that background load affects all of them equally. */
 const ROUNDS = 7;
-/** Of one candidate in one round: long enough for TurboFan to have its say, short enough for ten minutes in all. */
+/** Time per candidate and round: long enough for TurboFan to optimize, and short enough for a ten-minute run. */
 const SLICE_NS = 60e6;
 
-/** Measures candidates side by side. Medians over the rounds, of mitata's medians within a round. */
+/** Compares candidates. The result is the median over all rounds of mitata's median within each round. */
 export async function compare(candidates: readonly Candidate[]): Promise<Timing[]> {
   const { measure } = await mitata();
   const rounds: number[][] = candidates.map(() => []);
@@ -35,7 +35,7 @@ export async function compare(candidates: readonly Candidate[]): Promise<Timing[
   return candidates.map(({ name }, index) => timing(name, rounds[index]!));
 }
 
-/** Measures long work side by side, without mitata: in turn, once per run, after a run that is not counted. */
+/** Compares long operations without mitata. Candidates alternate, one call per run, after a warm-up run. */
 export function timeRuns(candidates: readonly Candidate[], runs: number): Timing[] {
   const eachNs: number[][] = candidates.map(() => []);
   for (let run = 0; run <= runs; run++) {

@@ -9,15 +9,15 @@ import { type Row, rowOf } from './row.ts';
 
 /** Length of a small transaction. */
 const MESSAGE_BYTES = 200;
-/** Signatures of one call of those who verify one by one: more only take longer. */
+/** Signatures per call for libraries without batch verification. More would only lengthen the run. */
 const ONE_BY_ONE = 32;
-/** noble needs a millisecond for one. */
+/** noble takes a millisecond per signature. */
 const NOBLE = 4;
 const KNOWN_SIGNERS = 16;
-/** The kernel remembers 4,096 keys: of so many signers, it has forgotten one before he comes again. */
+/** The kernel caches 4,096 keys. With this many signers, each key is evicted before it is used again. */
 const STRANGERS = 3 * 4_096;
 
-/** Sizes of batches, with what they are to reach. */
+/** Batch sizes and their targets. */
 const SIZES = [
   [8, 2],
   [64, 4.4],
@@ -29,7 +29,7 @@ interface Signed extends SignedMessage {
   readonly key: KeyObject;
 }
 
-/** Keys are made from seeds: Node 20 can lock itself up when it exports a key that it has generated. */
+/** Keys are derived from seeds, because Node 20 can deadlock when it exports a key that it generated. */
 function signed(count: number, signers = count): Signed[] {
   const known = Array.from({ length: signers }, () => {
     const seed = new Uint8Array(randomBytes(32));

@@ -4,7 +4,7 @@ import { type Candidate, compare } from './compare.ts';
 import { asSha256, nobleHashes, sodiumNative } from './peers.ts';
 import { type Row, rowOf } from './row.ts';
 
-/** Nodes of one batch: a level of a block's changes. */
+/** Nodes per batch, about one trie level of a block's changes. */
 const BATCH = 1_024;
 
 export async function sha256Rows(wanted: (id: string) => boolean): Promise<Row[]> {
@@ -18,7 +18,7 @@ export async function sha256Rows(wanted: (id: string) => boolean): Promise<Row[]
   return rows;
 }
 
-/** Messages stand in the kernel's memory, as the levels of a trie do. */
+/** The messages are already in the kernel's memory, like the levels of a trie. */
 function kernelBatch(build: 'plain' | 'simd', length: number): Candidate {
   const kernel = new HashKernel(build);
   kernel.input.set(randomBytes(BATCH * length));
@@ -52,7 +52,7 @@ async function asSha256Batch(): Promise<Candidate> {
   return { name: 'as-sha256 batch', operations: BATCH, work: () => hashInto(input, output) };
 }
 
-/** createHash of 65-byte messages: how this machine, at this moment, stands to the one of published figures. */
+/** createHash of 65-byte messages. It calibrates this run against the machine of the published figures. */
 export function createHash65(): Candidate {
   return eachOf(randomMessages(65), 'createHash', byCreateHash);
 }

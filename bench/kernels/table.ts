@@ -7,7 +7,7 @@ export interface KernelResult {
   readonly rows: readonly Row[];
 }
 
-/** The result for people: a table of ratios, then all that was measured side by side. */
+/** The Markdown report: a table of ratios, then the timings of all candidates. */
 export function formatKernelReport({ date, machine, rows }: KernelResult): string {
   return `# Kernels, ${date}
 

@@ -5,16 +5,16 @@ import { zkKitTrie } from './peers.ts';
 import type { Row, RowPlan } from './row.ts';
 import { createHash65 } from './sha256.ts';
 
-/** createHash of 65-byte messages, M/s, on the machine and in the run that gave the Go figures. */
+/** createHash speed on 65-byte messages, in millions per second, in the run that produced the Go figures. */
 const GOCREATEHASHMps = 0.86;
 const GO = 'Go smt';
-/** Bytes of heap per leaf of the public Go trie at a million keys: no matter of speed, not scaled. */
+/** Heap bytes per leaf of the Go trie at a million keys. It does not depend on speed, so it is not scaled. */
 const GO_BYTES_PER_LEAF = 1_070;
 
 const SUM: TrieOptions = { sum: true, valueHasher: 'none' };
 const BLOCK_CHANGES = 1_000;
 const MILLION = 1_000_000;
-/** A shorter run says more of the collector than of the trie. */
+/** With fewer runs, the result reflects the garbage collector more than the trie. */
 const BULK_RUNS = 7;
 const MILLION_RUNS = 3;
 const PROOFS = 256;
@@ -22,14 +22,14 @@ const PROOFS = 256;
 const ZK_KIT_KEYS = 2_000;
 const BYTES = 32;
 
-/** Random keys and values, as they come from a stream. */
+/** Random keys and values in packed form, as a stream delivers them. */
 function packed(count: number, sums: boolean): PackedEntries {
   const random = (): Uint8Array => new Uint8Array(randomBytes(count * BYTES));
   const weights = sums ? { weights: new BigUint64Array(count).fill(1n) } : {};
   return { count, keys: random(), keyBytes: BYTES, values: random(), valueBytes: BYTES, ...weights };
 }
 
-/** The first `count` of them, each an object. */
+/** The first `count` entries as objects. */
 function unpacked({ keys, values }: PackedEntries, count: number): { key: Uint8Array; value: Uint8Array }[] {
   const at = (bytes: Uint8Array, i: number): Uint8Array => bytes.slice(i * BYTES, (i + 1) * BYTES);
   return Array.from({ length: count }, (_, i) => ({ key: at(keys, i), value: at(values, i) }));
@@ -38,7 +38,7 @@ function unpacked({ keys, values }: PackedEntries, count: number): { key: Uint8A
 export async function trieRows(wanted: (id: string) => boolean): Promise<Row[]> {
   const ids = Object.keys(new TrieSuite(1).rows).filter(wanted);
   if (ids.length === 0) return [];
-  // Before the tries fill the heap: what createHash leaves to the collector must not look like a slow machine.
+  // Calibrate before the tries fill the heap, or collecting createHash's garbage would look like a slow machine.
   const [anchor] = await compare([createHash65()]);
   const suite = new TrieSuite(GOCREATEHASHMps / (1_000 / anchor!.median_ns));
   const rows: Row[] = [];
@@ -46,11 +46,11 @@ export async function trieRows(wanted: (id: string) => boolean): Promise<Row[]> 
   return rows;
 }
 
-/** A trie of a million leaves, made once for all rows that need it. */
+/** A trie with a million leaves, built once for all rows that need it. */
 interface Million {
   readonly trie: SparseMerkleTrie;
   readonly entries: PackedEntries;
-  /** Of the whole memory of its kernel. */
+  /** Based on the kernel's total memory. */
   readonly bytesPerLeaf: number;
 }
 
@@ -58,7 +58,7 @@ class TrieSuite {
   readonly #scale: number;
   #million: Million | undefined;
 
-  /** @param scale of the Go figures: how much slower this machine hashes */
+  /** @param scale the factor for the Go figures: how much slower this machine hashes */
   constructor(scale: number) {
     this.#scale = scale;
   }

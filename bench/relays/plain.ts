@@ -1,6 +1,6 @@
 /**
- * What relays are compared with, each in a process of its own: `backend` answers every call alike, `proxy URL` passes calls on to one
- * and does nothing else. Prints its URL once it listens.
+ * The baseline for relays, run as separate processes. `backend` returns a fixed response, and `proxy URL` only
+ * forwards calls. Each prints its URL once it is listening.
  */
 
 import { HttpClient } from '../../runtime/http/client.ts';

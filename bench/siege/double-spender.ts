@@ -19,15 +19,16 @@ const latestSchema = z.object({
 const answerSchema = z.object({ results: z.array(z.object({ code: z.int() })) });
 
 /**
- * Promises its money twice: many payments to one node, and meanwhile one of all that it has to another. It does so when that one has
- * just proposed a block: the next is of another node and spends all, and the many cannot be paid any more.
+ * Double-spends by sending many transfers to one node, and a transfer of the whole balance to another. It does so just
+ * after the first node has proposed. The next block, from another node, then spends the balance and invalidates the
+ * many transfers.
  */
 export class DoubleSpender {
   readonly #networkId: string;
   readonly #nodes: readonly [NodeClient, NodeClient];
   /** Address of the first node's validator. */
   readonly #besieged: string;
-  /** The second gets what the first has, and the other way round. */
+  /** Two accounts that send their balance back and forth. */
   #seeds: readonly [Uint8Array, Uint8Array];
   #isOver = false;
   #running: Promise<void>;

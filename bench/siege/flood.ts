@@ -6,11 +6,11 @@ import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/gossip.ts';
 import { stranger } from '../../test/support/faults/stranger.ts';
 
 const BURST_MS = 10;
-/** Before it comes back. */
+/** Delay before reconnecting. */
 const REST_MS = 1_000;
 const TRANSACTION_BYTES = 200;
 
-/** A peer whose messages look like transactions and are none. Cut off, it comes back as somebody else. */
+/** A peer that gossips invalid transactions. When disconnected, it reconnects under a new identity. */
 export class Flood {
   readonly #address: string;
   readonly #topic: string;
@@ -18,7 +18,7 @@ export class Flood {
   #isOver = false;
   #running: Promise<void>;
   sent = 0;
-  /** As how many peers it has come. */
+  /** The number of identities used. */
   lives = 0;
 
   constructor({ address, networkId, rate }: { address: string; networkId: string; rate: number }) {
@@ -44,7 +44,7 @@ export class Flood {
   async #live(): Promise<void> {
     const peer = await stranger();
     try {
-      // The node may refuse it, and closes the connection whenever it has had enough.
+      // The node may refuse the connection, or close it at any time.
       const connection = await peer.dial(multiaddr(this.#address));
       const { pubsub } = peer.services;
       pubsub.subscribe(this.#topic);

@@ -1,17 +1,17 @@
 import { connect, type Socket } from 'node:net';
 
-/** From another host than the other besiegers: a node takes only so much of one. */
+/** A different source address from the rest of the flood, because a node limits connections per host. */
 const HOST = '127.0.0.2';
 const REST_MS = 10_000;
 
-/** Connections that say nothing; each that is closed is opened again a while later. */
+/** Idle connections. Each is reopened shortly after it is closed. */
 export class IdleConnections {
   readonly #lines = new Set<Socket>();
   readonly #pending = new Set<NodeJS.Timeout>();
   /** How many were closed by the node. */
   closed = 0;
 
-  /** @param ports which of them share the connections */
+  /** @param ports the ports over which the connections are spread */
   constructor(count: number, ports: readonly number[]) {
     for (let i = 0; i < count; i++) this.#open(ports[i % ports.length]!);
   }

@@ -8,7 +8,7 @@ const RIGHT = 150;
 const TOP = 20;
 const BOTTOM = 40;
 const STEPS = 5;
-/** Distinguishable also without colour vision (Okabe and Ito), then again in the same order. */
+/** The colour-blind-safe Okabe-Ito palette. Colours repeat if there are more lines. */
 const COLOURS = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9', '#000000', '#999999'];
 
 interface Look {
@@ -17,7 +17,7 @@ interface Look {
   readonly mb: number;
 }
 
-/** Memory of every process over time as SVG: a line per process, broken where another took its place. */
+/** An SVG chart of memory over time, with one line per process and a break at each restart. */
 export function memoryChart(samples: readonly Sample[]): string {
   const lines = new Map<string, Look[]>();
   for (const { at_s, processes } of samples) {

@@ -8,7 +8,7 @@ export interface SoakResult {
   readonly command: string;
   readonly every_s: number;
   readonly storm_per_minute: number;
-  /** What the command reported; null if it was ended before. */
+  /** The command's final report, or null if it was interrupted. */
   readonly report: Readonly<Record<string, unknown>> | null;
   readonly summary: Summary;
 }

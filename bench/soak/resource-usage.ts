@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
-/** What a process, or several together, hold of the system. */
+/** The system resources used by a process or a group of processes. */
 export interface ResourceUsage {
-  /** Memory of its own plus its share of what several processes use: proportional set size, MB. */
+  /** Proportional set size: private memory plus a share of the shared memory. */
   readonly pss_mb: number;
-  /** Resident set size, MB: with all of what is shared. */
+  /** Resident set size, which includes all shared memory. */
   readonly rss_mb: number;
   readonly threads: number;
   readonly sockets: number;
@@ -42,10 +42,10 @@ export function listeners(): Listeners {
   return found;
 }
 
-/** Of one process; undefined if it is gone. */
+/** The usage of one process, or undefined if it has exited. */
 export function readResourceUsage(pid: number, listening: Listeners): ResourceUsage | undefined {
   const status = textOf(`/proc/${pid}/status`);
-  // A process that ended and was not waited for has no memory.
+  // A zombie process has no memory.
   if (!status.includes('VmRSS')) return undefined;
   const targets = descriptorsOf(pid);
   const inodes = targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
@@ -62,7 +62,7 @@ export function readResourceUsage(pid: number, listening: Listeners): ResourceUs
   };
 }
 
-/** As `pss_mb` of its holdings; 0 if it is gone. */
+/** The `pss_mb` of a process, or 0 if it has exited. */
 export function pssMb(pid: number): number {
   return kilobytes(textOf(`/proc/${pid}/smaps_rollup`), 'Pss');
 }
@@ -99,7 +99,7 @@ function descriptorsOf(pid: number): string[] {
       try {
         return readlinkSync(`${folder}/${name}`);
       } catch {
-        // Closed while we looked.
+        // The descriptor was closed during the scan.
         return '';
       }
     });

@@ -7,12 +7,12 @@ import type { LocalNetwork } from '../../test/support/local-network.ts';
 import { ProcessTable } from '../processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 
-/** A node that is busy being killed does not answer; the next sample will have it. */
+/** A node that is being killed does not respond. The next sample will include it. */
 const ANSWER_TIMEOUT_MS = 3_000;
 
-/** One process at one moment; a database server counts with all of its backends. */
+/** A sample of one process. A database server includes all its backends. */
 export interface ProcessSample extends ResourceUsage {
-  /** `driver`: the command with the load generator. */
+  /** `driver` is the command that runs the load generator. */
   readonly name: string;
   readonly pid: number;
   /** Since the process was started. */
@@ -20,7 +20,7 @@ export interface ProcessSample extends ResourceUsage {
   readonly processes: number;
 }
 
-/** One node at one moment. Null: it did not answer. */
+/** A sample of one node. Values are null if it did not respond. */
 export interface NodeSample {
   readonly node: number;
   readonly state: string;
@@ -38,9 +38,9 @@ export interface Sample {
   readonly at_s: number;
   readonly processes: readonly ProcessSample[];
   readonly nodes: readonly NodeSample[];
-  /** Everything that the command and what it started have running. */
+  /** The number of running descendants of the command. */
   readonly descendants: number;
-  /** Database servers beyond one per node: left by nodes that were killed. */
+  /** Database servers beyond one per node, left behind by killed nodes. */
   readonly stray_servers: number;
 }
 
@@ -84,7 +84,7 @@ function serverOf(node: NodeStatus, table: ProcessTable): number[] {
   return server === undefined ? [] : [server, ...pids.filter((pid) => pid !== server)];
 }
 
-/** Those that were not started by another of them. */
+/** The processes whose parent is not in the list. */
 function rootsOf(pids: readonly number[], table: ProcessTable): number[] {
   return pids.filter((pid) => !pids.includes(table.parentOf(pid) ?? 0));
 }
@@ -137,7 +137,7 @@ function megabytesIn(folder: string): number {
   return Math.round(bytesIn(folder) / 1e5) / 10;
 }
 
-/** Files come and go while we look. */
+/** Files may be created or removed during the scan. */
 function bytesIn(path: string): number {
   const status = lstatSync(path, { throwIfNoEntry: false });
   if (status === undefined || !status.isDirectory()) return status?.size ?? 0;

@@ -1,23 +1,23 @@
 import { fitCommonSlope, fitSlope, type Point, type Slope } from '../slope.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 
-/** A process that is younger has not taken its place yet: it is left out everywhere. */
+/** Younger processes are still starting, and are excluded from all figures. */
 const YOUNG_SECONDS = 10;
 /**
- * Slopes are of what comes after this share of the run: before, code is compiled, caches and pools take their size, and the
- * state grows until the first transactions leave the replay window (1,000 blocks, a quarter of an hour).
+ * Slopes exclude this initial share of the run. During it, code is compiled, caches and pools fill, and the state
+ * grows until the first transactions leave the replay window (1,000 blocks, about 15 minutes).
  */
 const SETTLED_SHARE = 1 / 3;
-/** Of the median: beyond this, chaos has just made one of the actors grow on purpose. Slopes leave such samples out. */
+/** Slopes exclude samples above this multiple of the median, where chaos has inflated an actor on purpose. */
 const SWOLLEN = 1.5;
-/** The beginning and the end are what most samples of so much of the run say. */
+/** The start and end values are the typical samples of the first and last such share of the run. */
 const END_SHARE = 0.1;
-/** A slope of fewer points is one of chance. */
+/** A slope over fewer points is not meaningful. */
 const FEW = 10;
 const HOUR_SECONDS = 3_600;
 const MINUTE_SECONDS = 60;
 
-/** Counts of one kind at the beginning and the end, and the highest ever. */
+/** A count at the start, at the end and at its maximum. */
 export interface Change {
   readonly begin: number;
   readonly end: number;
@@ -29,7 +29,7 @@ export interface ProcessSummary {
   readonly lives: number;
   readonly longest_life_s: number;
   readonly memory_mb: Change;
-  /** MB per hour; null where too few samples tell. */
+  /** MB per hour, or null if there are too few samples. */
   readonly slope: Slope | null;
   readonly counts: Readonly<Record<CountName, Change>>;
 }
@@ -43,7 +43,7 @@ type NodeCountName = (typeof NODE_COUNTS)[number];
 interface RestartSummary {
   readonly actors: number;
   readonly nodes: number;
-  /** Of actors, all nodes together. */
+  /** Actor restarts across all nodes. */
   readonly per_minute: number;
   readonly most_in_a_minute: number;
   /** Minutes with more than the limit. */
@@ -60,7 +60,7 @@ export interface Summary {
   readonly stray_servers: Change;
 }
 
-/** @param storm_per_minute actor restarts in a minute, all nodes together, beyond which it counts as a storm */
+/** @param storm_per_minute the actor restarts per minute, across all nodes, above which a minute counts as a storm */
 export function summarize(samples: readonly Sample[], stormPerMinute: number): Summary {
   const names = [...new Set(samples.flatMap(({ processes }) => processes.map(({ name }) => name)))];
   const numbers = [...new Set(samples.flatMap(({ nodes }) => nodes.map(({ node }) => node)))];
@@ -109,14 +109,15 @@ function enough(slope: Slope | null): Slope | null {
   return slope !== null && slope.points >= FEW ? slope : null;
 }
 
-/** Backends share most of a database's memory: what is counted for each of them is its share. */
+/** Backends share most of a database's memory, so each counts only its proportional share. */
 export function memoryOf({ name, rss_mb, pss_mb }: ProcessSample): number {
   return name.startsWith('database') ? pss_mb : rss_mb;
 }
 
 /**
- * Samples of many lives are compared at equal age only, in classes that double (10 to 20 s, 20 to 40 s, …): how much more
- * does a process of the same age hold, the later in the run it is? Growth within a long life counts, too.
+ * For a process that restarts, only samples of equal age are compared, in doubling classes (10 to 20 s, 20 to 40 s,
+ * and so on). The slope shows whether a process of the same age uses more memory later in the run. Growth within one
+ * long-lived process also counts.
  */
 function ofManyLives(looks: readonly Looked[]): Slope | null {
   const grown = looks.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
@@ -158,7 +159,7 @@ function median(values: readonly number[]): number {
   return sorted[Math.floor((sorted.length - 1) / 2)]!;
 }
 
-/** A counter of a new process begins at 0; what the old one counted since its last sample is not seen. */
+/** A new process counts from 0. Whatever the old one counted after its last sample is missed. */
 function restartsOf(samples: readonly Sample[], stormPerMinute: number): RestartSummary {
   const before = new Map<number, { pid: number; restarts: number }>();
   const minutes = new Map<number, number>();

@@ -5,7 +5,7 @@ import { withEd25519Kernel } from './kernel.ts';
 import type { SignedMessage } from './verify-format.ts';
 
 /**
- * Ed25519 with one rule of validity on every path of every node, that of ZIP-215:
+ * Ed25519. Every code path on every node uses the validity rule of ZIP-215:
  *
  * 1. A (the public key) and R (first half of the signature) decode to points of the curve. The y coordinate may be
  *    non-canonical (>= p), the sign bit may be set on x = 0, and small orders are allowed;
@@ -15,8 +15,8 @@ import type { SignedMessage } from './verify-format.ts';
  * Nodes that disagree on one signature fork the chain, so the rule must not depend on the library or on whether a
  * signature was checked alone or in a batch. Only the cofactored equation (the 8) is the same for both.
  *
- * The kernel (wasm/assembly/ed25519.ts) verifies by this equation and no other; the library that signs checks another one
- * and is never asked.
+ * The kernel (wasm/assembly/ed25519.ts) implements only this equation. OpenSSL checks a different one, so it is used
+ * here only to sign.
  */
 
 const SEED_BYTES = 32;

@@ -1,4 +1,4 @@
-/** Signatures for the tests of Ed25519, good and bad ones, and the verdict of another implementation on them. */
+/** Valid and invalid Ed25519 signatures for tests, with the results of an independent implementation. */
 import { createHash, randomBytes } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { publicKeyOf, sign } from '../ed25519/ed25519.ts';
@@ -55,7 +55,7 @@ function smallOrderEncodings(): Uint8Array[] {
   return [1n, P - 1n, 0n, Y8, P - Y8, P, P + 1n].flatMap((y) => [littleEndian(y), littleEndian(y | SIGN)]);
 }
 
-/** A signature with torsion: the key is A + T, the commitment R + U, of which the cofactored equation takes no notice. */
+/** A signature with torsion: the key is A + T and the commitment is R + U. The cofactored equation ignores T and U. */
 export function signWithTorsion(
   message: Uint8Array,
   keyTorsion: Uint8Array,
@@ -81,7 +81,7 @@ export function signed(seed: Uint8Array, message: Uint8Array): SignedMessage {
   return { publicKey: publicKeyOf(seed), message, signature: sign(seed, message) };
 }
 
-/** The verdict of noble. It throws for wrong lengths, which no signature has. */
+/** The result according to noble. It throws for wrong lengths, which count as invalid. */
 export function expected({ publicKey, message, signature }: SignedMessage): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   return ed25519.verify(signature, message, publicKey, { zip215: true });
@@ -115,7 +115,7 @@ export function torsionCases(): Case[] {
   });
 }
 
-/** Encodings at the edges of the field and of limbs; most are of no point, or of one that nobody can sign for. */
+/** Encodings at field and limb boundaries. Most are not points, or are points with no known private key. */
 function edgeEncodings(): bigint[] {
   const edges = [26n, 51n, 77n, 102n, 128n, 153n, 179n, 204n, 230n, 254n].flatMap((bit) => [
     1n << bit,
@@ -125,7 +125,7 @@ function edgeEncodings(): bigint[] {
   return [2n, 3n, 4n, 5n, 18n, 19n, 20n, P - 2n, P - 19n, 2n ** 255n - 1n, ...edges, ...above];
 }
 
-/** One good signature, and what can be done to it. */
+/** A valid signature and tampered variants of it. */
 export function tamperedCases(): Case[] {
   const good = signed(new Uint8Array(32).fill(9), new TextEncoder().encode('tampered'));
   const { publicKey, message, signature } = good;

@@ -3,7 +3,7 @@ import { sha256Batch } from '../hash/sha256-batch.ts';
 import { encodeLeaf } from '../trie/encoding.ts';
 import { bitAt, HASH_BYTES, TOTALS_BYTES, type TrieSpec } from '../trie/spec.ts';
 
-/** First byte of an encoding; keeps a leaf from being read as an inner node and the reverse. */
+/** The first byte of an encoding. It separates the domains of leaves and inner nodes. */
 const LEAF = 0;
 const INNER = 1;
 const EXTENSION = 2;
@@ -20,8 +20,8 @@ export class Leaf {
 }
 
 /**
- * Two subtrees that part at bit `bit`, together with the levels `start` to `bit - 1` above it where only one child is
- * not empty. Those levels are kept as numbers here, but hashed one by one: the digest is that of the topmost level.
+ * Two subtrees that diverge at `bit`, plus the single-child levels `start` to `bit - 1` above them. Those levels are
+ * stored as numbers but hashed one by one. The digest is that of the topmost level.
  */
 export class Branch {
   readonly start: number;
@@ -41,7 +41,7 @@ export class Branch {
   }
 }
 
-/** Never changed once `sealDigests` has given it its digest: any number of tries share it. */
+/** Immutable once `sealDigests` has set its digest, so any number of tries can share it. */
 export type Node = Leaf | Branch;
 
 /** The digest of a node of a finished trie. */
@@ -50,8 +50,8 @@ export function digestOf(node: Node): Uint8Array {
 }
 
 /**
- * Gives every node that has none its digest, from the deepest level up, one batch of hashes per level. A branch with
- * one-child levels above it takes part in several: its running digest climbs until it reaches `start`.
+ * Computes all missing digests bottom-up, with one batch of hashes per level. A branch with single-child levels takes
+ * part in several batches, until its running digest reaches `start`.
  */
 export function sealDigests(spec: TrieSpec, root: Node): void {
   const leaves: Leaf[] = [];
@@ -145,7 +145,7 @@ function writeInner(spec: TrieSpec, out: Uint8Array, offset: number, left: Uint8
   if (spec.sum) addTotals(out, offset + 1 + 2 * spec.digestBytes, left, right);
 }
 
-/** Writes the sums of two digests' sums and counts, each modulo 2^64 as the published trie does. */
+/** Adds the sums and the counts of two digests, each modulo 2^64 as in the Go library. */
 function addTotals(out: Uint8Array, offset: number, left: Uint8Array, right: Uint8Array): void {
   for (let field = 0; field < TOTALS_BYTES; field += 8) {
     let carry = 0;
@@ -161,7 +161,7 @@ function innerDigest(spec: TrieSpec, left: Uint8Array, right: Uint8Array): Uint8
   return digestOfEncoding(spec, encodeInner(spec, left, right));
 }
 
-/** Of a leaf or inner node. Where the trie sums, the totals stand behind the hash as they stand in the encoding. */
+/** The digest of a leaf or inner node. In a sum trie, the totals from the encoding follow the hash. */
 function digestOfEncoding(spec: TrieSpec, encoding: Uint8Array): Uint8Array {
   const hashed = sha256(encoding);
   if (!spec.sum) return hashed;
@@ -171,7 +171,7 @@ function digestOfEncoding(spec: TrieSpec, encoding: Uint8Array): Uint8Array {
   return digest;
 }
 
-/** The digest at level `from` of a subtree whose only leaves are under `digest` at level `to`, along `path`. */
+/** The digest at level `from` of a subtree along `path` whose only leaves are under `digest` at level `to`. */
 function climb(spec: TrieSpec, digest: Uint8Array, path: Uint8Array, from: number, to: number): Uint8Array {
   let current = digest;
   for (let level = to - 1; level >= from; level--) {
@@ -195,7 +195,7 @@ function encodeInner(spec: TrieSpec, left: Uint8Array, right: Uint8Array): Uint8
   return encoding;
 }
 
-/** The published encoding of a node whose place begins at level `start`. */
+/** The encoding, in the format of the Go library, of a node that starts at level `start`. */
 export function encodeNode(spec: TrieSpec, node: Node, start: number): Uint8Array {
   if (node instanceof Leaf) return encodeLeaf(node.path, node.stored);
   const inner = encodeInner(spec, digestOf(node.left), digestOf(node.right));

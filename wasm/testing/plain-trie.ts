@@ -21,8 +21,8 @@ import { Branch, digestFrom, digestOf, encodeNode, type Node, sealDigests } from
 import { Merge, normalizeChanges } from './plain-update.ts';
 
 /**
- * A canonical sparse Merkle trie: its root is a function of the set of keys and values and of nothing else.
- * This one is made of objects that never change, and is what the trie of the kernel is compared with.
+ * A reference implementation of the canonical sparse Merkle trie, built from immutable objects. Tests compare the
+ * kernel's trie with it.
  */
 export class PlainTrie {
   readonly #spec: TrieSpec;
@@ -42,9 +42,9 @@ export class PlainTrie {
   }
 
   /**
-   * The trie after the changes, hashed and ready. Of several entries of one key the last holds; deleting what is not
-   * there changes nothing. Many entries in one call cost less than one by one: a node above ten of them is hashed once.
-   * @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID; this trie is as it was
+   * Returns the updated, fully hashed trie. The last entry for a key wins, and deleting an absent key has no effect. A
+   * batch is cheaper than single updates, because common ancestors are hashed once.
+   * @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID; this trie is unchanged
    */
   update(entries: readonly TrieEntry[]): PlainTrie {
     const spec = this.#spec;
@@ -63,15 +63,12 @@ export class PlainTrie {
     return this.#spec.pathBytes;
   }
 
-  /** 32 bytes; of a sum trie 48: hash, sum and count. A copy: the caller may do with it what he likes. */
+  /** A copy of the root: 32 bytes, or 48 for a sum trie (hash, sum and count). */
   get root(): Uint8Array {
     return Uint8Array.from(this.#root === null ? this.#spec.placeholder : digestOf(this.#root));
   }
 
-  /**
-   * The sum of all weights, modulo 2^64.
-   * @throws CodedError TRIE_OPTIONS_INVALID where the trie does not sum.
-   */
+  /** The sum of all weights, modulo 2^64. @throws CodedError TRIE_OPTIONS_INVALID if this is not a sum trie */
   get sum(): bigint {
     if (!this.#spec.sum) throw new CodedError('TRIE_OPTIONS_INVALID', 'Only a sum trie has a sum.');
     return new DataView(this.root.buffer).getBigUint64(HASH_BYTES);
@@ -102,8 +99,8 @@ export class PlainTrie {
   }
 
   /**
-   * A proof of the leaf closest to a path (not a key: no hashing), see `ClosestProof`.
-   * @throws CodedError TRIE_KEY_INVALID where the path has not the length of the trie's paths.
+   * Proves the leaf closest to a path, which unlike a key is not hashed. See `ClosestProof`.
+   * @throws CodedError TRIE_KEY_INVALID if the path has the wrong length
    */
   proveClosest(path: Uint8Array): ClosestProof {
     const spec = this.#spec;
@@ -134,7 +131,7 @@ export class PlainTrie {
   }
 }
 
-/** Collects the siblings of a way down. */
+/** Collects the siblings along a descent. */
 class Walk {
   readonly #spec: TrieSpec;
   readonly #sideNodes: Uint8Array[] = [];
@@ -144,7 +141,7 @@ class Walk {
     this.#spec = spec;
   }
 
-  /** Through the one-child levels of a branch and to the child on the path's side. */
+  /** Descends through a branch's single-child levels to the child on the path's side. */
   descend(branch: Branch, path: Uint8Array): Node {
     const goesRight = bitAt(path, branch.bit) === 1;
     const sibling = goesRight ? branch.left : branch.right;
@@ -154,7 +151,10 @@ class Walk {
     return goesRight ? branch.right : branch.left;
   }
 
-  /** Off the one-child levels of a branch at `level`: the place is empty, and the rest of the branch is its sibling. */
+  /**
+   * Leaves a branch's single-child levels at `level`. The position is empty, and the rest of the branch is its
+   * sibling.
+   */
   leave(branch: Branch, level: number): void {
     this.#passEmpty(level - branch.start);
     this.#sideNodes.push(digestFrom(this.#spec, branch, level + 1));
@@ -178,7 +178,7 @@ function pathOf(spec: TrieSpec, key: Uint8Array): Uint8Array {
   return Uint8Array.prototype.slice.call(key, 0, spec.pathBytes);
 }
 
-/** What a leaf holds: the value or its digest, in a sum trie with the weight and the count 1 behind it. */
+/** The stored form of a value: the value or its digest, followed in a sum trie by the weight and a count of 1. */
 function storedOf(spec: TrieSpec, value: Uint8Array, weight: bigint): Uint8Array {
   const body = spec.hashesValues ? sha256(value) : value;
   if (!spec.sum) return Uint8Array.from(body);

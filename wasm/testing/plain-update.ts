@@ -60,7 +60,7 @@ export class Merge {
       if (to - from === 1) return this.#put(from);
       return this.#split(null, firstDifference(first, last), start, from, to);
     }
-    // In sorted order the paths that leave the node earliest are at the ends.
+    // In sorted order, the paths that diverge from the node earliest are the first and the last.
     const leaves = Math.min(firstDifference(first, node.path), firstDifference(last, node.path));
     if (node instanceof Leaf) {
       if (leaves === 8 * node.path.length) return this.#replace(node, from);
@@ -74,14 +74,14 @@ export class Merge {
     return join(left, right, start, node.bit);
   }
 
-  /** Parts the changes at `bit`; the node, whole, goes to its own side. */
+  /** Splits the changes at `bit`. The whole node goes to its own side. */
   #split(node: Node | null, bit: number, start: number, from: number, to: number): Node | null {
     const middle = this.#middle(bit, from, to);
     const nodeGoesRight = node !== null && bitAt(node.path, bit) === 1;
     const left = this.#merge(nodeGoesRight ? null : node, bit + 1, from, middle);
     const right = this.#merge(nodeGoesRight ? node : null, bit + 1, middle, to);
     const joined = join(left, right, start, bit);
-    // Only deletes of absent keys parted from the node: keep the node itself, with its digest.
+    // Only deletions of absent keys diverged from the node, so keep the node and its digest.
     return node !== null && joined !== null && isSame(node, joined) ? node : joined;
   }
 

@@ -18,7 +18,7 @@ interface TxsAnswer {
   readonly total_pages: number;
 }
 
-/** The latest of everything. */
+/** The explorer's overview of recent activity. */
 export function Explore() {
   const latest = useQuery<TxsAnswer>('v1/query/txs', { per_page: FIRST }, refreshCount.value);
   return (
@@ -45,7 +45,7 @@ export function Explore() {
 }
 
 export function Blocks({ page }: Route) {
-  // Only the first page is where new blocks are.
+  // New blocks appear only on the first page.
   const answer = useQuery<BlocksResponse>(
     'v1/query/blocks',
     { page, per_page: LINES },

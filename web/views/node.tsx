@@ -26,12 +26,12 @@ const GROUP_POLICIES: Readonly<Record<string, string>> = {
   gateway: 'Backs off after repeated crashes. The node keeps running.',
 };
 
-/** How long a crash is shown beside its actor. */
+/** How long a crash is shown next to its actor. */
 const NEWS_MS = 60_000;
 /** A crash report is written and listed within this time of the crash. */
 const REPORT_DELAY_MS = 5_000;
 
-/** The actors as their supervisor sees them. */
+/** The state of the node's actors, as reported by the supervisor. */
 export function Node() {
   const { value } = node;
   return (

@@ -15,7 +15,7 @@ import { formatNumber } from '../text/format.ts';
 
 const LINES = 50;
 
-/** Lists of staked actors, by the names of their routes. */
+/** Lists of staked actors, by route name. */
 const KINDS: Readonly<Record<string, string>> = {
   validators: 'Validators',
   apps: 'Applications',
@@ -83,7 +83,7 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
   );
 }
 
-/** Applications whose sessions are shown beside the claims. */
+/** The number of applications whose sessions are shown next to the claims. */
 const SESSIONS = 6;
 
 export function Relays({ page }: Route) {
@@ -177,11 +177,11 @@ export function Supply() {
 
 type ParamsAnswer = readonly { readonly parameter_name: string; readonly parameter_value: string }[];
 
-/** @param id name of the parameter that is looked for */
+/** @param id the name of the parameter to scroll to */
 export function Parameters({ id }: Route) {
   const answer = useQuery<ParamsAnswer>('v1/query/all_chain_params');
   const wanted = useRef<HTMLTableRowElement>(null);
-  // When the list is there, or another one is looked for
+  // Runs when the list has loaded or the requested parameter changes.
   useEffect(() => wanted.current?.scrollIntoView({ block: 'center' }), [answer.value, id]);
   return (
     <>

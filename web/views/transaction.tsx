@@ -26,7 +26,7 @@ export function Transaction({ id }: Route) {
 function Contents({ transaction }: { transaction: TransactionAnswer }) {
   const { height, index, result_code, error, tx } = transaction;
   const { fee, message, nonce, signature, valid_until_height } = tx.txMsg;
-  // Amount and unit belong together.
+  // The amount and its unit are shown as one field.
   const fields = Object.entries(message).filter(([field]) => field !== 'denom');
   return (
     <>
