@@ -48,7 +48,7 @@ function sure(valid: boolean): void {
   if (!valid) throw new Error('a valid signature is refused');
 }
 
-/** Takes the next `count` of the items in every call, and begins anew after the last ones. */
+/** Each call verifies the next `count` items, wrapping around at the end. */
 function batch(name: string, build: Build, items: readonly Signed[], count: number): Candidate {
   const kernel = new Ed25519Kernel(build);
   let next = 0;
@@ -72,7 +72,7 @@ function oneByOne(name: string, items: readonly Signed[], valid: (item: Signed) 
   };
 }
 
-/** The kernel in its best build first, then in the others. */
+/** The kernel's builds, best first. */
 function builds(): readonly (readonly [string, Build])[] {
   const all = [
     ['potoroo, relaxed SIMD', 'relaxed'],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../measure.ts';
 
-/** The peers have a package of their own: who only runs a node need not install them. */
+/** The baseline libraries are a separate package, so that node operators need not install them. */
 const fromPeers = createRequire(join(ROOT, 'bench', 'peers', 'package.json'));
 
 export function installPeers(): void {
@@ -16,7 +16,7 @@ async function load<T>(name: string): Promise<T> {
   return (await import(pathToFileURL(fromPeers.resolve(name)).href)) as T;
 }
 
-/** What is used of mitata: the time of one call, by quantiles. */
+/** The part of mitata that is used: quantiles of the time per call. */
 interface Mitata {
   measure(work: () => unknown, options: Record<string, unknown>): Promise<{ readonly p50: number }>;
 }

@@ -6,7 +6,7 @@ import { nobleHashes } from './peers.ts';
 import { type Row, rowOf } from './row.ts';
 
 const BATCH = 1_024;
-/** Serialized relays of usual size, evenly spread. */
+/** Serialized relays of typical, evenly distributed sizes. */
 const LEAST_BYTES = 200;
 const MOST_BYTES = 1_000;
 
@@ -22,7 +22,7 @@ export async function relayRows(wanted: (id: string) => boolean): Promise<Row[]>
     const length = LEAST_BYTES + Math.round((i * (MOST_BYTES - LEAST_BYTES)) / (BATCH - 1));
     return new Uint8Array(randomBytes(length));
   }).sort(() => Math.random() - 0.5);
-  // One in 256 counts.
+  // One relay in 256 is below the target.
   const target = Buffer.concat([Buffer.of(0), Buffer.alloc(31, 255)]);
   const { sha256 } = await nobleHashes();
   const each = (name: string, digest: (relay: Uint8Array) => Uint8Array): Candidate => ({

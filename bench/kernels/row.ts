@@ -1,29 +1,29 @@
 import type { Timing } from './compare.ts';
 
-/** A line of the table: what our kernel does against what one would use instead. */
+/** A table row that compares a kernel with its alternatives. */
 export interface Row {
   readonly id: string;
-  /** In words. */
+  /** A description of the workload. */
   readonly work: string;
   readonly ops_per_s: number;
-  /** Whom the ratio is against. */
+  /** The baseline of the ratio. */
   readonly against: string;
   /** Higher is better. */
   readonly ratio: number;
-  /** What we have set ourselves to reach. */
+  /** The target ratio. */
   readonly at_least: number;
-  /** All that were measured side by side, ours first. Empty where the anchor is a published figure. */
+  /** All measured candidates, the kernel first. Empty if the baseline is a published figure. */
   readonly candidates: readonly Timing[];
 }
 
-/** What a suite gives for a row before it is measured. */
+/** The definition of a row, before it is measured. */
 export interface RowPlan {
   readonly id: string;
   readonly work: string;
   readonly at_least: number;
 }
 
-/** A row of candidates that were measured side by side: ours comes first, the ratio is against `against`. */
+/** Builds a row from the timings. The kernel comes first, and the ratio is relative to `against`. */
 export function rowOf(plan: RowPlan, timings: readonly Timing[], against: string): Row {
   const ours = timings[0]!;
   const anchor = timings.find(({ name }) => name === against)!;

@@ -6,7 +6,7 @@ import type { Row, RowPlan } from './row.ts';
 import { createHash65 } from './sha256.ts';
 
 /** createHash speed on 65-byte messages, in millions per second, in the run that produced the Go figures. */
-const GOCREATEHASHMps = 0.86;
+const GO_CREATE_HASH_MPS = 0.86;
 const GO = 'Go smt';
 /** Heap bytes per leaf of the Go trie at a million keys. It does not depend on speed, so it is not scaled. */
 const GO_BYTES_PER_LEAF = 1_070;
@@ -40,7 +40,7 @@ export async function trieRows(wanted: (id: string) => boolean): Promise<Row[]> 
   if (ids.length === 0) return [];
   // Calibrate before the tries fill the heap, or collecting createHash's garbage would look like a slow machine.
   const [anchor] = await compare([createHash65()]);
-  const suite = new TrieSuite(GOCREATEHASHMps / (1_000 / anchor!.median_ns));
+  const suite = new TrieSuite(GO_CREATE_HASH_MPS / (1_000 / anchor!.median_ns));
   const rows: Row[] = [];
   for (const id of ids) rows.push(await suite.rows[id]!(id));
   return rows;

@@ -81,7 +81,7 @@ export function signed(seed: Uint8Array, message: Uint8Array): SignedMessage {
   return { publicKey: publicKeyOf(seed), message, signature: sign(seed, message) };
 }
 
-/** The result according to noble. It throws for wrong lengths, which count as invalid. */
+/** The result according to noble. Wrong lengths, for which noble would throw, are invalid. */
 export function expected({ publicKey, message, signature }: SignedMessage): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   return ed25519.verify(signature, message, publicKey, { zip215: true });

@@ -17,22 +17,22 @@ import storage from '../storage/index.ts';
 import { type StorageProtocol, storageProtocol } from '../storage/protocol.ts';
 
 export interface TestNodeOptions {
-  /** Nodes on this machine that it dials, by their ports. */
+  /** Ports of the local nodes to dial. */
   readonly peers: readonly number[];
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly genesis: string;
-  /** Stored blocks that it has. */
+  /** The blocks that the node starts with. */
   readonly blocks: readonly Uint8Array[];
 }
 
-/** Storage and network of a node, in this thread and in real time, on 127.0.0.1. */
+/** A node's storage and network actors, running on this thread in real time, on 127.0.0.1. */
 export interface TestNode {
   readonly port: number;
   readonly socket: string;
   readonly storage: Peer<StorageProtocol>;
   readonly network: Peer<NetworkProtocol>;
-  /** What the network actor has counted. */
+  /** The value of a metric of the network actor. */
   counted(metric: string, labels: Readonly<Record<string, string>>): Promise<number>;
   stop(): Promise<void>;
 }
@@ -83,7 +83,7 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   };
 }
 
-/** Stands for the rest of a node, and lets a test ask what that would. */
+/** Stands in for the rest of a node, so that a test can send its requests. */
 class Asker {
   storage!: Peer<StorageProtocol>;
   network!: Peer<NetworkProtocol>;

@@ -16,7 +16,7 @@ import (
 
 const (
 	fee = 10
-	// How many blocks ahead the last height of a payment may lie.
+	// How many blocks ahead a transfer's last valid height may be.
 	window = 1000
 )
 
@@ -26,23 +26,23 @@ var (
 	errFunds    = errors.New("the account cannot pay")
 )
 
-// ledger is an ABCI application with the work that Potoroo has with payments. CometBFT calls one method at a time.
+// ledger is an ABCI application that does the same work per transfer as Potoroo. CometBFT calls one method at a time.
 type ledger struct {
 	abci.BaseApplication
 	disk    db.DB
 	batch   db.Batch
 	network string
-	// Of the latest committed block.
+	// As of the latest committed block.
 	height   atomic.Int64
 	balances map[string]uint64
-	// What each account pays in the payments of the mempool.
+	// What each account spends in its mempool transfers.
 	pending map[string]uint64
-	// Payments whose signature was verified, until they are in a block.
+	// Transfers with a verified signature, kept until they are in a block.
 	verified map[hash]*payment
-	// Keys of committed payments that could be sent again, by their last height.
+	// The replay window: keys of committed transfers, by their last valid height.
 	expiring map[uint64][]hash
 	replays  map[hash]bool
-	// The state that a block commits to: accounts and keys of payments.
+	// The state that a block commits to: the accounts and the replay window.
 	accounts, payments *tree
 }
 
@@ -64,7 +64,7 @@ func (l *ledger) setBalance(address string, amount uint64) error {
 	return l.batch.Set([]byte("account "+address), value)
 }
 
-// InitChain takes network and balances of a genesis file of Potoroo.
+// InitChain reads the network and the balances from a Potoroo genesis file.
 func (l *ledger) InitChain(_ context.Context, request *abci.RequestInitChain) (*abci.ResponseInitChain, error) {
 	var genesis struct {
 		Accounts []struct{ Address, Amount string }
@@ -83,7 +83,7 @@ func (l *ledger) InitChain(_ context.Context, request *abci.RequestInitChain) (*
 	return &abci.ResponseInitChain{AppHash: l.root()}, l.batch.WriteSync()
 }
 
-// admit reads a payment, unless it is known, and looks at all that does not change within a block.
+// admit decodes a transfer unless it is cached, and runs the checks that cannot change within a block.
 func (l *ledger) admit(bytes []byte, height int64) (*payment, error) {
 	id := sha256.Sum256(bytes)
 	p := l.verified[id]
@@ -100,7 +100,7 @@ func (l *ledger) admit(bytes []byte, height int64) (*payment, error) {
 	return p, nil
 }
 
-// CheckTx admits a payment to the mempool, with regard to what its sender has there already.
+// CheckTx admits a transfer to the mempool, counting its sender's pending transfers.
 func (l *ledger) CheckTx(_ context.Context, request *abci.RequestCheckTx) (*abci.ResponseCheckTx, error) {
 	p, err := l.admit(request.Tx, l.height.Load()+1)
 	switch {
@@ -116,7 +116,7 @@ func (l *ledger) CheckTx(_ context.Context, request *abci.RequestCheckTx) (*abci
 	return &abci.ResponseCheckTx{Code: 1, Log: err.Error()}, nil
 }
 
-// ProcessProposal accepts blocks of valid payments.
+// ProcessProposal accepts a block if its transfers are valid.
 func (l *ledger) ProcessProposal(
 	_ context.Context, request *abci.RequestProcessProposal,
 ) (*abci.ResponseProcessProposal, error) {
@@ -128,7 +128,7 @@ func (l *ledger) ProcessProposal(
 	return &abci.ResponseProcessProposal{Status: abci.ResponseProcessProposal_ACCEPT}, nil
 }
 
-// FinalizeBlock moves the money; Commit makes it durable.
+// FinalizeBlock updates the balances. Commit makes them durable.
 func (l *ledger) FinalizeBlock(
 	_ context.Context, request *abci.RequestFinalizeBlock,
 ) (*abci.ResponseFinalizeBlock, error) {
@@ -177,7 +177,7 @@ func (l *ledger) FinalizeBlock(
 	return &abci.ResponseFinalizeBlock{TxResults: results, AppHash: l.root()}, nil
 }
 
-// transferred has CometBFT index the payment for both sides, as Potoroo's tables have it.
+// transferred makes CometBFT index the transfer by sender and recipient, as Potoroo's tables do.
 func transferred(p *payment) []abci.Event {
 	return []abci.Event{{Type: "transfer", Attributes: []abci.EventAttribute{
 		{Key: "sender", Value: hex.EncodeToString([]byte(p.from)), Index: true},
@@ -185,7 +185,7 @@ func transferred(p *payment) []abci.Event {
 	}}}
 }
 
-// Commit writes the state to disk, and counts the mempool anew: CometBFT checks it again after every block.
+// Commit writes the state to disk and resets the mempool totals, because CometBFT rechecks after every block.
 func (l *ledger) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit, error) {
 	clear(l.pending)
 	if err := errors.Join(l.batch.WriteSync(), l.batch.Close()); err != nil {

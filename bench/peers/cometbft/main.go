@@ -1,5 +1,5 @@
-// Command cometbft runs one validator of a CometBFT network on this machine, beside which `npm run bench -- cluster` measures
-// Potoroo. It takes network, accounts and pace from Potoroo's genesis file, and the same payments by the same HTTP requests.
+// Command cometbft runs one validator of a local CometBFT network, the baseline of `npm run bench -- cluster`. It reads the
+// network, accounts and block intervals from Potoroo's genesis file, and accepts the same transfers by the same HTTP requests.
 package main
 
 import (
@@ -22,8 +22,8 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// With a power of 1, a wiped validator of four takes itself for a third of all (4/3 = 1 in whole numbers), leaves block sync at
-// once and gets its blocks one by one from consensus.
+// With a power of 1, a wiped validator of four assumes that it holds a third of the total (4/3 = 1 in integers). It then leaves
+// block sync immediately and gets its blocks one by one from consensus.
 const power = 10
 
 func main() {
@@ -61,17 +61,17 @@ func run() error {
 		return err
 	}
 	go serve(*address, n, app)
-	// It ends with who started it.
+	// Exit with the parent process.
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	return errors.Join(n.Stop(), disk.Close())
 }
 
-// keyOf is the same in all processes, which therefore need no files of each other.
+// keyOf derives the same keys in every process, so the processes share no files.
 func keyOf(kind string, number int) ed25519.PrivKey {
 	return ed25519.GenPrivKeyFromSecret(fmt.Append(nil, kind, number))
 }
 
-// pace of blocks, ms.
+// pace holds the block intervals in ms.
 type pace struct {
 	Full  time.Duration `json:"block_interval_ms"`
 	Empty time.Duration `json:"empty_block_interval_ms"`
@@ -95,7 +95,7 @@ func readGenesis(file string, validators int) (*types.GenesisDoc, pace, error) {
 	return &genesis, potoroo.pace, genesis.ValidateAndComplete()
 }
 
-// configured is CometBFT's default but for addresses and the pace.
+// configured returns CometBFT's defaults, except for the addresses and block intervals.
 func configured(home string, peers []string, number int, pace pace) *config.Config {
 	c := config.DefaultConfig()
 	config.EnsureRoot(home)

@@ -12,13 +12,13 @@ import (
 
 type hash = [32]byte
 
-// payment is what the ledger needs of a MessageSend in a transaction of Potoroo.
+// payment holds what the ledger needs from a Potoroo MessageSend transaction.
 type payment struct {
 	from, to string
 	amount   uint64
 	network  string
 	until    uint64
-	// The hash of what is signed: the same however it is signed.
+	// The hash of the signed bytes, which does not depend on the signature.
 	key hash
 }
 
@@ -27,10 +27,10 @@ var (
 	errSignature = errors.New("the signature is not that of the sender")
 )
 
-// field of a message: all of its bytes, and its content alone.
+// field is a message field: its whole encoding, and its content alone.
 type field struct{ whole, content []byte }
 
-// fields takes apart a message that has fields 1 to n, in order, and nothing else.
+// fields splits a message that has exactly the fields 1 to n, in order.
 func fields(b []byte, n int) ([]field, error) {
 	all := make([]field, n)
 	for i := range all {
@@ -54,7 +54,7 @@ func fields(b []byte, n int) ([]field, error) {
 	return all, nil
 }
 
-// read decodes a payment and verifies its signature.
+// read decodes a transfer and verifies its signature.
 func read(bytes []byte) (*payment, error) {
 	transaction, err := fields(bytes, 5)
 	if err != nil {

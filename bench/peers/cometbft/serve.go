@@ -14,7 +14,7 @@ import (
 	"github.com/cometbft/cometbft/rpc/client/local"
 )
 
-// Codes of Potoroo's answers: why a payment was not admitted.
+// Potoroo's error codes for a rejected transfer.
 const (
 	refused     = 1
 	known       = 35

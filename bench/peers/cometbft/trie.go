@@ -2,11 +2,11 @@ package main
 
 import "crypto/sha256"
 
-// tree of a sparse Merkle tree: a leaf, which stands as high as it is alone, or what has two or more of them below.
+// tree is a node of a sparse Merkle tree: a leaf, placed as high as it is alone, or a subtree with two or more leaves.
 type tree struct {
 	below      [2]*tree
 	key, value hash
-	// Zero until it is asked for.
+	// Computed lazily. Zero until then.
 	digest hash
 }
 
@@ -14,7 +14,7 @@ func (n *tree) isLeaf() bool { return n.below == [2]*tree{} }
 
 func side(key hash, depth int) byte { return key[depth/8] >> (7 - depth%8) & 1 }
 
-// with has this leaf at the key, or nothing there where the leaf is nil.
+// with returns the tree with this leaf at the key. A nil leaf deletes the key.
 func (n *tree) with(key hash, leaf *tree, depth int) *tree {
 	if n == nil || n.isLeaf() && n.key == key {
 		return leaf

@@ -1,5 +1,5 @@
-// Validates a run of stored Byron blocks by the rules that gouroboros has, each time that it is told to with a line on standard input, and
-// answers with the microseconds of processor time that it took: gouroboros GENESIS BLOCKS
+// Validates stored Byron blocks with the rules that gouroboros implements, once for each line on standard input, and
+// prints the CPU time in microseconds: gouroboros GENESIS BLOCKS
 package main
 
 import (
@@ -108,7 +108,7 @@ func main() {
 	for rest := must(os.ReadFile(os.Args[2])); len(rest) > 0; {
 		var block cbor.RawMessage
 		size := must(cbor.Decode(rest, &block))
-		// Behind the head of a pair and the kind.
+		// Skip the array header and the kind.
 		blocks = append(blocks, rest[2:size])
 		rest = rest[size:]
 	}

@@ -9,7 +9,7 @@ import { makeTransaction } from '../make-transaction.ts';
 
 export type { ForgedBlock } from '../make-block.ts';
 
-/** A network of seven makers of blocks with k = 50, for tests: whatever it signs is made here, by the rules of the formats. */
+/** A test network with seven delegates and k = 50. This file builds and signs all its data. */
 export const MAGIC = 459_045_235;
 export const K = 50;
 export const MAKERS = 7;
@@ -18,11 +18,11 @@ const EMPTY_MAP = head(5, 0);
 
 export interface Signer {
   readonly seed: Uint8Array;
-  /** With a chain code. */
+  /** Includes the chain code. */
   readonly key: Uint8Array;
 }
 
-/** A pair of keys that a number stands for. */
+/** A deterministic key pair for a number. */
 export function signer(number: number): Signer {
   const seed = new Uint8Array(32).fill(number);
   return { seed, key: join(publicKeyOf(seed), new Uint8Array(32).fill(255 - number)) };
@@ -30,7 +30,7 @@ export function signer(number: number): Signer {
 
 const genesisSigner = (maker: number): Signer => signer(maker + 1);
 export const delegateOf = (maker: number): Signer => signer(maker + 101);
-/** Has the first entry of the ledger. */
+/** Owns the genesis UTxO. */
 export const RICH = signer(200);
 
 export function addressOf({ key }: Signer, attributes = magicAttributes(MAGIC)): Uint8Array {
@@ -47,7 +47,7 @@ function makerOf(maker: number, delegate = delegateOf(maker)): GenesisDelegation
   return { genesisKey: key, delegate: delegate.key, sign: (message) => sign(seed, message) };
 }
 
-/** @param magic of another network with the same keys */
+/** @param magic set it to get another network with the same keys */
 export function genesisText(magic = MAGIC): string {
   return makeGenesis({
     ...{ magic, k: K, startTimeSeconds: 1_600_000_000, slotDurationMs: 1000 },
@@ -57,7 +57,7 @@ export function genesisText(magic = MAGIC): string {
   });
 }
 
-/** What the first entry of the ledger is spent by. */
+/** The input that spends the genesis UTxO. */
 export const RICH_INPUT = { transaction: digest(addressOf(RICH)), index: 0, lovelace: BALANCE };
 
 export interface Payment {
@@ -86,11 +86,11 @@ export interface Draft {
   readonly certificates?: readonly Uint8Array[];
   readonly proposal?: Uint8Array;
   readonly votes?: readonly Uint8Array[];
-  /** Instead of the key of the maker. */
+  /** Overrides signing with the delegate's key. */
   readonly sign?: (message: Uint8Array) => Uint8Array;
 }
 
-/** A block by the maker whose turn it is, unless another one is named. */
+/** A block forged by the slot leader, unless the draft names another delegate. */
 export function mainBlock(draft: Draft): ForgedBlock {
   const turn = Number(draft.slot % BigInt(MAKERS));
   const { maker = delegateOf(turn), sign: signed = (message) => sign(maker.seed, message), ...rest } = draft;
@@ -113,7 +113,7 @@ export function mainBlock(draft: Draft): ForgedBlock {
 
 const TEXT = new TextEncoder();
 
-/** Proposes a version of the protocol with another maximum for transactions, and version 1 of an application. */
+/** Proposes a protocol version with a different transaction size limit, and version 1 of an application. */
 export function proposal(proposer: Signer, version: Version, maxTxSize: bigint): ForgedBlock {
   const changes = Array.from({ length: 14 }, (_, i) => (i === 4 ? record(uint(maxTxSize)) : record()));
   const fields = [

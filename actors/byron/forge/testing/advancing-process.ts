@@ -1,4 +1,4 @@
-/** Records one slot after the other and tells each, until it is killed: `advancing-process.js RECORD LAST`. */
+/** Records and reports consecutive slots until it is killed: `advancing-process.js RECORD LAST`. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { SlotRecord } from '../io/slot-record.ts';
 

@@ -17,7 +17,7 @@ import { ChainDb, type ChainDbOptions } from '../chain-db.ts';
 export const genesis = readGenesis(genesisText());
 const SLOTS = BigInt(10 * K);
 
-/** A block of a synthetic chain, and its place in it. */
+/** A block of a synthetic chain, with its position. */
 export interface Grown extends ForgedBlock {
   readonly parent: Grown | undefined;
   readonly slot: bigint;
@@ -26,7 +26,7 @@ export interface Grown extends ForgedBlock {
 
 export const FIRST: Grown = { ...boundaryBlock(genesis.hash, 0n, 0n), parent: undefined, slot: 0n, number: 0n };
 
-/** Blocks that follow one another, the first behind `parent`. @param gap slots that are left out before the first: it makes a fork */
+/** Builds consecutive blocks after `parent`. @param gap slots to skip before the first, which creates a fork */
 export function grow(parent: Grown, count: number, gap = 0, draft: Partial<Draft> = {}): Grown[] {
   const grown: Grown[] = [];
   let last = parent;
@@ -45,7 +45,7 @@ export function boundary(parent: Grown): Grown {
   return { ...boundaryBlock(parent.hash, epoch, parent.number), parent, slot: epoch * SLOTS, number: parent.number };
 }
 
-/** From the first block to this one. */
+/** The chain from the first block to this one. */
 export function lineOf(end: Grown): Grown[] {
   const line: Grown[] = [];
   for (let one: Grown | undefined = end; one !== undefined; one = one.parent) line.push(one);

@@ -1,4 +1,4 @@
-/** Takes stored blocks from its parent, one message each, until it is killed: `writer-process.js FOLDER`. */
+/** Adds the blocks that its parent sends, one per message, until it is killed: `writer-process.js FOLDER`. */
 import { openChain } from './chains.ts';
 
 const chain = await openChain(process.argv[2] as string);

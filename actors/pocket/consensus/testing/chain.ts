@@ -23,7 +23,7 @@ export interface ChainBlock {
   readonly bytes: Uint8Array;
   readonly commitQc: Uint8Array;
   readonly voters: ValidatorSet;
-  /** Those that decide the next height. */
+  /** The validators of the next height. */
   readonly next: ValidatorSet;
 }
 
@@ -38,13 +38,13 @@ export function member(number: number): Validator {
   return { address: publicKey.subarray(0, 20), publicKey, serviceUrl: '', power: 1n };
 }
 
-/** Signatures that nobody but a test can make: of whom, of what block. */
+/** A fake signature for tests, derived from the signer and the block. */
 function signatureOf(address: Uint8Array, hash: Uint8Array): Uint8Array {
   const half = sha256(Uint8Array.from([...address, ...hash]));
   return Uint8Array.from([...half, ...half]);
 }
 
-/** The rule that goes with them. */
+/** Verifies a QC made of fake signatures. */
 export function verifyModelQc(qc: QuorumCertificate, set: ValidatorSet): void {
   const signers = new Set(qc.signatures.map(({ address }) => toHex(address)));
   const good = qc.signatures.every(
@@ -54,7 +54,7 @@ export function verifyModelQc(qc: QuorumCertificate, set: ValidatorSet): void {
   if (!good || signers.size !== qc.signatures.length || !isQuorumOf(set, qc.signatures)) throw new Error('no quorum');
 }
 
-/** A commit QC of a block by a set; `forged`: the signatures are of nobody. */
+/** A commit QC for a block. With `forged`, the signatures are invalid. */
 export function commitQcOf(set: ValidatorSet, height: bigint, hash: Uint8Array, forged = false): Uint8Array {
   const signatures = set.list.map(({ address }) => ({
     address,
@@ -63,7 +63,7 @@ export function commitQcOf(set: ValidatorSet, height: bigint, hash: Uint8Array, 
   return encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash: hash, signatures });
 }
 
-/** A chain whose validators change at the heights given: the set is drawn anew, with one member in common or more. */
+/** A chain whose validator set changes at the given heights. Each new set keeps at least one member of the old one. */
 export class Chain {
   readonly blocks: ChainBlock[] = [];
   readonly genesisHash = sha256(new TextEncoder().encode('genesis'));
@@ -129,7 +129,7 @@ export class Chain {
     this.blocks.push({ header, hash, bytes: encodeBlock({ header, transactions }), commitQc, voters, next });
   }
 
-  /** The header of a height with what proves it. */
+  /** The header at a height, with its proof. */
   shown(height: bigint): SyncedHeader | undefined {
     const block = this.at(height);
     if (!block) return undefined;
@@ -138,7 +138,7 @@ export class Chain {
     return { header: encodeHeader(block.header), commitQc: block.commitQc, validators };
   }
 
-  /** A snapshot of some chunks; `lie` makes its contents other ones, `forged` its certificate nobody's. */
+  /** A snapshot of several chunks. `lie` falsifies its contents, and `forged` invalidates its certificate. */
   snapshot(height: bigint, lie = 0, count = 7, forged = false): ChainSnapshot {
     const block = this.at(height)!;
     const chunks = Array.from({ length: count }, (_, number) => {

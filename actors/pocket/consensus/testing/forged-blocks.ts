@@ -3,8 +3,8 @@ import type { SyncedBlock } from '../../chain/blocks/sync.ts';
 import { decodeQc, encodeQc } from '../../chain/consensus/consensus.ts';
 
 /**
- * Blocks of heights to come that a liar makes up, in the form of a real one. Nobody can refute them before it is their turn:
- * their validators may be known by then.
+ * Forges future blocks, modelled on a real one. They cannot be refuted until their height is reached, because their
+ * validators may have joined by then.
  */
 export function forgeBlocks(like: SyncedBlock, from: bigint, count: number): SyncedBlock[] {
   const { header, transactions } = decodeBlock(like.block);

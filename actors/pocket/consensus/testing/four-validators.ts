@@ -22,7 +22,7 @@ import type { Settings, State } from '../core/state.ts';
 import { begin, step } from '../core/step.ts';
 import { TEST_SETTINGS } from './settings.ts';
 
-/** Four validators with real keys, and a core in the midst of them. */
+/** Four validators with real keys, one of which runs the core under test. */
 export const NETWORK = 'test';
 export const NOW_MS = 1_000_000;
 export const GENESIS = sha256(new TextEncoder().encode('genesis'));
@@ -36,7 +36,7 @@ export const set = validatorSet(
     return { address, publicKey, serviceUrl: `node${number}:1`, power: 1n };
   }),
 );
-/** Leader of height 1 and round 0, and of round 1. */
+/** The leaders of rounds 0 and 1 at height 1. */
 export const leader = leaderOf(set, 1n, 0).address;
 export const next = leaderOf(set, 1n, 1).address;
 export const [replica, other] = set.list.map(({ address }) => address).filter((one) => one !== leader && one !== next);
@@ -71,7 +71,7 @@ export function message({ from = leader, ...draft }: Draft): ConsensusMessage {
   return { ...unsigned, address: from, signature };
 }
 
-/** All four have entered a round of height 1. */
+/** A timeout certificate of all four validators for a round of height 1. */
 export function timeoutFor(round: number): Uint8Array {
   const entries = set.list.map(({ address }) => {
     const { signature } = message({ from: address, step: STEP_NEWROUND, round });
@@ -116,7 +116,7 @@ export function block(
   return { bytes: encodeBlock({ header, transactions }), hash: blockHash(header) };
 }
 
-/** A core whose asks are answered at once: it signs, executes and commits everything. */
+/** A core whose requests succeed immediately: everything is signed, executed and committed. */
 export class Harness {
   readonly state: State;
   readonly sent: ConsensusMessage[] = [];
@@ -124,11 +124,11 @@ export class Harness {
   readonly asks: CoreRequest[] = [];
   readonly accused: Uint8Array[] = [];
   readonly relayed: { message: ConsensusMessage; from: Uint8Array }[] = [];
-  /** What its ledger builds when it leads. */
+  /** The block that its ledger builds when it is the leader. */
   proposed = block().bytes;
   refuse: (request: SignRequest) => string | null = () => null;
   execute: () => string | null = () => null;
-  /** Who decides the next height. */
+  /** The validators of the next height. */
   nextValidators: Validator[] = [...set.list];
 
   constructor(self: Uint8Array, record: Partial<Parameters<typeof begin>[0]['record']> = {}) {

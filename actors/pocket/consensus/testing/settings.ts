@@ -1,6 +1,6 @@
 import type { Settings } from '../core/state.ts';
 
-/** Of networks in tests: a block a second, small ones, and rounds of two seconds. */
+/** Settings for test networks: one small block per second, and two-second rounds. */
 export const TEST_SETTINGS: Omit<Settings, 'networkId' | 'self'> = {
   blockIntervalMs: 500,
   emptyBlockIntervalMs: 1_000,

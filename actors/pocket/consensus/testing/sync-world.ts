@@ -13,44 +13,46 @@ import { TEST_SETTINGS } from './settings.ts';
 
 const UNSIGNED = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
 
-/** What a scripted peer does. All but `honest`, `slow`, `pruned` and `away` are lies or silence. */
+/** The behaviour of a scripted peer. All except `honest`, `slow`, `pruned` and `away` lie or stay silent. */
 export type Behaviour =
   | 'honest'
   /** A hundredth of the speed. */
   | 'slow'
-  /** Answers about half of the requests, and lets the others run out. */
+  /** Responds to about half of the requests and lets the others time out. */
   | 'moody'
-  /** Is connected, and never answers. */
+  /** Is connected but never responds. */
   | 'stalls'
   | 'away'
   /** Has nothing below its snapshot. */
   | 'pruned'
-  /** Certificates that nobody signed. */
+  /** Serves certificates with invalid signatures. */
   | 'forges certificates'
-  /** Other blocks than were decided, with the certificates of those that were. */
+  /** Serves false blocks with the certificates of the decided ones. */
   | 'forges blocks'
-  /** The block of another height, which is a good one. */
+  /** Serves a valid block of the wrong height. */
   | 'shifts blocks'
   | 'serves garbage'
   /** Claims a million heights, and has none of them. */
   | 'boasts'
-  /** Says and serves nothing above height 0. */
+  /** Claims and serves nothing above height 0. */
   | 'empty'
-  /** Claims a million heights and a snapshot; has none that was decided, and makes up those above, by validators of its own. */
+  /** Claims a million heights and a snapshot. Has no decided block, and forges later ones with its own validators. */
   | 'plants'
-  /** Has good blocks and no snapshot. */
+  /** Has valid blocks and no snapshot. */
   | 'plain'
-  /** The only one with a snapshot, of false rows, each of which comes just before it would be late. */
+  /** The only peer with a snapshot. Its rows are false, and each arrives just before the timeout. */
   | 'drips'
-  /** Claims heights and a snapshot without end; says of each header, just before it would be late, that others decided it. */
+  /**
+   * Claims an endless chain and a snapshot. Sends each header just before the timeout, with a different validator set.
+   */
   | 'drips headers'
-  /** Claims one block, of height a million, and its snapshot; has neither. */
+  /** Claims a single block at height one million, and its snapshot. Has neither. */
   | 'claims a summit'
-  /** Snapshots and headers that are not of this chain; its blocks are good. */
+  /** Serves valid blocks, but snapshots and headers of another chain. */
   | 'forges snapshots'
-  /** The right chunks, in a manifest with a certificate that nobody signed; all else is good. */
+  /** Serves the right chunks under a manifest with an invalid certificate. Everything else is valid. */
   | 'forges seals'
-  /** A manifest that binds to the right header, and rows that do not give its state. */
+  /** Serves a manifest for the right header, with rows that do not produce its state. */
   | 'forges rows';
 
 export interface ScriptedPeer {
@@ -62,12 +64,12 @@ export interface WorldOptions {
   readonly chain: Chain;
   readonly peers: readonly ScriptedPeer[];
   readonly self: Uint8Array;
-  /** Height that the node has already. */
+  /** The node's initial height. */
   readonly from?: bigint;
   readonly snapshotThresholdBlocks?: number;
-  /** Height of the snapshot that peers have; 0: none. */
+  /** Height of the peers' snapshot, or 0 for none. */
   readonly snapshotAt?: bigint;
-  /** How many chunks a false one has. */
+  /** The number of chunks in a false snapshot. */
   readonly snapshotChunks?: number;
 }
 
@@ -84,26 +86,26 @@ interface Task {
 }
 
 const LATENCY_MS = 5;
-/** Bytes per ms of a peer. */
+/** A peer's speed in bytes per ms. */
 const SPEED = 1_000;
 const EXECUTION_MS = 4;
 const COMMIT_MS = 6;
 const CLAIMED = 1_000_000n;
-/** To halve the way there takes sixty questions. */
+/** Bisecting to this height takes sixty requests. */
 const ENDLESS = 2n ** 62n;
-/** Have nothing of what they claim. */
+/** Behaviours that have none of what they claim. */
 const EMPTY_HANDED: readonly Behaviour[] = ['boasts', 'empty', 'claims a summit'];
 
-/** One core that catches up, peers that follow a script, and virtual time. What it commits is compared with the chain. */
+/** One syncing core and scripted peers in virtual time. The core's commits are compared with the chain. */
 export class SyncWorld {
   nowMs = 1_000_000;
-  /** How far the core's clock was put forward. */
+  /** How far the core's clock was advanced. */
   aheadMs = 0;
   readonly state: State;
   readonly facts: CoreEvent[] = [];
   readonly accused = new Set<string>();
   readonly requests = new Map<string, number>();
-  /** Commits that are not the chain's, and whatever else must not happen. */
+  /** Commits that differ from the chain, and any other violations. */
   readonly wrong: string[] = [];
   height: bigint;
   peakWindow = 0;
@@ -117,7 +119,7 @@ export class SyncWorld {
   readonly #staged = new Map<string, bigint>();
   readonly #snapshots: { good: ChainSnapshot; false: ChainSnapshot; forged: Uint8Array } | null;
   #incoming: Incoming | null = null;
-  /** What a former life of persistence has on its disk. */
+  /** What persistence stored before its restart. */
   #kept: Incoming | null = null;
   #order = 0;
 
@@ -164,7 +166,7 @@ export class SyncWorld {
     this.#tasks.push({ atMs: this.nowMs + delayMs, order: this.#order++, run });
   }
 
-  /** Runs until it is done or the time is over; false in the latter case. */
+  /** Runs until `done` is true. Returns false on timeout. */
   run(durationMs: number, done: () => boolean = () => false): boolean {
     const endMs = this.nowMs + durationMs;
     while (!done()) {
@@ -181,7 +183,7 @@ export class SyncWorld {
     return true;
   }
 
-  /** Persistence is replaced, and knows of no snapshot that was begun. */
+  /** Restarts persistence, which forgets any restore in progress. */
   restartPersistence() {
     this.#staged.clear();
     this.#kept = this.#incoming;
@@ -328,7 +330,7 @@ export class SyncWorld {
   #answer(id: number, ask: PeerRequest, behaviour: Behaviour): Input | null {
     const { chain } = this.#options;
     if (behaviour === 'drips headers') {
-      // It is busy rather than without what it claims, and before its last header, too: so it is never caught.
+      // It reports busy instead of missing data, even before its last header, so it is never caught lying.
       if (ask.kind === 'fetchBlocks' && !chain.at(ask.height)) return null;
       if (ask.kind === 'fetchHeader' && ++this.#drips % 16 === 0) return null;
     }

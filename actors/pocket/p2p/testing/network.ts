@@ -47,7 +47,7 @@ export interface Forgery {
   lifetimeMs?: number;
 }
 
-/** A signer of the seed; `down` makes that many asks fail first. */
+/** A signer for the seed. The first `down` requests fail. */
 export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery = {}, down = 0): Peer<SignerProtocol> {
   const publicKey = publicKeyOf(seed);
   let failures = down;
@@ -73,7 +73,7 @@ export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery
   } as Peer<SignerProtocol>;
 }
 
-/** Persistence at genesis, which answers that its validators are these, and that it has no snapshots. */
+/** Persistence at genesis, with the genesis validators and no snapshots. */
 export function testPersistence(genesis: Genesis): Peer<PersistenceProtocol> {
   const ask = async (type: string) => (type === 'snapshots' ? { heights: [], earliest: 0n } : testTip(genesis));
   return { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
@@ -94,9 +94,9 @@ export interface TestNode {
   readonly heard: string[];
   readonly batches: { transactions: Uint8Array[]; peerId: string | null }[];
   readonly connected: number[];
-  /** Of the last `wanted`, hex. */
+  /** Hex addresses of the last `wanted` event. */
   readonly wantedOf: () => readonly string[];
-  /** Addresses of the last `connected`, hex. */
+  /** Hex addresses of the last `connected` event. */
   readonly known: () => readonly string[];
   readonly address: string;
   readonly port: number;
@@ -111,7 +111,7 @@ export interface TestNodeOptions {
   genesis?: Genesis;
   peers?: string[];
   port?: number;
-  /** Instead of the port on the loopback. */
+  /** Overrides the loopback listen address. */
   listen?: string;
   key?: PrivateKey;
   signer?: Peer<SignerProtocol>;
@@ -206,7 +206,7 @@ export async function testMesh(count: number, options: TestNodeOptions = {}): Pr
 
 export function freePort(): Promise<number> {
   return new Promise((resolve, reject) => {
-    // Whoever dials in meanwhile is sent away: `close` waits for connections.
+    // Drop any incoming connection, because `close` waits for them.
     const server = createServer((socket) => socket.destroy());
     server.once('error', reject);
     server.listen(0, '127.0.0.1', () => {
@@ -218,7 +218,7 @@ export function freePort(): Promise<number> {
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Far longer than any timeout of the node: what it gives up after ten seconds comes after them, and later on a busy machine. */
+/** Far longer than the node's ten-second timeouts, which fire even later on a busy machine. */
 const PATIENCE_MS = 60_000;
 
 export async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {

@@ -8,10 +8,7 @@ import type { Exporter } from './traces.ts';
 const TIMEOUT_MS = 5_000;
 const SCOPE = { name: 'potoroo' };
 
-/**
- * Sends spans to an OpenTelemetry collector. Loaded only where there is one.
- * @param url without /v1/traces
- */
+/** Sends spans to an OpenTelemetry collector. Loaded only if one is configured. @param url without /v1/traces */
 export function createOtlpExporter(url: string, instance: string): Exporter {
   const exporter = new OTLPTraceExporter({ url: `${url.replace(/\/+$/, '')}/v1/traces`, timeoutMillis: TIMEOUT_MS });
   const resource = resourceFromAttributes({ 'service.name': 'potoroo', 'service.instance.id': instance });
@@ -45,7 +42,7 @@ function readableSpan(span: Span): Omit<ReadableSpan, 'resource'> {
   };
 }
 
-/** A transaction leads to the block that holds it. */
+/** A transaction's span links to the block that contains it. */
 function linksOf({ about }: Span): { trace: string; id: string }[] {
   const [trace = '', id = ''] = String(about.in ?? '').split('-');
   return id === '' ? [] : [{ trace, id }];

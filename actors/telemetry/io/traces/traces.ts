@@ -5,10 +5,10 @@ import type { Span, Tracer } from '../../../../runtime/tracing/span.ts';
 import type { TraceMetrics } from '../../metrics.ts';
 
 const COLLECT_MS = 1_000;
-/** Spans kept for `potoroo trace`, of all traces: some megabytes, a few minutes of a busy node where all are recorded. */
+/** Total spans kept for `potoroo trace`: a few megabytes, or a few minutes of a busy node that traces everything. */
 const MAX_KEPT = 50_000;
 
-/** Gives spans away. @throws what keeps the collector from taking them */
+/** Exports spans. Rejects if the collector does not accept them. */
 export type Exporter = (spans: readonly Span[]) => Promise<void>;
 
 interface TraceParts {
@@ -16,11 +16,11 @@ interface TraceParts {
   readonly log: Logger;
   readonly metrics: TraceMetrics;
   readonly tracer: Tracer;
-  /** Null: nobody collects them. */
+  /** Null if no collector is configured. */
   readonly exporter: Exporter | null;
 }
 
-/** Fetches the spans of all threads once a second, keeps the newest, and hands them on. */
+/** Collects the spans of all threads once a second, keeps the latest, and exports them. */
 export class Traces {
   readonly #parts: TraceParts;
   readonly #kept = new Map<string, Span[]>();
@@ -33,7 +33,7 @@ export class Traces {
     this.#collectSoon();
   }
 
-  /** What is known of a trace, by the time of its beginning. */
+  /** The known spans of a trace, ordered by start time. */
   spansOf(trace: string): Span[] {
     return [...(this.#kept.get(trace) ?? [])].sort((a, b) => a.start_us - b.start_us);
   }
@@ -70,7 +70,7 @@ export class Traces {
     }
   }
 
-  /** A collector that is away costs its spans, and a line in the log. */
+  /** If the collector is unreachable, the spans are dropped and the failure is logged. */
   async #export(spans: readonly Span[]): Promise<void> {
     const { exporter, log, metrics } = this.#parts;
     try {
