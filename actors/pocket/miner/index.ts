@@ -20,7 +20,7 @@ const SYNC_MS = 1_000;
 /** Concurrent appends. Each is one write. */
 const PARALLEL = 256;
 
-/** A miner at work. */
+/** A running miner. */
 interface Miner {
   /** @throws RELAY_LOG_FAILED */
   append(relays: ServedRelays): void;

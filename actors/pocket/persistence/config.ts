@@ -51,7 +51,7 @@ type DatabaseConfig = z.infer<typeof databaseConfigSchema>;
 
 /** The start configuration of the actor. */
 export interface PersistenceStart {
-  /** `url` is never empty here: the node has started the embedded server and put its URL in. */
+  /** `url` is never empty here: the node fills in the URL of the embedded server after starting it. */
   database: DatabaseConfig;
   genesis: Genesis;
   /** First height with relays, for a genesis file that predates them; null if not configured. */

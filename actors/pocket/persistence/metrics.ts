@@ -2,7 +2,7 @@ import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20];
 
-/** What persistence measures. */
+/** The metrics of the persistence actor. */
 export interface PersistenceMetrics {
   readonly commitSeconds: Histogram;
   readonly stageSeconds: Histogram;

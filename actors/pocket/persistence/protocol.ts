@@ -275,9 +275,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
-    /** Canonical manifest (chain/snapshot.ts) of the snapshot of a height; null where there is none. */
+    /** The canonical manifest (chain/state/snapshot.ts) of the snapshot at a height; null if there is none. */
     manifest: question<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
-    /** A chunk of it, by its index in the manifest. */
+    /** One chunk of that snapshot, by its index in the manifest. */
     chunk: question<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(
       'sync',
       10_000,

@@ -211,7 +211,7 @@ export class Signer {
       else
         this.#log.error(
           { ...facts, seen: stale },
-          'SIGNER_RECORD_STALE: this key has signed what is not in its record',
+          'SIGNER_RECORD_STALE: this key has signed a message that is not in its record',
         );
     }
     return next.stale === null;

@@ -5,7 +5,7 @@ export interface SubmitResult {
   code: number;
   /** The transaction's hex SHA3-256. With code 35, that of the pending version, which may have another signature. */
   hash: string;
-  /** Empty at 0. */
+  /** Empty if `code` is 0. */
   message: string;
 }
 

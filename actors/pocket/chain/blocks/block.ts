@@ -239,7 +239,7 @@ function checkComplete(header: Header): void {
 function checkTransactions(transactions: readonly Uint8Array[]): void {
   for (const bytes of transactions) {
     const fits = bytes.length > 0 && bytes.length <= MAX_TRANSACTION_BYTES;
-    ensure(fits, 'BLOCK', 'transactions', `must be of 1 to ${MAX_TRANSACTION_BYTES} bytes each`);
+    ensure(fits, 'BLOCK', 'transactions', `must be 1 to ${MAX_TRANSACTION_BYTES} bytes each`);
   }
 }
 

@@ -52,7 +52,7 @@ export function encodeCertificate(certificate: StreamCertificate): Uint8Array {
 /** @throws CERTIFICATE_* */
 export function decodeCertificate(bytes: Uint8Array): StreamCertificate {
   const { version, networkId, peerId, expiresMs, publicKey, signature } = decodeCanonical(CERTIFICATE, bytes);
-  check(version === CERTIFICATE_VERSION, 'CERTIFICATE_VERSION_UNSUPPORTED', 'this node knows version 1 only', {
+  check(version === CERTIFICATE_VERSION, 'CERTIFICATE_VERSION_UNSUPPORTED', 'this node supports only version 1', {
     version,
   });
   const certificate = { networkId, peerId, expiresMs: Number(expiresMs), publicKey, signature };
@@ -85,7 +85,7 @@ export function verifyCertificate(
 ): Uint8Array {
   const certificate = decodeCertificate(bytes);
   const { networkId, peerId, expiresMs, publicKey, signature } = certificate;
-  check(networkId === expected.networkId, 'CERTIFICATE_WRONG_NETWORK', 'the peer is of another network', {
+  check(networkId === expected.networkId, 'CERTIFICATE_WRONG_NETWORK', 'the peer belongs to another network', {
     theirs: networkId,
     ours: expected.networkId,
   });
@@ -98,7 +98,7 @@ export function verifyCertificate(
     now_ms: nowMs,
   });
   const signed = certificateSignBytes(certificate);
-  check(verify(publicKey, signed, signature), 'CERTIFICATE_SIGNATURE_INVALID', 'the signature is wrong');
+  check(verify(publicKey, signed, signature), 'CERTIFICATE_SIGNATURE_INVALID', 'the signature is invalid');
   return addressOf(publicKey);
 }
 

@@ -285,11 +285,16 @@ function checkMessage(message: ConsensusMessage): void {
   const isVote = type === MESSAGE_VOTE;
   ensure(isVote || type === MESSAGE_PROPOSE, 'CONSENSUS', 'type', 'must be PROPOSE or VOTE');
   const isStep = isVote ? isVoteStep(step) : step >= STEP_NEWROUND && step <= STEP_DECIDE;
-  ensure(isStep, 'CONSENSUS', 'step', 'is not one of this type of message');
+  ensure(isStep, 'CONSENSUS', 'step', 'is not valid for this message type');
   if (step === STEP_NEWROUND) ensure(blockHash === null, 'CONSENSUS', 'block_hash', 'must be absent at NEWROUND');
   else ensure(blockHash?.length === HASH_BYTES, 'CONSENSUS', 'block_hash', 'must be 32 bytes');
   const carriesBlock = !isVote && step === STEP_PREPARE;
-  ensure(carriesBlock === (block !== null), 'CONSENSUS', 'block', 'travels in PREPARE proposals and only there');
+  ensure(
+    carriesBlock === (block !== null),
+    'CONSENSUS',
+    'block',
+    'must be present in PREPARE proposals and absent otherwise',
+  );
   ensure(!isVote || justify === null, 'CONSENSUS', 'quorum_certificate', 'must be absent in votes');
   ensure(justify === null || justify.length <= MAX_QC_BYTES, 'CONSENSUS', 'quorum_certificate', 'is too large');
   const needsQc = !isVote && step >= STEP_PRECOMMIT;
@@ -299,13 +304,18 @@ function checkMessage(message: ConsensusMessage): void {
     needsTimeout === (timeout !== null),
     'CONSENSUS',
     'timeout_certificate',
-    'is for PREPARE proposals of later rounds',
+    'is allowed only in PREPARE proposals of rounds above 0',
   );
   const isSmall = timeout === null || timeout.length <= MAX_TIMEOUT_CERTIFICATE_BYTES;
   ensure(isSmall, 'CONSENSUS', 'timeout_certificate', 'is too large');
   const mayProve = !isVote && step <= STEP_PREPARE;
   const proofFits = proof === null || (mayProve && proof.length === VRF_PROOF_BYTES);
-  ensure(proofFits, 'CONSENSUS', 'vrf_proof', 'has 80 bytes, at NEWROUND and in PREPARE proposals only');
+  ensure(
+    proofFits,
+    'CONSENSUS',
+    'vrf_proof',
+    'must be 80 bytes, and is allowed only at NEWROUND and in PREPARE proposals',
+  );
   ensure(address.length === ADDRESS_BYTES, 'CONSENSUS', 'address', 'must be 20 bytes');
   ensure(signature.length === SIGNATURE_BYTES, 'CONSENSUS', 'signature', 'must be 64 bytes');
   ensure(NETWORK_ID.test(networkId), 'CONSENSUS', 'network_id', 'must be 1 to 64 printable ASCII characters');

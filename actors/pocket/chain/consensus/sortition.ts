@@ -160,7 +160,7 @@ export function weightedRoundRobin<S extends StakedValidator>(entries: readonly 
     check(stake >= 0n, 'a stake must not be negative', { stake });
     total += stake;
   }
-  check(total > 0n, 'somebody must have a stake', { validators: ring.length });
+  check(total > 0n, 'at least one validator must have a stake', { validators: ring.length });
   const turn = BigInt.asUintN(Number(TURN_BITS), (height + BigInt(round)) * GOLDEN_STEP);
   const position = (turn * total) >> TURN_BITS;
   let end = 0n;

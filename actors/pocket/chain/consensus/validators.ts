@@ -154,6 +154,6 @@ export function decodeValidatorSet(bytes: Uint8Array): ValidatorSet {
     return { address: fromHex(address), publicKey: fromHex(pubKey), serviceUrl: '', power };
   });
   const isAscending = validators.every(({ address }, index) => index === 0 || validators[index - 1]!.address < address);
-  ensure(isAscending, 'VALIDATORS', 'validators', 'must be by ascending address, each address once');
+  ensure(isAscending, 'VALIDATORS', 'validators', 'must be sorted by address, each address once');
   return validatorSet(list);
 }

@@ -79,7 +79,7 @@ export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRec
   const result = decodeRelayResult(record.result);
   const requestHash = sha256(record.meta);
   requireThat(result.code === ANSWER.SERVED, 'the relay was refused');
-  requireThat(equalBytes(result.requestHash, requestHash), 'the answer is to another relay');
+  requireThat(equalBytes(result.requestHash, requestHash), 'the response belongs to another relay');
   requireTerms(meta, terms);
   const digest = relayDigest(terms.secret, requestHash);
   requireThat(
@@ -87,23 +87,23 @@ export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRec
     'the relay does not count: its digest is not below the target',
   );
   // The expensive checks come last.
-  requireThat(verifyLeaf('request', meta.signer, record.meta, record.request), 'the signature of the relay is wrong');
+  requireThat(verifyLeaf('request', meta.signer, record.meta, record.request), 'the signature of the relay is invalid');
   requireThat(
     verifyLeaf('response', terms.servicer, record.result, record.response),
-    'the signature of the answer is wrong',
+    'the signature of the response is invalid',
   );
   return { digest, computeUnits: meta.computeUnits };
 }
 
 function requireTerms(meta: RelayMeta, { sessionId, servicer, signers, minUnits }: RecordTerms): void {
-  requireThat(equalBytes(meta.sessionId, sessionId), 'the relay is of another session');
+  requireThat(equalBytes(meta.sessionId, sessionId), 'the relay belongs to another session');
   requireThat(equalBytes(meta.servicer, addressOf(servicer)), 'the relay is for another servicer');
   const signer = addressOf(meta.signer);
   requireThat(
     signers.some((one) => equalBytes(one, signer)),
-    'neither the application nor a gateway of it has signed the relay',
+    'neither the application nor one of its gateways signed the relay',
   );
-  requireThat(meta.computeUnits >= minUnits, 'the relay has fewer compute units than the service asks for');
+  requireThat(meta.computeUnits >= minUnits, 'the relay has fewer compute units than the service requires');
 }
 
 function requireThat(ok: boolean, problem: string): void {
@@ -114,6 +114,6 @@ function readSignature(field: string, wire: WireSignature | undefined): BatchSig
   ensure(wire !== undefined, 'RELAY', field, 'is missing');
   const { signature, index, size, path } = wire;
   ensure(signature.length === SIGNATURE_BYTES, 'RELAY', field, `must have a signature of ${SIGNATURE_BYTES} bytes`);
-  ensure(size >= 1 && size <= MAX_RELAYS && index < size, 'RELAY', field, `must be of 1 to ${MAX_RELAYS} relays`);
+  ensure(size >= 1 && size <= MAX_RELAYS && index < size, 'RELAY', field, `must cover 1 to ${MAX_RELAYS} relays`);
   return { signature, index, size, path };
 }

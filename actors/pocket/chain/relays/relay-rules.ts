@@ -63,7 +63,7 @@ export function relayRules(params: ReadonlyMap<string, string>, from: bigint): R
     const text = params.get(name) ?? '';
     const value = /^[0-9]{1,39}$/.test(text) ? BigInt(text) : -1n;
     if (value >= min && value <= max) return value;
-    throw invalid(name, text, `write a whole number from ${min} to ${max}`);
+    throw invalid(name, text, `expected a whole number from ${min} to ${max}`);
   };
   const rules: RelayRules = {
     from,
@@ -91,7 +91,7 @@ export function relayRules(params: ReadonlyMap<string, string>, from: bigint): R
   // An actor that unstakes in a session's first block must stay until its last claim is settled.
   for (const actor of ['app', 'servicer']) whole(`${actor}_unstaking_blocks`, lastSettlement + 1n, LARGEST);
   if (from % rules.blocksPerSession !== 0n) {
-    const fix = `write a multiple of blocks_per_session, ${rules.blocksPerSession}`;
+    const fix = `expected a multiple of blocks_per_session, ${rules.blocksPerSession}`;
     throw invalid('relays_from_height', String(from), fix);
   }
   return rules;
@@ -103,29 +103,29 @@ function checkTogether(rules: RelayRules): void {
   const refuse = (ok: boolean, name: string, value: bigint | number, fix: string): void => {
     if (!ok) throw invalid(name, String(value), fix);
   };
-  refuse(claimOpen >= grace, 'claim_window_open_offset', claimOpen, `write at least session_grace, ${grace}`);
+  refuse(claimOpen >= grace, 'claim_window_open_offset', claimOpen, `expected at least session_grace, ${grace}`);
   // With less, the last claimants would know the draw.
-  refuse(proofOpen >= 2n, 'proof_window_open_offset', proofOpen, 'write at least 2');
+  refuse(proofOpen >= 2n, 'proof_window_open_offset', proofOpen, 'expected at least 2');
   // A quarter of the stake covers a session only if the claims for the session before it are committed.
   const room = rules.blocksPerSession - claimOpen - 1n;
   refuse(
     claimClose <= room,
     'claim_window_close_offset',
     claimClose,
-    `write at most ${room}: the claim window must end within the next session`,
+    `expected at most ${room}: the claim window must end within the next session`,
   );
   refuse(
     proofClose >= claimClose,
     'proof_window_close_offset',
     proofClose,
-    `write at least ${claimClose}, the length of the claim window`,
+    `expected at least ${claimClose}, the length of the claim window`,
   );
   const { claimsPerBlock, proofsPerBlock } = rules;
   refuse(
     proofsPerBlock >= claimsPerBlock,
     'proofs_per_block',
     proofsPerBlock,
-    `write at least claims_per_block, ${claimsPerBlock}`,
+    `expected at least claims_per_block, ${claimsPerBlock}`,
   );
   const { proofProbability_ppm: ppm, proofThreshold, missingProofPenalty } = rules;
   const isDear = missingProofPenalty * ppm >= proofThreshold * (MILLION - ppm);

@@ -148,7 +148,7 @@ export function decodeActor(bytes: Uint8Array): Actor {
 function checkTerms(terms: readonly Term[]): void {
   for (const [index, { until, gateways }] of terms.entries()) {
     const isAscending = index === 0 || terms[index - 1]!.until < until;
-    ensure(isAscending && isUint64(until), 'STATE', 'terms', 'must be by ascending session');
+    ensure(isAscending && isUint64(until), 'STATE', 'terms', 'must be sorted by session');
     checkGateways(gateways);
   }
 }

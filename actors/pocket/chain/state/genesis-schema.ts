@@ -17,12 +17,12 @@ const ADDRESS = /^[0-9a-f]{40}$/;
 const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 
 const address = z
-  .string('write 40 hex digits')
+  .string('expected 40 hex digits')
   .overwrite(normalizeHex)
-  .regex(ADDRESS, 'write 40 hex digits')
+  .regex(ADDRESS, 'expected 40 hex digits')
   .transform(fromHex);
 
-const AMOUNT_FIX = `write a whole number of uPOKT from 0 to ${MAX_AMOUNT} as a string`;
+const AMOUNT_FIX = `expected a whole number of uPOKT from 0 to ${MAX_AMOUNT} as a string`;
 const amount = z
   .string(AMOUNT_FIX)
   .refine((text) => AMOUNT.test(text) && BigInt(text) <= MAX_AMOUNT, { error: AMOUNT_FIX, abort: true })
@@ -30,7 +30,7 @@ const amount = z
 
 /** A 64-bit number: the earlier node writes some as strings. */
 function whole(min: number, max: number) {
-  const fix = `write a whole number from ${min} to ${max}`;
+  const fix = `expected a whole number from ${min} to ${max}`;
   const inRange = (value: number) => Number.isInteger(value) && value >= min && value <= max;
   return z
     .union(
@@ -47,11 +47,11 @@ function whole(min: number, max: number) {
 }
 
 const MAX_SECONDS = 253_402_300_799;
-const TIME_FIX = 'write an ISO 8601 time such as "2026-01-31T12:00:00.000Z", or {"seconds", "nanos"}';
+const TIME_FIX = 'expected an ISO 8601 time such as "2026-01-31T12:00:00.000Z", or {"seconds", "nanos"}';
 const isoTime = z.iso
   .datetime({ offset: true, error: TIME_FIX })
-  .refine((text) => Date.parse(text) >= 0, { error: 'write a time after 1969' })
-  .refine((text) => Date.parse(text) < (MAX_SECONDS + 1) * 1_000, { error: 'write a time before the year 10000' })
+  .refine((text) => Date.parse(text) >= 0, { error: 'expected a time after 1969' })
+  .refine((text) => Date.parse(text) < (MAX_SECONDS + 1) * 1_000, { error: 'expected a time before the year 10000' })
   .transform((text) => BigInt(Date.parse(text)));
 /** The earlier node's form. Microseconds are cut off. */
 const protoTime = z
@@ -62,23 +62,23 @@ const genesisTime = z.union([isoTime, protoTime], TIME_FIX);
 const account = z.strictObject({ address, amount });
 
 const pool = account.refine((entry) => RELAY_POOLS.some((known) => equalBytes(known.address, entry.address)), {
-  error: `write the address of one of the pools ${RELAY_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
+  error: `expected the address of one of the pools ${RELAY_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
   path: ['address'],
 });
 
 const chains = z
-  .array(z.string().regex(/^[0-9A-Za-z]{4}$/, 'write a relay chain id of four characters'))
+  .array(z.string().regex(/^[0-9A-Za-z]{4}$/, 'expected a relay chain id of four characters'))
   .nullish()
   .transform((ids) => ids ?? [])
-  .refine((ids) => new Set(ids).size === ids.length, { error: 'name each relay chain once' });
+  .refine((ids) => new Set(ids).size === ids.length, { error: 'list each relay chain only once' });
 
 /** Needs no upper bound of its own: a height beyond 2^53 blocks is never reached. */
 const eventHeight = whole(-1, Number.MAX_SAFE_INTEGER).default(-1).transform(BigInt);
 
 const publicKey = z
-  .string('write 64 hex digits')
+  .string('expected 64 hex digits')
   .overwrite(normalizeHex)
-  .regex(/^[0-9a-f]{64}$/, 'write 64 hex digits')
+  .regex(/^[0-9a-f]{64}$/, 'expected 64 hex digits')
   .transform(fromHex);
 
 const serviceUrl = z.string(SERVICE_URL_FIX).refine(isServiceUrl, { error: SERVICE_URL_FIX });
@@ -93,7 +93,7 @@ function actor(type: number) {
   const isApp = type === ACTOR_APP;
   return z
     .strictObject({
-      actor_type: z.literal(type, `leave it out, or write ${type}`).default(type),
+      actor_type: z.literal(type, `omit it, or set it to ${type}`).default(type),
       address,
       public_key: publicKey,
       chains,
@@ -104,7 +104,7 @@ function actor(type: number) {
       output: address,
     })
     .refine((entry) => equalBytes(addressOf(entry.public_key), entry.address), {
-      error: (issue) => `write the address that belongs to the public key: ${addressText(issue.input)}`,
+      error: (issue) => `expected the address that belongs to the public key: ${addressText(issue.input)}`,
       path: ['address'],
     })
     .transform(
@@ -127,7 +127,7 @@ function addressText(input: unknown): string {
   return toHex(addressOf((input as { public_key: Uint8Array }).public_key));
 }
 
-const NOT_STARTED = 'write -1: genesis validators cannot be paused or unstaking';
+const NOT_STARTED = 'expected -1: genesis validators cannot be paused or unstaking';
 const validator = actor(ACTOR_VALIDATOR)
   .refine((entry) => entry.pausedHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['paused_height'] })
   .refine((entry) => entry.unstakingHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['unstaking_height'] });
@@ -135,7 +135,7 @@ const validator = actor(ACTOR_VALIDATOR)
 /** Values are texts in the state; the earlier node's file has numbers for some. */
 const paramValue = z.union(
   [z.string().max(128), z.number().int().nonnegative().transform(String)],
-  'write a whole number, or a text of at most 128 characters',
+  'expected a whole number, or a string of at most 128 characters',
 );
 
 /** Normalizes owner addresses, because the state stores them as text and each value must have one encoding. */
@@ -158,12 +158,12 @@ const params = z
   });
 
 function paramFix(name: string, value: string): string | null {
-  if (!RELAY_PARAMS.has(name)) return 'remove it: there is no parameter of this name';
-  if (isOwnerParam(name)) return ADDRESS.test(value) ? null : 'write an address: 40 hex digits';
-  return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'write a non-negative whole number';
+  if (!RELAY_PARAMS.has(name)) return 'remove it: unknown parameter';
+  if (isOwnerParam(name)) return ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
+  return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'expected a non-negative whole number';
 }
 
-const CHAIN_ID_FIX = 'write the id of the network: 1 to 64 printable ASCII characters without spaces';
+const CHAIN_ID_FIX = 'expected the id of the network: 1 to 64 printable ASCII characters without spaces';
 
 /** The file. Unknown keys are refused: a misspelt key would otherwise make a different network. */
 export const genesisSchema = z.strictObject({
@@ -175,24 +175,24 @@ export const genesisSchema = z.strictObject({
   /** 1,000 blocks are 8 to 16 minutes: long enough to sign offline, short enough to keep the replay window small. */
   tx_window_blocks: whole(1, 100_000).default(1_000),
   /** What a validator's vote weighs. */
-  vote_weight: z.enum(['validator', 'stake'], 'write "validator" (one each) or "stake"').default('validator'),
+  vote_weight: z.enum(['validator', 'stake'], 'expected "validator" (one each) or "stake"').default('validator'),
   /** How the leader of a round is found. */
   leader_election: z
     .enum(
       ['round_robin', 'sortition'],
-      'write "round_robin" or "sortition" (stake-weighted, by verifiable random functions)',
+      'expected "round_robin" or "sortition" (stake-weighted, by verifiable random functions)',
     )
     .default('round_robin'),
-  allow_v1_transactions: z.boolean('write true or false').default(false),
+  allow_v1_transactions: z.boolean('expected true or false').default(false),
   /** Absent in files that predate relays. Nodes of those networks have the height in their configuration. */
-  relays_from_height: z.literal(0, 'write 0, or leave it out for a network without relays').optional(),
+  relays_from_height: z.literal(0, 'expected 0; omit it for a network without relays').optional(),
   pools: z.array(pool).default([]),
   accounts: z.array(account).default([]),
   applications: z.array(actor(ACTOR_APP)).default([]),
   validators: z
-    .array(validator, 'write the list of validators')
-    .min(1, 'write at least one validator')
-    .max(MAX_VALIDATORS, `write at most ${MAX_VALIDATORS} validators`),
+    .array(validator, 'expected the list of validators')
+    .min(1, 'expected at least one validator')
+    .max(MAX_VALIDATORS, `expected at most ${MAX_VALIDATORS} validators`),
   servicers: z.array(actor(ACTOR_SERVICER)).default([]),
   fishermen: z.array(actor(ACTOR_FISHERMAN)).default([]),
   params: params.default({}),

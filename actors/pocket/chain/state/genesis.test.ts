@@ -125,7 +125,7 @@ test('a wrong entry is named with its value and what to write instead', () => {
     ['accounts[0].address', /40 hex/, (f) => (f.accounts[0]!.address = 'ABCD')],
     [
       'pools[1].amount',
-      /write at least 4000000000000/,
+      /expected at least 4000000000000/,
       (f) => f.pools.push({ address: toHex(POOL_VALIDATOR_STAKE), amount: '3999999999999' }),
     ],
     ['pools[0].address', /DAO/, (f) => (f.pools[0]!.address = '00'.repeat(20))],
@@ -142,7 +142,7 @@ test('a wrong entry is named with its value and what to write instead', () => {
     ['validators[0].chains[0]', /four characters/, (f) => (f.validators[0]!.chains = ['00001'])],
     ['validators[0].chains', /once/, (f) => (f.validators[0]!.chains = ['0001', '0001'])],
     ['validators[0].paused_height', /-1/, (f) => (f.validators[0]!.paused_height = 3)],
-    ['validators[0].actor_type', /write 4/, (f) => (f.validators[0]!.actor_type = 1)],
+    ['validators[0].actor_type', /set it to 4/, (f) => (f.validators[0]!.actor_type = 1)],
     ['params.blocks_per_sesion', /no parameter/, (f) => (f.params.blocks_per_sesion = 1)],
     ['params.message_send_fee', /whole number/, (f) => (f.params.message_send_fee = '-1')],
     ['params.acl_owner', /address/, (f) => (f.params.acl_owner = 'me')],
@@ -198,7 +198,7 @@ test('votes of stakes need somebody who has staked something', () => {
       Object.assign(f, { vote_weight: 'stake', pools: [] });
       for (const [i, one] of f.validators.entries()) one.staked_amount = i === 0 ? staked : '0';
     });
-  assert.throws(weigh('0'), { code: 'GENESIS_INVALID', message: /validators.*stake something/ });
+  assert.throws(weigh('0'), { code: 'GENESIS_INVALID', message: /validators.*set a stake above 0/ });
   weigh('1')();
 });
 

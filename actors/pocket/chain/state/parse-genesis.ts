@@ -13,7 +13,7 @@ import { POOLS, RELAY_POOLS } from './pools.ts';
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
-/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and what to write instead. */
+/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and the fix. */
 export function parseGenesis(text: string): Genesis {
   const file = checkFile(parseJson(text));
   const hasRelays = file.relays_from_height !== undefined;
@@ -42,12 +42,12 @@ export function parseGenesis(text: string): Genesis {
 
 function parseJson(text: string): unknown {
   if (text.length > MAX_GENESIS_CHARACTERS) {
-    throw invalid('(file)', `${text.length} characters`, `write at most ${MAX_GENESIS_CHARACTERS} characters`);
+    throw invalid('(file)', `${text.length} characters`, `expected at most ${MAX_GENESIS_CHARACTERS} characters`);
   }
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw invalid('(file)', '', `write valid JSON: ${(cause as Error).message}`, { cause });
+    throw invalid('(file)', '', `expected valid JSON: ${(cause as Error).message}`, { cause });
   }
 }
 
@@ -57,7 +57,7 @@ function checkFile(json: unknown): GenesisFile {
   const issue = result.error.issues[0]!;
   if (issue.code === 'unrecognized_keys') {
     const path = [...issue.path, issue.keys[0]!];
-    throw invalid(pathText(path), valueAt(json, path), 'remove it: there is no such key');
+    throw invalid(pathText(path), valueAt(json, path), 'remove it: unknown key');
   }
   const value = valueAt(json, issue.path);
   const fix = value === undefined ? `it is missing: ${issue.message}` : issue.message;
@@ -75,18 +75,18 @@ function checkWhole(genesis: Genesis): void {
     throw invalid(
       'max_block_bytes',
       maxBlockBytes,
-      `write at least ${needed}: a block must fit a header and the largest transaction`,
+      `expected at least ${needed}: a block must fit a header and the largest transaction`,
     );
   }
   if (genesis.emptyBlockInterval_ms < genesis.blockInterval_ms) {
-    const fix = `write at least block_interval_ms (${genesis.blockInterval_ms})`;
+    const fix = `expected at least block_interval_ms (${genesis.blockInterval_ms})`;
     throw invalid('empty_block_interval_ms', genesis.emptyBlockInterval_ms, fix);
   }
   if (genesis.voteWeight === 'stake' && validators.every(({ stakedAmount }) => stakedAmount === 0n)) {
     throw invalid(
       'validators',
       '0 uPOKT staked',
-      'stake something: with vote_weight "stake", no validator would have voting power',
+      'set a stake above 0: with vote_weight "stake", no validator would have voting power',
     );
   }
   if (genesis.hasRelays) relayRules(genesis.params, 0n);
@@ -97,7 +97,7 @@ function checkWhole(genesis: Genesis): void {
 function checkSupply(genesis: Genesis): void {
   const supply = [...genesis.accounts, ...genesis.pools].reduce((sum, { amount }) => sum + amount, 0n);
   if (supply <= MAX_AMOUNT) return;
-  throw invalid('(file)', String(supply), `write amounts and stakes whose sum is at most ${MAX_AMOUNT}`);
+  throw invalid('(file)', String(supply), `expected amounts and stakes whose sum is at most ${MAX_AMOUNT}`);
 }
 
 function checkDuplicates(list: string, entries: readonly { address: Uint8Array }[]): void {
@@ -122,7 +122,7 @@ function sortedAccounts(accounts: Account[]): Account[] {
   return [...accounts].sort((a, b) => compareBytes(a.address, b.address));
 }
 
-const NO_RELAYS = 'write "relays_from_height": 0 into the file, or remove it: it exists only on networks with relays';
+const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exists only on networks with relays';
 
 function allParams({ params }: GenesisFile, defaults: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
@@ -147,7 +147,7 @@ function allPools(file: GenesisFile): Account[] {
     const at = file.pools.findIndex((entry) => equalBytes(entry.address, address));
     const pool = file.pools[at] ?? { address, amount: staked };
     if (pool.amount >= staked) return pool;
-    const fix = `write at least ${staked}, the total staked, or leave ${name} out`;
+    const fix = `expected at least ${staked}, the total staked, or omit ${name}`;
     throw invalid(`pools[${at}].amount`, String(pool.amount), fix);
   });
 }

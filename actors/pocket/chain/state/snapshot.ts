@@ -110,8 +110,8 @@ export function decodeSnapshotManifest(bytes: Uint8Array): SnapshotManifest {
   const chunks = wire.chunks.map(({ tree, hash, bytes, rows }) => ({ tree: treeOf(tree), hash, bytes, rows }));
   const manifest = manifestOf({ header: wire.header, commitQc: wire.commitQc, voters: wire.voters, chunks });
   const { height, networkId } = manifest.header;
-  ensure(wire.height === height, 'SNAPSHOT', 'height', 'must be that of the header');
-  ensure(wire.networkId === networkId, 'SNAPSHOT', 'network_id', 'must be that of the header');
+  ensure(wire.height === height, 'SNAPSHOT', 'height', 'must match the header');
+  ensure(wire.networkId === networkId, 'SNAPSHOT', 'network_id', 'must match the header');
   return manifest;
 }
 
@@ -157,7 +157,7 @@ function manifestOf(parts: ManifestParts): SnapshotManifest {
   ensure(isOfHeader, 'SNAPSHOT', 'commit_qc', 'must be a commit QC of the height of the header');
   ensure(equalBytes(qc.blockHash, blockHash(header)), 'SNAPSHOT', 'commit_qc', 'must name the hash of the header');
   const isNamed = equalBytes(validatorSetHash(voters), header.valSetHash);
-  ensure(isNamed, 'SNAPSHOT', 'voters', 'must be those that the header names by their hash');
+  ensure(isNamed, 'SNAPSHOT', 'voters', 'must match the validator set hash in the header');
   checkChunks(parts.chunks);
   return { header, commitQc: parts.commitQc, voters, chunks: parts.chunks };
 }
@@ -167,12 +167,17 @@ function checkChunks(chunks: readonly SnapshotChunkInfo[]): void {
   ensure(fits, 'SNAPSHOT', 'chunks', `must be 1 to ${MAX_SNAPSHOT_CHUNKS}`);
   for (const [index, { tree, hash, bytes, rows }] of chunks.entries()) {
     const isAscending = index === 0 || (chunks[index - 1] as SnapshotChunkInfo).tree <= tree;
-    ensure(isAscending, 'SNAPSHOT', 'chunks', 'must be by ascending name of their tree');
+    ensure(isAscending, 'SNAPSHOT', 'chunks', 'must be sorted by tree name');
     ensure(hash.length === HASH_BYTES, 'SNAPSHOT', 'hash', 'must be 32 bytes');
     const isBounded = isUint32(bytes) && bytes >= 1 && bytes <= MAX_SNAPSHOT_CHUNK_BYTES;
     ensure(isBounded, 'SNAPSHOT', 'bytes', `must be from 1 to ${MAX_SNAPSHOT_CHUNK_BYTES}`);
     // A value takes a byte at least.
-    ensure(isUint32(rows) && rows >= 1 && rows <= bytes, 'SNAPSHOT', 'rows', 'must be from 1 to the bytes');
+    ensure(
+      isUint32(rows) && rows >= 1 && rows <= bytes,
+      'SNAPSHOT',
+      'rows',
+      'must be from 1 to the chunk size in bytes',
+    );
   }
 }
 
@@ -180,7 +185,7 @@ function checkValues(values: readonly Uint8Array[]): void {
   ensure(values.length > 0, 'SNAPSHOT', 'values', 'is missing');
   for (const { length } of values) {
     const fits = length > 0 && length <= MAX_VALUE_BYTES;
-    ensure(fits, 'SNAPSHOT', 'values', `must be of 1 to ${MAX_VALUE_BYTES} bytes each`);
+    ensure(fits, 'SNAPSHOT', 'values', `must be 1 to ${MAX_VALUE_BYTES} bytes each`);
   }
 }
 

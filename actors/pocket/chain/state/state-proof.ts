@@ -142,7 +142,7 @@ function requireOwn({ commitQc }: CertifiedHeader, header: Header, validators: V
   const trusted = { networkId: header.networkId, validatorsHash: header.valSetHash };
   if (header.height > 0n) return verifyDecided(trusted, header, commitQc, validators);
   const fits = commitQc.length === 0 && equalBytes(validatorSetHash(validators), header.valSetHash);
-  ensure(fits, 'PROOF', 'validators', 'must be those of genesis, without a certificate');
+  ensure(fits, 'PROOF', 'validators', 'must be the genesis validators, without a certificate');
   return trustHeader(header);
 }
 
@@ -163,7 +163,12 @@ function shows(header: Header, { tree, key, value, proof }: StateProof): boolean
   ensure(root !== undefined, 'PROOF', 'header', `has no trie ${tree}`);
   ensure(value === null || value.length > 0, 'PROOF', 'value', 'must not be empty');
   const compact = decodeTrieProof(proof);
-  ensure(value === null || compact.nonMembershipLeafData === null, 'PROOF', 'proof', 'shows a leaf and its absence');
+  ensure(
+    value === null || compact.nonMembershipLeafData === null,
+    'PROOF',
+    'proof',
+    'cannot prove both a value and its absence',
+  );
   const whole = SparseMerkleTrie.expand(compact);
   // Trailing mask bits, or an explicit empty side node, would give one proof a second encoding.
   if (!equalBytes(encodeTrieProof(SparseMerkleTrie.compact(whole)), proof)) {

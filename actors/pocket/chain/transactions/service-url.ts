@@ -3,7 +3,7 @@ const SERVICE_URL = /^(?:https?:\/\/)?([A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])
 /** The longest DNS name. */
 export const MAX_URL_CHARACTERS = 255;
 
-export const SERVICE_URL_FIX = 'write host:port, http://host:port or https://host:port';
+export const SERVICE_URL_FIX = 'expected host:port, http://host:port or https://host:port';
 
 /** True for `host:port`, with a scheme (as in published messages) or without one (as in genesis files). */
 export function isServiceUrl(text: string): boolean {

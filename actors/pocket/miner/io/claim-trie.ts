@@ -70,7 +70,7 @@ export class ClaimTrie {
       await turn();
     }
     const drawn = relayAt(firstOnes(near), position - before);
-    if (drawn === undefined) throw new Error(`no relay at ${position}: the log is not that of the claim`);
+    if (drawn === undefined) throw new Error(`no relay at ${position}: the log does not match the claim`);
     const { sideNodes, bitMask, numSideNodes } = SparseMerkleTrie.compact(this.#trie.prove(drawn.digest), CLAIM_TRIE);
     return { record: drawn.record, path: { sideNodes: [...sideNodes], bitMask, numSideNodes } };
   }

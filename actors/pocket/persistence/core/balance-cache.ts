@@ -2,10 +2,13 @@ import { LruMap } from '../../../../wasm/lru.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import type { AccountRow } from '../protocol.ts';
 
-/** About 10 MB. Most reads are for the senders of waiting transactions, again and again. */
+/** About 10 MB. Most reads are repeated lookups of the senders of pending transactions. */
 const MAX_ENTRIES = 25_000;
 
-/** The latest committed balances of accounts, or of pools, that were asked for or changed, by hex address; null for one that is absent. */
+/**
+ * Caches the latest committed balances of recently read or changed accounts or pools, by hex address. Null means
+ * absent.
+ */
 export class BalanceCache {
   readonly #amounts = new LruMap<string, bigint | null>(MAX_ENTRIES);
 
@@ -18,7 +21,7 @@ export class BalanceCache {
     this.#amounts.set(address, amount);
   }
 
-  /** Brings what is cached to the state of the next block. */
+  /** Updates the cache with the changes of the next block. */
   apply(changes: readonly AccountRow[]): void {
     for (const { address, amount } of changes) this.#amounts.set(addressHex(address), amount);
   }

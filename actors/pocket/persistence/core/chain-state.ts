@@ -23,7 +23,7 @@ export interface TipState extends CommittedState {
   readonly validators: Validators;
 }
 
-/** A block as its proposer or its executor hands it over. */
+/** A block as submitted by its proposer or executor. */
 export interface ExecutedBlock {
   readonly header: Header;
   readonly transactions: readonly Uint8Array[];
@@ -42,14 +42,14 @@ export interface StateView {
   readonly overlay: ReturnType<StagingTree['lookUp']>;
 }
 
-/** What a chain knows of relays. */
+/** The relay configuration of a chain. */
 export interface ChainRelays {
   readonly state: RelayState;
-  /** Null: the network has none. */
+  /** Null if the network has no relays. */
   readonly rules: RelayRules | null;
 }
 
-/** The committed state and the branches on it. Pure: what is durable when is the caller's business. */
+/** The committed state and the staged branches on top of it. It does no I/O: the caller handles durability. */
 export class ChainState {
   readonly #staging = new StagingTree();
   readonly #window: ReplayWindow;
@@ -79,7 +79,7 @@ export class ChainState {
   }
 
   /**
-   * A committed state that can be proven; height 0 means the tip. Its tries are good until the next commit.
+   * The committed state to build a proof from. Height 0 means the tip. Its tries are valid until the next commit.
    * @throws PROOF_PRUNED, BLOCK_NOT_FOUND
    */
   provable(height: bigint): CommittedState {
@@ -111,7 +111,7 @@ export class ChainState {
   }
 
   /**
-   * What relays go by in the state of a block, and the rules of the network for them.
+   * The relay state at a block, and the network's relay rules.
    * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
    */
   relays(hash: Uint8Array | null): { view: RelayView; rules: RelayRules } {
@@ -125,7 +125,7 @@ export class ChainState {
   }
 
   /**
-   * The block with the state it leads to; not yet staged.
+   * Computes the state after a block, without staging it.
    * @throws PARENT_UNKNOWN, STAGING_FULL, HEADER_INVALID, STATE_HASH_MISMATCH
    */
   execute(block: ExecutedBlock): StagedBlock {
@@ -168,8 +168,8 @@ export class ChainState {
   }
 
   /**
-   * Takes up a block that is durable now; returns those that had to give way. Their tries are left to the garbage
-   * collector: one of them may just be on its way to become the tip.
+   * Stages a block that is now durable and returns the evicted blocks. Their tries are left to the garbage collector,
+   * because one of them may be in the middle of a commit.
    */
   stage(block: StagedBlock): StagedBlock[] {
     return this.#staging.add(block);
@@ -180,7 +180,9 @@ export class ChainState {
     return this.#staging.branch(hash).reverse();
   }
 
-  /** The block above the tip is durable now. Drops the other branches; the state before is kept for proofs. */
+  /**
+   * Advances the tip to a block that is now durable. Drops the other branches and keeps the previous state for proofs.
+   */
   commit(block: StagedBlock, commitQc: Uint8Array): void {
     const { header, hash, tries, validators, voters } = block;
     const before = this.#tip;
@@ -192,7 +194,7 @@ export class ChainState {
     this.#recent.add(before, this.#tip);
   }
 
-  /** States that are kept for proofs only must not keep a node from voting: where memory ends, they go first. */
+  /** States kept only for proofs must not stop the node from voting, so they are freed first when memory runs out. */
   #update(tries: StateTries, changes: TreeChanges): StateTries {
     try {
       return tries.update(changes);
@@ -202,7 +204,7 @@ export class ChainState {
     }
   }
 
-  /** Frees the states: another chain has taken the place of this one. */
+  /** Frees all states after another chain has replaced this one. */
   release(): void {
     for (const { tries } of this.#staging.blocks) tries.release();
     this.#tip.tries.release();
@@ -219,7 +221,7 @@ export class ChainState {
   }
 }
 
-/** They outlive their block: as views into the message that they came with, they would keep all of it in memory. */
+/** Copies an actor. It outlives its block, and views into the original message would keep that message in memory. */
 function ownActor(actor: Actor): Actor {
   return decodeActor(encodeActor(actor));
 }
@@ -232,7 +234,7 @@ function windowOf(receipts: readonly ReceiptRow[], transactions: readonly Uint8A
   return entries;
 }
 
-/** One receipt for each transaction, none of them expired: else the window would not be what it says. */
+/** Requires one receipt per transaction and no expired transaction. Otherwise the replay window would be wrong. */
 function requireReceipts({ header, transactions, receipts }: ExecutedBlock): void {
   let valid = 0;
   for (const receipt of receipts) if (isInWindow(receipt, header.height)) valid++;

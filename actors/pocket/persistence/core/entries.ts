@@ -27,7 +27,7 @@ function actorEntry(actor: Actor): TrieEntry {
   return { key: actor.address, value: encodeActor(actor) };
 }
 
-/** What changes in the tries of the actors. */
+/** The changes to the actor tries. */
 export function actorEntries(changes: Pick<ChangeSet, 'actors' | 'removedActors'>): TreeChanges {
   const entries: TreeChanges = {};
   const add = (type: number, entry: TrieEntry) => {
@@ -45,7 +45,7 @@ export function actorTree(type: number): TreeName {
   return ACTOR_KINDS.find((kind) => kind.type === type)?.tree ?? 'val';
 }
 
-/** What changes in the tries of sessions, claims and parameters. */
+/** The changes to the session, claim and parameter tries. */
 export function valueEntries(values: readonly ValueChange[]): TreeChanges {
   const entries: Record<ValueChange['tree'], TrieEntry[]> = { claim: [], params: [], session: [] };
   for (const { tree, key, value } of values) entries[tree].push({ key, value });

@@ -6,18 +6,18 @@ import { type Genesis, genesisJson, genesisValidators } from '../../chain/state/
 import { accountEntries, actorEntries, paramEntries } from './entries.ts';
 import { StateTries } from './tries.ts';
 
-/** Block 0 and the state that it stands for. */
+/** Block 0 and its state. */
 export interface GenesisBlock {
   readonly header: Header;
   readonly hash: Uint8Array;
-  /** The canonical file: what the hash in `parentHash` is of. */
+  /** The canonical genesis file, whose hash is `parentHash`. */
   readonly json: string;
   readonly tries: StateTries;
 }
 
 /**
- * Block 0 has no proposer, no QC and no transactions. Its parent hash is the SHA-256 of the canonical genesis
- * file: every block hash is bound to all of it, intervals and limits included.
+ * Block 0 has no proposer, QC or transactions. Its parent hash is the SHA-256 of the canonical genesis file, so every
+ * block hash commits to the whole file, including intervals and limits.
  */
 export function genesisBlock(genesis: Genesis): GenesisBlock {
   const json = genesisJson(genesis);

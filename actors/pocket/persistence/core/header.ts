@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 
-/** What a block's header must say, known from its parent, its transactions and its execution. */
+/** The expected header fields, derived from the block's parent, transactions and execution. */
 export interface HeaderFacts {
   readonly height: bigint;
   readonly networkId: string;
@@ -48,7 +48,7 @@ function requireState(header: Header, facts: HeaderFacts): void {
   );
 }
 
-/** Names of the trees whose roots are not the same in both. */
+/** The names of the trees whose roots differ. */
 export function findDifferingTrees(
   ours: readonly { name: string; root: Uint8Array }[],
   theirs: readonly { name: string; root: Uint8Array }[],

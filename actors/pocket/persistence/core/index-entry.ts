@@ -2,7 +2,7 @@ import { recipientOf, signerOf } from '../../chain/transactions/messages.ts';
 import { decodeTransaction, replayKey, transactionHash } from '../../chain/transactions/transaction.ts';
 import type { ReceiptRow } from '../protocol.ts';
 
-/** What a transaction is indexed by: all of its receipt but what came of it. */
+/** The fields that a transaction is indexed by: its receipt without the execution result. */
 export type IndexEntry = Omit<ReceiptRow, 'code' | 'error'>;
 
 /** @throws CodedError TX_* */

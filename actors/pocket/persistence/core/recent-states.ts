@@ -3,27 +3,27 @@ import type { Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import type { StateTries } from './tries.ts';
 
-/** A committed state, as a proof needs it. */
+/** The parts of a committed state that a proof needs. */
 export interface CommittedState {
   readonly header: Header;
   /** Null for genesis. */
   readonly commitQc: Uint8Array | null;
   readonly tries: StateTries;
-  /** Who decided this block. */
+  /** The validators that decided this block. */
   readonly voters: ValidatorSet;
 }
 
-/** How many heights can be proven. */
+/** Limits on the states kept for proofs. */
 export interface ProofLimits {
-  /** That of the tip among them; 0: none. */
+  /** Includes the tip. 0 disables proofs. */
   readonly heights: number;
-  /** What the nodes of other states than the tip may take: the oldest give way. */
+  /** The memory limit for trie nodes that the tip does not use. The oldest states are evicted first. */
   readonly memoryBytes: number;
 }
 
 /**
- * The states of the last heights below the tip, for proofs. Each shares with the next whatever its block did not change,
- * so it costs what that block replaced. They are in memory only: a new life begins with none.
+ * The most recent states below the tip, kept for proofs. Consecutive states share unchanged nodes, so each costs only
+ * what the next block replaced. They are held in memory and are lost on restart.
  */
 export class RecentStates {
   readonly #limits: ProofLimits;
@@ -34,12 +34,12 @@ export class RecentStates {
     this.#limits = limits;
   }
 
-  /** Heights that can be proven now, that of the tip among them. */
+  /** The number of heights that can be proven, including the tip. */
   get heights(): number {
     return this.#limits.heights === 0 ? 0 : this.#states.length + 1;
   }
 
-  /** Takes over the state that `tip` follows. What is too old by now, or takes too much memory, is released. */
+  /** Takes ownership of the state before `tip`, and releases states that exceed the age or memory limit. */
   add(state: CommittedState, tip: CommittedState): void {
     this.#states.push(state);
     while (this.#isOver(tip.tries)) this.#states.shift()?.tries.release();
@@ -78,7 +78,7 @@ export class RecentStates {
     });
   }
 
-  /** Gives up all but the tip. True if that freed anything. */
+  /** Releases every state except the tip. Returns true if that freed anything. */
   release(): boolean {
     const states = this.#states;
     this.#states = [];

@@ -5,23 +5,20 @@ import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 /** A committed or staged transaction, as the replay window needs it. */
 export interface WindowEntry {
   readonly replayKey: Uint8Array;
-  /** Last height at which it may be committed; 0: unbound, remembered for ever. */
+  /** The last height at which it can be committed. 0 means unbound: it stays in the window forever. */
   readonly validUntilHeight: bigint;
   readonly bytes: Uint8Array;
 }
 
 /**
- * When the committed transactions leave the trie `transactions`. The state of height h holds those with
- * `validUntilHeight >= h`, and the unbound ones; so block h removes those whose last height was h - 1.
+ * Tracks when committed transactions leave the `transactions` trie. The state at height h holds the unbound ones and
+ * those with `validUntilHeight >= h`, so block h removes those whose last height was h - 1.
  */
 export class ReplayWindow {
-  /**
-   * The keys that each block brought, one after the other in a piece of their own: each is a view into the message that
-   * it came with, and would keep all of it in memory for as long.
-   */
+  /** Each block's keys are copied into one buffer. As views, they would keep the whole original message in memory. */
   readonly #byLastHeight = new Map<bigint, HashList[]>();
 
-  /** Takes what a block at `height` brought. */
+  /** Adds the transactions of the block at `height`. */
   add(height: bigint, entries: readonly WindowEntry[]): void {
     const added = new Map<bigint, Uint8Array[]>();
     for (const entry of entries) {
@@ -32,7 +29,7 @@ export class ReplayWindow {
     for (const [last, keys] of added) push(this.#byLastHeight, last, joinHashes(keys));
   }
 
-  /** Keys whose last height this was. */
+  /** The keys whose last valid height is `height`. */
   lastAt(height: bigint): readonly Uint8Array[] {
     const keys: Uint8Array[] = [];
     for (const piece of this.#byLastHeight.get(height) ?? []) {
@@ -53,7 +50,7 @@ function push(lists: Map<bigint, Uint8Array[]>, last: bigint, bytes: Uint8Array)
   else list.push(bytes);
 }
 
-/** True if the state of `height` remembers the transaction. */
+/** True if the transaction is in the replay window at `height`. */
 export function isInWindow({ validUntilHeight }: Pick<WindowEntry, 'validUntilHeight'>, height: bigint): boolean {
   return validUntilHeight === 0n || validUntilHeight >= height;
 }

@@ -15,15 +15,18 @@ export interface CutChunk {
 }
 
 /**
- * Cuts the values of the trees into chunks: each takes as many values as fit. Where the cuts are follows from the values
- * alone, so all nodes make the same chunks.
+ * Packs the values of the trees into chunks, filling each as far as possible. The boundaries depend only on the values,
+ * so all nodes produce the same chunks.
  */
 export class ChunkCutter {
   #tree: SnapshotTree | null = null;
   #values: Uint8Array[] = [];
   #bytes = SNAPSHOT_CHUNK_FRAME_BYTES;
 
-  /** Takes the next value; gives the chunk that was full before it. @throws SNAPSHOT_MALFORMED */
+  /**
+   * Adds a value. If it does not fit, returns the completed chunk before it.
+   * @throws SNAPSHOT_MALFORMED
+   */
   add(tree: SnapshotTree, value: Uint8Array): CutChunk | null {
     const bytes = snapshotValueBytes(value);
     const isFull = tree !== this.#tree || this.#bytes + bytes > MAX_SNAPSHOT_CHUNK_BYTES;
@@ -34,7 +37,10 @@ export class ChunkCutter {
     return full;
   }
 
-  /** The last chunk; null where nothing is left. @throws SNAPSHOT_MALFORMED */
+  /**
+   * Returns the last chunk, or null if no values remain.
+   * @throws SNAPSHOT_MALFORMED
+   */
   end(): CutChunk | null {
     if (this.#tree === null || this.#values.length === 0) return null;
     const [tree, values] = [this.#tree, this.#values];

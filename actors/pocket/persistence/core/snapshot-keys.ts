@@ -7,7 +7,10 @@ import { decodeSessionStart, sessionKey } from '../../chain/state/session-start.
 import type { SnapshotTree } from '../../chain/state/snapshot.ts';
 import { decodeTransaction, replayKey } from '../../chain/transactions/transaction.ts';
 
-/** The key under which a state trie holds a value: each value tells its own. @throws what the value's format raises */
+/**
+ * Derives the trie key of a state value from the value itself.
+ * @throws the decoding errors of the value's format
+ */
 export function snapshotValueKey(tree: SnapshotTree, value: Uint8Array): Uint8Array {
   switch (tree) {
     case 'account':

@@ -12,13 +12,13 @@ import { indexEntry } from './index-entry.ts';
 import { type ValueRow, valueRow } from './relays/value-rows.ts';
 import { isInWindow, type WindowEntry } from './replay-window.ts';
 
-/** A transaction of the replay window without the block that it was in. */
+/** A transaction in the replay window, without its block. */
 export interface ReplayWindowRow extends WindowEntry {
   /** SHA3-256 of its bytes. */
   readonly hash: Uint8Array;
 }
 
-/** Rows that the values of a chunk stand for. */
+/** The rows for the values of a chunk. */
 export type SnapshotRows =
   | { readonly table: 'account' | 'pool'; readonly rows: AccountRow[] }
   | { readonly table: 'actor'; readonly rows: Actor[] }
@@ -26,22 +26,22 @@ export type SnapshotRows =
   | { readonly table: 'remembered'; readonly rows: ReplayWindowRow[] }
   | { readonly table: 'state_value'; readonly rows: ValueRow[] };
 
-/** Rows in one slice of work: some 20 ms of the thread, which must go on answering. */
+/** Rows per slice of work: about 20 ms, so that the thread stays responsive. */
 const SLICE_ROWS = 2_000;
-/** The greatest number of a bigint column. */
+/** The maximum of a bigint column. */
 const MAX_INT8 = 2n ** 63n - 1n;
 /** The name is an index key, and PostgreSQL refuses index rows above about 2,700 bytes. Real names have under 64 characters. */
 const MAX_PARAM_NAME_CHARACTERS = 128;
 
 /**
- * Turns the chunks of a snapshot, one after the other, into rows. What only the state hash can show is not judged here,
- * but whatever a table would refuse is.
+ * Converts the chunks of a snapshot into rows, in order. It rejects anything that a table would reject. The state hash
+ * is verified elsewhere.
  */
 export class SnapshotReader {
   readonly #height: bigint;
   /** Null: the network has no relays. */
   readonly #offsets: WindowOffsets | null;
-  /** Identity of the last value, and its tree. */
+  /** The tree and key of the previous value. */
   #last: { tree: string; key: Uint8Array } | null = null;
 
   constructor(height: bigint, offsets: WindowOffsets | null) {
@@ -49,11 +49,16 @@ export class SnapshotReader {
     this.#offsets = offsets;
   }
 
-  /** @param info what the manifest says of the chunk @returns its rows, slice by slice @throws SNAPSHOT_INVALID */
+  /**
+   * @param info the chunk's entry in the manifest
+   * @returns its rows, in slices
+   * @throws SNAPSHOT_INVALID
+   */
   *read(info: SnapshotChunkInfo, bytes: Uint8Array): Generator<SnapshotRows> {
     try {
       const { tree, values } = decodeSnapshotChunk(bytes);
-      require(tree === info.tree && values.length === info.rows, 'a chunk has another tree or size');
+      require(tree === info.tree &&
+        values.length === info.rows, 'the tree or row count of a chunk does not match the manifest');
       for (let at = 0; at < values.length; at += SLICE_ROWS) {
         yield this.#rows({ tree, values: values.slice(at, at + SLICE_ROWS) });
       }
@@ -79,7 +84,8 @@ export class SnapshotReader {
       case 'claim':
       case 'session': {
         const offsets = this.#offsets;
-        require(offsets !== null, 'it has sessions, and this node knows of none: set relays_from_height');
+        require(offsets !==
+          null, 'it contains sessions, but relays are not enabled on this node: set relays_from_height');
         return {
           table: 'state_value',
           rows: each(
@@ -103,11 +109,11 @@ export class SnapshotReader {
     }
   }
 
-  /** Each identity once, in order. */
+  /** Checks that keys are unique and ascending. */
   #follow(tree: string, key: Uint8Array): void {
     const last = this.#last;
     const follows = last === null || last.tree !== tree || compareBytes(last.key, key) < 0;
-    require(follows, `the values of tree ${tree} are not by ascending key`);
+    require(follows, `the values of tree ${tree} are not sorted by key`);
     this.#last = { tree, key };
   }
 }
@@ -138,7 +144,7 @@ function readRemembered(bytes: Uint8Array, height: bigint): ReplayWindowRow {
   const { hash, replayKey, validUntilHeight } = indexEntry(bytes);
   requireHeights(validUntilHeight);
   const row = { hash, replayKey, validUntilHeight, bytes };
-  require(isInWindow(row, height), 'a transaction is in the replay window that is past its last height');
+  require(isInWindow(row, height), 'the replay window contains an expired transaction');
   return row;
 }
 
@@ -147,7 +153,7 @@ function requireHeights(...heights: bigint[]): void {
 }
 
 function requireText(...texts: string[]): void {
-  require(texts.every(isStorableText), 'a text has a zero character');
+  require(texts.every(isStorableText), 'a string contains a NUL character');
 }
 
 function require(ok: boolean, reason: string): asserts ok {
@@ -157,7 +163,7 @@ function require(ok: boolean, reason: string): asserts ok {
 function invalid(reason: string, cause?: unknown): CodedError {
   return new CodedError(
     'SNAPSHOT_INVALID',
-    `the snapshot is none: ${reason}. Fetch another one, from another peer.`,
+    `The snapshot is invalid: ${reason}. Fetch it from another peer.`,
     { reason },
     cause === undefined ? {} : { cause },
   );

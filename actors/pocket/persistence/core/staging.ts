@@ -9,9 +9,9 @@ import type { ValueRow } from './relays/value-rows.ts';
 import type { StateTries } from './tries.ts';
 import type { Validators } from './validators.ts';
 
-/** Heights that may be staged above the tip: consensus needs one, block sync a run of them. */
+/** The most heights that can be staged above the tip. Consensus needs one, and block sync needs several. */
 const MAX_DEPTH = 16n;
-/** Every round of a height may bring a block: this is more rounds than a partition of hours has. */
+/** Each round can add a block. This exceeds the number of rounds in a partition that lasts hours. */
 const MAX_BLOCKS = 128;
 const MAX_BYTES = 256_000_000;
 
@@ -23,16 +23,16 @@ export interface StagedBlock {
   readonly changes: ChangeSet;
   readonly receipts: readonly ReceiptRow[];
   readonly tries: StateTries;
-  /** Of the state after it. */
+  /** The validators in the state after this block. */
   readonly validators: Validators;
-  /** Who decides it. */
+  /** The validator set that decides this block. */
   readonly voters: ValidatorSet;
-  /** What it wrote of what relays go by, decoded. */
+  /** Its decoded changes to the relay state. */
   readonly relays: RelayLayer;
   readonly values: readonly ValueRow[];
 }
 
-/** A staged block with what makes lookups in it quick. */
+/** A staged block with its lookup indexes. */
 class Entry {
   readonly block: StagedBlock;
   /** Hex hash. */
@@ -52,7 +52,7 @@ class Entry {
   }
 }
 
-/** The tree of blocks above the tip. It knows parents by hash; which hash the tip has is the caller's. */
+/** The tree of blocks above the tip, linked by parent hash. The caller tracks the hash of the tip. */
 export class StagingTree {
   readonly #entries = new Map<string, Entry>();
   #bytes = 0;
@@ -66,19 +66,19 @@ export class StagingTree {
     return [...this.#entries.values()].map(({ block }) => block);
   }
 
-  /** The block, counted as used. */
+  /** Returns a block and marks it as recently used. */
   get(hash: Uint8Array): StagedBlock | undefined {
     const entry = this.#entries.get(toHex(hash));
     if (entry !== undefined) entry.used = ++this.#uses;
     return entry?.block;
   }
 
-  /** The block and its staged ancestors, youngest first. */
+  /** The block and its staged ancestors, newest first. */
   branch(hash: Uint8Array): StagedBlock[] {
     return this.#branch(hash).map(({ block }) => block);
   }
 
-  /** What the branch up to `hash` last set an account or pool to. */
+  /** Looks up the latest account and pool balances written on the branch that ends at `hash`. */
   lookUp(hash: Uint8Array): {
     account(address: string): bigint | undefined;
     pool(address: string): bigint | undefined;
@@ -90,7 +90,7 @@ export class StagingTree {
     };
   }
 
-  /** @throws STAGING_FULL where a block of this height is too far above the tip. */
+  /** @throws STAGING_FULL if this height is too far above the tip */
   requireRoom(height: bigint, tipHeight: bigint): void {
     if (height <= tipHeight + MAX_DEPTH) return;
     throw new CodedError('STAGING_FULL', `block ${height} is more than ${MAX_DEPTH} above the tip ${tipHeight}`, {
@@ -99,7 +99,7 @@ export class StagingTree {
     });
   }
 
-  /** Adds a block and returns the blocks that had to give way. */
+  /** Adds a block and returns the evicted blocks. */
   add(block: StagedBlock): StagedBlock[] {
     const entry = new Entry(block);
     entry.used = ++this.#uses;
@@ -115,7 +115,7 @@ export class StagingTree {
     return evicted;
   }
 
-  /** After `hash` was committed: drops it and whatever does not stand on it. Returns what was dropped. */
+  /** Drops the committed block `hash` and every block that does not descend from it. Returns the dropped blocks. */
   settle(hash: Uint8Array): StagedBlock[] {
     const standing = new Set([toHex(hash)]);
     const dropped: Entry[] = [];
@@ -140,7 +140,7 @@ export class StagingTree {
     return branch;
   }
 
-  /** Not the newcomer, and none that another stands on. */
+  /** The block to evict: never the new block, and never one that has a staged child. */
   #leastUsedLeaf(newcomer: Entry): Entry | undefined {
     const parents = new Set([...this.#entries.values()].map(({ parent }) => parent));
     let least: Entry | undefined;
@@ -157,7 +157,7 @@ export class StagingTree {
   }
 }
 
-/** @param branch youngest first */
+/** @param branch newest first */
 function lastAmount(branch: readonly Entry[], kind: 'accounts' | 'pools', address: string): bigint | undefined {
   for (const entry of branch) {
     const amount = entry[kind].get(address);

@@ -4,7 +4,7 @@ import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { indexEntry } from './index-entry.ts';
 
-/** A row of table block, by the names of its columns. */
+/** A row of the `block` table. */
 export interface BlockRow {
   readonly height: bigint;
   readonly hash: Uint8Array;
@@ -14,12 +14,12 @@ export interface BlockRow {
   readonly proposer: Uint8Array;
   readonly timestamp_ms: bigint;
   readonly commit_qc: Uint8Array | null;
-  /** Null, as the size, where only the header is here. */
+  /** Null, like the size, if only the header is stored. */
   readonly transactions: number | null;
   readonly sizeBytes: number | null;
 }
 
-/** A row of table tx, by the names of its columns; what executing it gave is not looked at: nothing here can tell it. */
+/** A row of the `tx` table. The execution result is omitted, because it cannot be checked here. */
 export interface IndexRow {
   readonly height: bigint;
   readonly index: number;
@@ -32,15 +32,15 @@ export interface IndexRow {
   readonly bytes: Uint8Array;
 }
 
-/** A header that was read, with the hash that it has. */
+/** A decoded header and its computed hash. */
 export interface StoredHeader {
   readonly header: Header;
   readonly hash: Uint8Array;
 }
 
 /**
- * What a block's row and the transactions beside it say that its header does not, or its parent's.
- * @param parent null where it is not here, or cannot be read
+ * Yields each way in which a block's row and transactions contradict its header or its parent.
+ * @param parent null if it is missing or unreadable
  */
 export function* findBlockFaults(
   row: BlockRow,
@@ -72,7 +72,7 @@ export function* findBlockFaults(
   }
 }
 
-/** The header of a row with the hash that it has; null where it is none. */
+/** Decodes and hashes the header of a row. Returns null if it is malformed. */
 export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
   return orNull(() => {
     const header = decodeHeader(bytes);
@@ -80,7 +80,7 @@ export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
   });
 }
 
-/** False where the index would not find the transaction, or find it for somebody else. */
+/** False if the index would miss the transaction or list it under the wrong address. */
 export function isIndexed(row: IndexRow): boolean {
   const entry = orNull(() => indexEntry(row.bytes));
   return (
@@ -107,7 +107,7 @@ function isDecided({ height, hash, commit_qc }: BlockRow): boolean {
   return qc !== null && qc.step === STEP_COMMIT && qc.height === height && equalBytes(qc.blockHash, hash);
 }
 
-/** Null for what our formats refuse; anything else is a defect and goes on. */
+/** Returns null on a decoding error. Any other error is a bug and is rethrown. */
 function orNull<T>(read: () => T): T | null {
   try {
     return read();

@@ -3,7 +3,7 @@ import { type HashList, hashAt } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 
-/** The sub-tries of the state (spec 4.3), by ascending name: the order of a header. */
+/** The state tries (spec 4.3), sorted by name as in a header. */
 export const TREE_NAMES = [
   'account',
   'app',
@@ -18,20 +18,20 @@ export const TREE_NAMES = [
   'transactions',
   'val',
 ] as const;
-/** Tries that a header names only while they hold something: states of networks that are older than them stay as they were. */
+/** Tries that a header lists only when they are not empty, so that the state hashes of older networks do not change. */
 const LATER: ReadonlySet<string> = new Set(['claim', 'session']);
-/** A leaf in the memory of a trie: references, path, digest, digest of the value. */
+/** The memory used by a leaf: references, path, digest and value digest. */
 const LEAF_BYTES = 104;
-/** A branch: references, children, place, digest. */
+/** The memory used by a branch: references, children, position and digest. */
 const BRANCH_BYTES = 64;
 
 export type TreeName = (typeof TREE_NAMES)[number];
 export type TreeChanges = Partial<Record<TreeName, TrieEntry[]>>;
 
 /**
- * The tries of one state. Immutable: a branch shares with its parent whatever it does not change.
- * The root trie maps each sub-trie's name to its root; its own root is the state hash.
- * Their nodes are outside the heap: whoever is done with a state releases it.
+ * The immutable tries of one state. A child state shares all unchanged nodes with its parent. The root trie maps each
+ * trie's name to its root, and its own root is the state hash. The nodes live outside the JavaScript heap, so a state
+ * must be released after use.
  */
 export class StateTries {
   readonly #tries: ReadonlyMap<TreeName, SparseMerkleTrie>;
@@ -42,7 +42,7 @@ export class StateTries {
     this.#root = root;
   }
 
-  /** @param memory where the nodes are; one for all states unless it is given */
+  /** @param memory where the nodes are stored; by default, all states share one */
   static empty(memory?: TrieKernel): StateTries {
     const tries = new Map(TREE_NAMES.map((name) => [name, SparseMerkleTrie.empty(memory)]));
     return new StateTries(tries, SparseMerkleTrie.empty(memory).update(rootEntries(named(tries))));
@@ -56,7 +56,7 @@ export class StateTries {
     );
   }
 
-  /** `update` of a state that nobody needs any more: it is released, or of no use where this fails. */
+  /** Like `update`, but consumes this state: it is released on success and unusable after a failure. */
   advance(changes: TreeChanges): StateTries {
     return this.#next(
       changes,
@@ -83,7 +83,7 @@ export class StateTries {
     return new StateTries(tries, change(this.#root, roots));
   }
 
-  /** Frees what only this state used. It must not be used any more. */
+  /** Frees the nodes that only this state uses. The state must not be used afterwards. */
   release(): void {
     for (const trie of this.#tries.values()) trie.release();
     this.#root.release();
@@ -93,31 +93,31 @@ export class StateTries {
     return this.#root.root;
   }
 
-  /** As a header has them. */
+  /** The tree roots, as listed in a header. */
   get treeHashes(): TreeHash[] {
     return named(this.#tries);
   }
 
-  /** Bytes of nodes that this state does not use: those of the states before and beside it in the same memory. */
+  /** The bytes used only by other states in the same memory, such as ancestors and siblings. */
   get othersBytes(): number {
     const { leaves, branches } = this.#root.usage;
     let own = this.#root.size;
     for (const trie of this.#tries.values()) own += trie.size;
-    // Below every trie there is one branch fewer than leaves: what that leaves out is not worth counting.
+    // Each trie has one branch fewer than it has leaves. The difference is negligible.
     return LEAF_BYTES * Math.max(0, leaves - own) + BRANCH_BYTES * Math.max(0, branches - own);
   }
 
-  /** That the key has a value in this state, or that it has none. */
+  /** Proves that the key has a value in this state, or that it is absent. */
   prove(name: TreeName, key: Uint8Array): CompactProof {
     return SparseMerkleTrie.compact(this.#of(name).prove(key));
   }
 
-  /** SHA-256 of the value of a key; null where it has none. */
+  /** The SHA-256 of a key's value, or null if the key is absent. */
   digest(name: TreeName, key: Uint8Array): Uint8Array | null {
     return this.#of(name).get(key);
   }
 
-  /** Those of the replay keys that are in the window. */
+  /** The given replay keys that are in the window. */
   replayed(keys: HashList): Uint8Array[] {
     const places = this.#of('transactions').whichOf(keys, HASH_BYTES);
     return places.map((place) => hashAt(keys, place));
@@ -132,7 +132,7 @@ export class StateTries {
   }
 }
 
-/** The roots of those tries that the state hash is made of. */
+/** The roots of the tries that contribute to the state hash. */
 function named(tries: ReadonlyMap<TreeName, SparseMerkleTrie>): TreeHash[] {
   return [...tries].filter(([name, trie]) => isNamed(name, trie)).map(([name, trie]) => ({ name, root: trie.root }));
 }

@@ -10,10 +10,10 @@ import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { type Genesis, maxValidators } from '../../chain/state/genesis.ts';
 import type { ChangeSet } from '../protocol.ts';
 
-/** What of a network says who of its validators decide. */
+/** The network's rules for selecting the active validator set. */
 export interface ValidatorRules {
   readonly weight: VoteWeight;
-  /** Most that decide one height. */
+  /** The maximum size of the set. */
   readonly limit: number;
 }
 
@@ -21,11 +21,11 @@ export function validatorRules(genesis: Genesis): ValidatorRules {
   return { weight: genesis.voteWeight, limit: maxValidators(genesis) };
 }
 
-/** The validators of one state. Immutable; a block that changes none has those of its parent. */
+/** The immutable validators of one state. A block that changes none of them reuses its parent's instance. */
 export class Validators {
   readonly #rules: ValidatorRules;
   readonly #actors: ReadonlyMap<string, Actor>;
-  /** Who decides the height after the state. */
+  /** The validator set of the next height. */
   readonly active: ValidatorSet;
   /** validatorSetHash of `active`. */
   readonly hash: Uint8Array;
@@ -37,7 +37,7 @@ export class Validators {
     this.hash = validatorSetHash(this.active);
   }
 
-  /** @throws VALIDATORS_INVALID where nobody is left to decide */
+  /** @throws VALIDATORS_INVALID if no active validator remains */
   static of(rules: ValidatorRules, actors: readonly Actor[]): Validators {
     const validators = actors.filter(({ type }) => type === ACTOR_VALIDATOR);
     return new Validators(rules, new Map(validators.map((actor) => [toHex(actor.address), actor])));
@@ -48,7 +48,7 @@ export class Validators {
     return [...this.#actors.values()].sort((a, b) => compareBytes(a.address, b.address));
   }
 
-  /** @throws VALIDATORS_INVALID where nobody is left to decide */
+  /** @throws VALIDATORS_INVALID if no active validator remains */
   after({ actors, removedActors }: Pick<ChangeSet, 'actors' | 'removedActors'>): Validators {
     const changed = actors.filter(({ type }) => type === ACTOR_VALIDATOR);
     const removed = removedActors.filter(({ type }) => type === ACTOR_VALIDATOR);

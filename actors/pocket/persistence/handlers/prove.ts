@@ -10,7 +10,7 @@ import { readStateValue } from '../io/read-state-value.ts';
 import type { ProofParts, ProofRequest } from '../protocol.ts';
 
 /**
- * A value of a recent committed state, or its absence, with the way to the root of its trie.
+ * A value of a recent committed state, or its absence, with the path to the root of its trie.
  * @throws PROOF_PRUNED, BLOCK_NOT_FOUND, STATE_CORRUPT
  */
 export async function prove(
@@ -20,10 +20,10 @@ export async function prove(
 ): Promise<ProofParts> {
   const { header, commitQc, voters, tries } = chain.provable(height);
   const trieKey = trieKeyOf(tree, key);
-  // Before the wait: a commit meanwhile may release these tries.
+  // Before the await, because a concurrent commit may release these tries.
   const proof = encodeTrieProof(tries.prove(tree, trieKey));
   const digest = tries.digest(tree, trieKey);
-  // Rows are inserted, never updated: those of a committed height are the same later on.
+  // Rows are never updated, so those of a committed height cannot change meanwhile.
   const value =
     digest === null ? null : await database.run(deadlineMs, (sql) => readStateValue(sql, header.height, { tree, key }));
   if (digest !== null && (value === null || !equalBytes(sha256(value), digest))) {

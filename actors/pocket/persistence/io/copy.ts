@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 import type { Transaction } from './database.ts';
 import type { Sql } from './pool.ts';
 
-/** What a column of a COPY holds; JSON is given as its text, and null in a row is SQL null. */
+/** The type of a COPY column. JSON is passed as text, and null in a row is SQL null. */
 type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';
 export type ColumnValue = Uint8Array | string | number | bigint | boolean | readonly string[] | null;
 
@@ -12,7 +12,7 @@ const SIGNATURE = Buffer.from('5047434f50590aff0d0a000000000000000000', 'hex');
 const END = Buffer.from([0xff, 0xff]);
 /** Flushed at this size: large enough for few writes, small enough for the socket. */
 const CHUNK_BYTES = 262_144;
-/** Some hundred balances. */
+/** Enough for a few hundred balances. */
 const FIRST_BYTES = 16_384;
 const TEXT_OID = 25;
 /** PostgreSQL's numeric counts in base 10000. */
@@ -27,7 +27,7 @@ class RowWriter {
     return this.#length;
   }
 
-  /** Gives up what was written; the writer starts anew. */
+  /** Returns the written bytes and resets the writer. */
   take(): Buffer {
     const chunk = this.#buffer.subarray(0, this.#length);
     this.#buffer = Buffer.allocUnsafe(this.#buffer.length);
@@ -47,7 +47,7 @@ class RowWriter {
   }
 
   #value(type: ColumnType, value: ColumnValue): void {
-    // The length of the content, which is written first; -1 is null.
+    // The length precedes the content. -1 means null.
     this.#int32(-1);
     if (value === null) return;
     const start = this.#length;
@@ -67,7 +67,7 @@ class RowWriter {
   }
 
   #text(value: string): void {
-    // A unit of UTF-16 has three bytes at most.
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     this.#reserve(3 * value.length);
     this.#length += this.#buffer.write(value, this.#length);
   }
@@ -124,7 +124,7 @@ export interface CopyTarget {
   readonly columns: Readonly<Record<string, ColumnType>>;
 }
 
-/** As a statement lists them. */
+/** The column list of a statement. */
 export function formatColumns({ columns }: CopyTarget): string {
   return Object.keys(columns)
     .map((name) => `"${name}"`)
@@ -140,8 +140,8 @@ export async function copyRows(
   const types = Object.values(target.columns);
   const command = `copy "${target.table}" (${formatColumns(target)}) from stdin (format binary)`;
   const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
-  // postgres.js tells the command why the server refused the rows (a broken constraint, a full disk), although its promise
-  // was kept when the stream began.
+  // If the server rejects the rows (a violated constraint, a full disk), postgres.js reports it to the command, even
+  // though its promise resolved when the stream opened.
   let refusal: unknown;
   const { reject } = copying;
   copying.reject = (reason) => {
@@ -149,7 +149,7 @@ export async function copyRows(
     reject(reason);
   };
   const stream = await copying.writable();
-  // An error before the end destroys the stream, and `errored` has it; without a listener it would end the thread.
+  // An early error destroys the stream and is stored in `errored`. Without a listener it would crash the thread.
   stream.on('error', () => undefined);
   const writer = new RowWriter();
   writer.raw(SIGNATURE);
@@ -158,14 +158,15 @@ export async function copyRows(
     if (writer.length >= CHUNK_BYTES) await send(stream, writer.take());
   }
   writer.raw(END);
-  // postgres.js ends the COPY inside `end` only if nothing is being written: the last chunk was waited for.
+  // postgres.js finishes the COPY in `end` only if no write is pending, so the last chunk is awaited.
   await send(stream, writer.take());
   stream.end();
-  // Behind this answer, the one to the COPY is known. And postgres.js must see its stream closed before it may begin the next.
+  // Once this query returns, the result of the COPY is known. postgres.js must also see the stream close before it can
+  // start another.
   await tx()`select 1`.catch((error: unknown) => {
     throw refusal ?? error;
   });
-  // Had the connection been lost, the statement may have run on the next one, and the stream would never close.
+  // If the connection was lost, the query may have run on a new one, and the stream would never close.
   tx();
   if (!stream.closed) await once(stream, 'close');
 }

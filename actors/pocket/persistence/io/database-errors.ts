@@ -58,7 +58,8 @@ export function describeFault(error: unknown): string {
   if (error instanceof Refusal) return `${error.code}: the database ${error.message}`;
   const code = errorCode(error);
   if (!/^[0-9A-Z]{5}$/.test(code) || !FAULT_CLASSES.has(code.slice(0, 2))) return '';
-  const advice = code === DISK_FULL ? 'its disk is full: make room, and the node goes on' : (error as Error).message;
+  const advice =
+    code === DISK_FULL ? 'its disk is full: free some space, and the node resumes' : (error as Error).message;
   return `${code}: ${advice}`;
 }
 

@@ -6,50 +6,53 @@ import { searchPath } from '../../../../runtime/postgres/session.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';
 
-/** Gives the connection of a transaction, for one statement; throws if it is no longer the one that began it. */
+/** Returns the transaction's connection for one statement. Throws if the connection was replaced since it began. */
 export type Transaction = () => Sql;
 
-/** Nothing of a block takes this long on a server that lives: the connection is a dead one. */
+/** No block operation takes this long on a healthy server, so the connection is considered dead. */
 const ATTEMPT_TIMEOUT_MS = 20_000;
-/** Rebuilding the state of millions of accounts, or migrating a large schema. */
+/** The timeout for rebuilding a state with millions of accounts, or migrating a large schema. */
 export const LONG_ATTEMPT_MS = 3_600_000;
-/** An ask without a nearer deadline gives up then, and its caller repeats it. */
+/** A request without an earlier deadline fails after this time, and its caller retries. */
 const MAX_WAIT_MS = 25_000;
-/** A local server is back within 150 ms, and an attempt costs little: no vote should wait for our patience. */
+/** A local server restarts within 150 ms and an attempt is cheap, so a short delay avoids holding up votes. */
 const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 200;
-/** A stopped server keeps its connections and says nothing. Far more than any statement takes, less than any ask waits. */
+/**
+ * A suspended server keeps its connections open without responding. This is far longer than any statement takes, and
+ * shorter than any request timeout.
+ */
 const SILENCE_MS = 3_000;
 const CLOSE_TIMEOUT_S = 2;
 
 export interface DatabaseOptions {
   readonly url: string;
   readonly schema: string;
-  /** Connections in all: one of them writes blocks. */
+  /** The total number of connections. One of them writes blocks. */
   readonly poolSize: number;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Called for every piece of work that had to be repeated because the database went away. */
+  /** Called whenever an operation is retried after a lost connection. */
   readonly onRetry: () => void;
 }
 
 /**
- * The connections to PostgreSQL. Work is repeated while the connection is down and time is left, so whatever is
- * given to it must be repeatable: a commit whose answer was lost may have happened.
+ * The connections to PostgreSQL. Operations are retried until their deadline while the connection is down, so they must
+ * be idempotent: a commit whose reply was lost may have succeeded.
  */
 export class Database {
   readonly #options: DatabaseOptions;
-  /** The URL without its password, for people. */
+  /** The URL without its password, for display. */
   readonly address: string;
   readonly #readers: ChainPool;
   /**
-   * One connection for transactions. postgres.js's own `begin` sends its rollback to a connection that was just
-   * lost, which throws outside any promise; with a client of one connection we see the loss and send nothing.
+   * A dedicated connection for transactions. The `begin` of postgres.js sends its rollback even on a lost connection,
+   * which throws outside any promise. With a single-connection client, the loss is detected and nothing is sent.
    */
   readonly #writer: ChainPool;
   #writing: Promise<unknown> = Promise.resolve();
   #downSinceMs: number | null = null;
-  /** When the server last answered. */
+  /** The time of the server's last response. */
   #heardMs = Number.NEGATIVE_INFINITY;
   #closed = false;
   #fault = '';
@@ -63,8 +66,8 @@ export class Database {
   }
 
   /**
-   * Runs statements that each stand alone.
-   * @param deadlineMs when the asker gives up, on the clock
+   * Runs statements outside a transaction.
+   * @param deadlineMs the clock time at which the caller gives up
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   run<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
@@ -73,8 +76,8 @@ export class Database {
   }
 
   /**
-   * Runs statements in one transaction; transactions take turns.
-   * @param attemptMs what it may take on a server that lives
+   * Runs statements in one transaction. Transactions run one at a time.
+   * @param attemptMs the longest that it can take on a healthy server
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   transaction<T>(
@@ -84,7 +87,7 @@ export class Database {
   ): Promise<T> {
     const { schema } = this.#options;
     const once = () => this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
-    // What may take long is silent for long.
+    // A long operation is expected to be silent for a long time.
     const attempt = attemptMs > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once);
     const turn = this.#writing.then(async () => {
       const result = await this.#repeat(deadlineMs, attempt);
@@ -95,7 +98,10 @@ export class Database {
     return turn;
   }
 
-  /** What keeps the server from writing, as `CODE: what to do`: since a piece of work failed of it, until a transaction succeeds. */
+  /**
+   * Why the server cannot write, as `CODE: advice`. Set when an operation fails, and cleared when a transaction
+   * succeeds.
+   */
   get fault(): string {
     return this.#fault;
   }
@@ -133,7 +139,7 @@ export class Database {
     return toDatabaseError(error, this.address);
   }
 
-  /** Does a piece of work; if the server is silent meanwhile, the log says so. */
+  /** Runs an operation, and logs a warning if the server stops responding meanwhile. */
   async #noticing<T>(work: () => Promise<T>): Promise<T> {
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
@@ -183,7 +189,7 @@ async function inTransaction<T>(
     if (command !== 'COMMIT') throw new Error(`the transaction was rolled back (${command})`);
     return result;
   } catch (error) {
-    // A lost connection is thrown away with its transaction.
+    // A lost connection is discarded together with its transaction.
     if (!isLostConnection(error) && isUsable()) await sql`rollback`;
     throw error;
   }

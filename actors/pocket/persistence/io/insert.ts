@@ -2,7 +2,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { type ColumnValue, type CopyTarget, copyRows, formatColumns } from './copy.ts';
 import type { Transaction } from './database.ts';
 
-/** From so many rows on, what COPY saves on each outweighs its three round trips. */
+/** From this many rows on, the per-row savings of COPY outweigh its three round trips. */
 const COPIED_ROWS = 128;
 
 /** Rows for one table. */
@@ -11,7 +11,7 @@ export interface TableRows {
   readonly rows: readonly (readonly ColumnValue[])[];
 }
 
-/** Writes rows inside a transaction. Tables that get few, as most do from most blocks, share one statement. */
+/** Writes rows inside a transaction. Tables with few new rows, the usual case, share one statement. */
 export async function insertRows(tx: Transaction, tables: readonly TableRows[]): Promise<void> {
   for (const { target, rows } of tables) if (rows.length >= COPIED_ROWS) await copyRows(tx, target, rows);
   const few = tables.filter(({ rows }) => rows.length > 0 && rows.length < COPIED_ROWS);
@@ -20,14 +20,14 @@ export async function insertRows(tx: Transaction, tables: readonly TableRows[]):
   await tx().unsafe(`with ${inserts.join(', ')} select`, few.map(jsonOf), { prepare: true });
 }
 
-/** Writes those rows whose value of a unique column is not there yet, and returns these values. */
+/** Inserts the rows whose value in a unique column does not exist yet, and returns those values. */
 export async function insertAbsent<Key>(tx: Transaction, table: TableRows, column: string): Promise<Key[]> {
   const statement = `${insertOf(table.target, 1)} on conflict ("${column}") do nothing returning "${column}" as key`;
   const rows = await tx().unsafe<{ key: Key }[]>(statement, [jsonOf(table)], { prepare: true });
   return rows.map(({ key }) => key);
 }
 
-/** @param parameter number of the one that has the rows */
+/** @param parameter the number of the statement parameter that holds the rows */
 function insertOf(target: CopyTarget, parameter: number): string {
   const columns = Object.entries(target.columns);
   const given = columns.map(([name, type]) => `"${name}" ${type === 'json' ? 'text' : type}`);
@@ -50,7 +50,7 @@ function jsonOf({ target, rows }: TableRows): string {
 function jsonValue(value: ColumnValue): unknown {
   if (value instanceof Uint8Array) return `\\x${toHex(value)}`;
   if (typeof value === 'bigint') return String(value);
-  // Half a surrogate pair is replaced, as by COPY: in JSON the server would refuse it.
+  // Replace lone surrogates, as COPY does. The server rejects them in JSON.
   if (typeof value === 'string') return value.toWellFormed();
   return Array.isArray(value) ? value.map(jsonValue) : value;
 }

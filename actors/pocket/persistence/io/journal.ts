@@ -4,9 +4,9 @@ import { byteaArray } from './bytea.ts';
 import type { Database } from './database.ts';
 import type { Sql } from './pool.ts';
 
-/** Far above any mempool: reached only if nobody forgets. */
+/** Far larger than any mempool. It is reached only if `forget` is never called. */
 export const MAX_JOURNAL = 200_000;
-/** Of one answer to `journaled`. */
+/** The largest page of `journaled`. */
 const MAX_PAGE = 5_000;
 
 interface Waiting {
@@ -17,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * Accepted transactions that are not yet in a block. Asks that come while one write is on its way to the disk
- * share the next: the disk is waited for once for all of them.
+ * Accepted transactions that are not yet in a block. Requests that arrive during a write are batched into the next one,
+ * so they share a disk flush.
  */
 export class Journal {
   readonly #database: Database;
@@ -35,7 +35,7 @@ export class Journal {
     return this.#size;
   }
 
-  /** Counts them anew: at start, and when the answer of a commit was lost. */
+  /** Recounts the transactions, at startup and after a lost commit reply. */
   async count(deadlineMs: number): Promise<void> {
     const [row] = await this.#database.run(
       deadlineMs,
@@ -71,7 +71,7 @@ export class Journal {
     this.left(count);
   }
 
-  /** Counts transactions that left with a block. */
+  /** Subtracts the transactions that a committed block removed. */
   left(count: number): void {
     this.#size = Math.max(0, this.#size - count);
   }
@@ -105,8 +105,8 @@ export class Journal {
     const deadlineMs = Math.max(...group.map((waiting) => waiting.deadlineMs));
     const hashes = byteaArray(transactions.map(transactionHash));
     const bytes = byteaArray(transactions);
-    // A transaction may be committed between its admission and this write: nothing would take it out again. No
-    // `not exists`: of that the server makes a join, which may go through all of `tx`.
+    // A transaction can be committed between its admission and this write, and would then never be removed. Avoid `not
+    // exists`: the server turns it into a join that may scan all of `tx`.
     const insert = (sql: Sql) => sql`
       insert into journal (hash, bytes)
       select hash, bytes

@@ -24,7 +24,7 @@ interface BlockRow {
   header: Uint8Array;
   commit_qc: Uint8Array | null;
 }
-/** A row of table actor; lists as texts, in JSON. */
+/** A row of the `actor` table. Lists are JSON text. */
 export interface ActorRow {
   actor_type: number;
   address: Uint8Array;
@@ -41,16 +41,16 @@ export interface ActorRow {
   gateways: string;
 }
 
-/** What a chain goes on from. */
+/** The state from which a chain resumes. */
 export interface LoadedState {
   readonly tip: TipState;
   readonly window: ReplayWindow;
   readonly relays: RelayState;
-  /** First height with relays; null where there were none yet. */
+  /** The first height with relays, or null if they are not enabled yet. */
   readonly relaysBegan: bigint | null;
 }
 
-/** SHA-256 of the genesis file this schema was made from; null if it is empty. */
+/** The SHA-256 of the genesis file that this schema was created from, or null if the schema is empty. */
 export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | null> {
   const [row] = await tx()<{ hash: Uint8Array }[]>`select hash from genesis`;
   return row?.hash ?? null;
@@ -58,8 +58,8 @@ export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | nul
 
 /**
  * Reads the last block and rebuilds its state from the latest rows.
- * @param rules who of the validators decide
- * @param windowBlocks how far ahead a transaction's last height may lie
+ * @param rules select the active validator set
+ * @param windowBlocks how far ahead a transaction's last valid height can be
  * @throws STATE_CORRUPT
  */
 export async function loadState(tx: Transaction, windowBlocks: number, rules: ValidatorRules): Promise<LoadedState> {
@@ -78,7 +78,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     const voters = await readVoters(tx(), header, rules);
     const relays = new RelayState();
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
-    // Every network has this parameter from the block on that begins its relays.
+    // Every network has this parameter from the block that enables relays.
     const relaysBegan = params.find(({ name }) => name === 'session_grace')?.height ?? null;
     const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters };
     return { tip, window, relays, relaysBegan };
@@ -116,14 +116,14 @@ async function rebuild(
   }
 }
 
-/** Who decided a block. Nobody decided genesis: those that it names stand in. */
+/** The validator set that decided a block. For genesis, it is the set in the genesis file. */
 export async function readVoters(sql: Sql, { height }: Header, rules: ValidatorRules): Promise<ValidatorSet> {
   const [beginning] = await sql<{ voters: Uint8Array }[]>`select voters from beginning where height = ${height}`;
   if (beginning !== undefined) return decodeValidatorSet(beginning.voters);
   return (await readValidators(sql, height > 0n ? height - 1n : height, rules)).active;
 }
 
-/** The validators of the state of a height. */
+/** The validators in the state at a height. */
 export async function readValidators(sql: Sql, height: bigint, rules: ValidatorRules): Promise<Validators> {
   return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR));
 }
@@ -148,7 +148,7 @@ async function actorsAt(sql: Sql, height: bigint, type: number | null = null): P
   return (await readActorRowsAt(sql, height, type)).map(decodeActorRow);
 }
 
-/** Everyone staked at a height, or those of one type, by type and address; at once or by a cursor. */
+/** The actors staked at a height, optionally of one type, ordered by type and address. Await it or use a cursor. */
 export function readActorRowsAt(sql: Sql, height: bigint, type: number | null) {
   const keys =
     type === null
@@ -183,7 +183,7 @@ export function decodeActorRow(row: ActorRow): Actor {
   };
 }
 
-/** The sessions or the claims of a height, by key; at once or by a cursor. */
+/** The sessions or claims at a height, ordered by key. Await it or use a cursor. */
 export function readValuesAt(sql: Sql, tree: 'claim' | 'session', height: bigint) {
   return sql<{ tree: typeof tree; key: Uint8Array; value: Uint8Array }[]>`
     select ${tree}::text as tree, key, value from values_at(${tree}, ${height}) order by key`;
@@ -195,8 +195,8 @@ async function latestParams(tx: Transaction): Promise<ParamRow[]> {
 }
 
 /**
- * Transactions that the state of `height` remembers. A bound one was committed at most a window ago, except for evidence: it
- * has no signer, and is valid for the maximum evidence age.
+ * The replay window at `height`. A bound transaction was committed at most one window ago, except for evidence, which
+ * has no signer and is valid for the maximum evidence age.
  */
 async function* windowRows(tx: Transaction, height: bigint, windowBlocks: bigint): AsyncGenerator<WindowEntry[]> {
   const from = height > windowBlocks ? height - windowBlocks : 0n;

@@ -6,7 +6,7 @@ import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
 import type { Sql } from './pool.ts';
 
-/** What a session cannot set for itself. */
+/** Required settings that a session cannot change. */
 const SERVER_SETTINGS = [
   {
     setting: 'fsync',
@@ -27,10 +27,10 @@ const SERVER_SETTINGS = [
     fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
   },
 ] as const;
-/** Any number that nobody else locks with: "potoroo" in ASCII. */
+/** An arbitrary advisory lock key: "potoroo" in ASCII. */
 const LOCK_SEED = 0x706f746f726f6fn;
 
-/** Waits until nobody else changes all of this schema, and keeps others waiting until the transaction ends. */
+/** Takes the lock for changes to the whole schema, and holds it until the transaction ends. */
 export async function lockSchema(tx: Transaction): Promise<void> {
   await tx()`select pg_advisory_xact_lock(hashtextextended(current_setting('search_path'), ${LOCK_SEED}))`;
 }

@@ -15,8 +15,8 @@ import { decodeExecutionResult, deleteProposals, type ProposalRow, readProposals
 import { writeGenesis } from './write-block.ts';
 
 /**
- * Brings the chain in the database into memory: writes the genesis into an empty one, rebuilds the state and
- * checks it, and takes up what was staged.
+ * Loads the chain from the database. Writes genesis if the database is empty, rebuilds and verifies the state, and
+ * restores the staged blocks.
  * @throws GENESIS_MISMATCH, STATE_CORRUPT, RELAYS_HEIGHT
  */
 export async function openChain(
@@ -27,7 +27,7 @@ export async function openChain(
   const loaded = await database.transaction(
     deadlineMs,
     async (tx) => {
-      // One moment of the database for all reads: a commit of our former life may still be on its way.
+      // All reads share one database snapshot, because a commit from before the restart may still be in progress.
       await tx()`set transaction isolation level repeatable read`;
       await tx()`set local statement_timeout = 0`;
       await requireGenesis(tx, genesis, log);
@@ -59,20 +59,23 @@ export function buildChainState(
   const fix =
     relaysBegan === null
       ? `block ${expected} was committed without relays. Set a later height, the same on all nodes`
-      : `write "relays_from_height": ${relaysBegan} into config.json`;
+      : `set "relays_from_height": ${relaysBegan} in config.json`;
   throw new CodedError('RELAYS_HEIGHT', `relays_from_height does not match the stored chain: ${fix}`, {
     began: relaysBegan,
     configured: rules?.from ?? null,
   });
 }
 
-/** False for a database in which no chain was begun. */
+/** False if the database holds no chain. */
 export async function hasGenesis(sql: Sql): Promise<boolean> {
   const [table] = await sql<{ there: boolean }[]>`select to_regclass('genesis') is not null as there`;
   return table?.there === true && (await sql`select from genesis`).length > 0;
 }
 
-/** Begins a chain where there is none. @throws GENESIS_MISMATCH */
+/**
+ * Writes genesis if the database holds no chain.
+ * @throws GENESIS_MISMATCH
+ */
 export async function requireGenesis(tx: Transaction, genesis: Genesis, log: Logger): Promise<void> {
   const block = genesisBlock(genesis);
   const ours = block.header.parentHash;
@@ -87,11 +90,13 @@ export async function requireGenesis(tx: Transaction, genesis: Genesis, log: Log
       { database: toHex(stored), file: toHex(ours) },
     );
   }
-  // What is kept for proofs is bounded by what others than the tip take: this must not count.
+  // Release these tries, or they would count against the memory limit of the states kept for proofs.
   block.tries.release();
 }
 
-/** False for a proposal that nothing can come of: settled, without its parent, or of another format. */
+/**
+ * Restages a stored proposal. Returns false if its height is decided, its parent is missing, or its format is unknown.
+ */
 function takeUp(chain: ChainState, row: ProposalRow, log: Logger): boolean {
   try {
     const { header, transactions } = decodeBlock(row.block);

@@ -6,7 +6,7 @@ import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { byteaArray } from './bytea.ts';
 import type { Sql } from './pool.ts';
 
-/** What executing a block gave. */
+/** The result of executing a block. */
 export interface ExecutionResult {
   readonly changes: ChangeSet;
   readonly receipts: ReceiptRow[];
@@ -17,18 +17,18 @@ interface Failure extends Pick<ReceiptRow, 'code' | 'error'> {
   readonly index: number;
 }
 
-/** As it is stored, beside the block; only this actor reads it, and never hashes it. */
+/** The form stored with the block. Only this actor reads it, and it is never hashed. */
 interface StoredOutcome {
   readonly changes: ChangeSet;
   readonly failures: readonly Failure[];
 }
 
 /**
- * First byte of a stored outcome. Versions 1 and 2 hold the receipts whole, and are still read. One of another version is dropped:
- * the block is executed again.
+ * The first byte of a stored outcome. Versions 1 and 2 hold full receipts and are still read. An outcome of any other
+ * version is dropped, and the block is executed again.
  */
 const OUTCOME_VERSION = 3;
-// Amounts go up to 2^128 - 1. Fields are named once for all rows of a kind.
+// Amounts go up to 2^128 - 1. Field names are stored once per row type.
 const packr = new Packr({ useRecords: true, mapsAsObjects: true, useBigIntExtension: true });
 
 export function encodeExecutionResult({ changes, receipts }: ExecutionResult): Uint8Array {
@@ -39,8 +39,8 @@ export function encodeExecutionResult({ changes, receipts }: ExecutionResult): U
 }
 
 /**
- * Null for one that a newer version wrote.
- * @param transactions of the block
+ * Returns null if a newer version wrote it.
+ * @param transactions the block's transactions
  */
 export function decodeExecutionResult(bytes: Uint8Array, transactions: readonly Uint8Array[]): ExecutionResult | null {
   const version = bytes[0] ?? 0;
@@ -53,7 +53,7 @@ export function decodeExecutionResult(bytes: Uint8Array, transactions: readonly 
   return { changes, receipts };
 }
 
-/** Makes a staged block durable; one that is there already stays. */
+/** Stores a staged block durably. An existing row is left unchanged. */
 export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
   const { header, hash, changes, receipts } = block;
   const bytes = encodeBlock({ header, transactions: [...block.transactions] });
@@ -74,7 +74,7 @@ export interface ProposalRow {
   readonly outcome: Uint8Array;
 }
 
-/** All of them, parents before children. */
+/** All stored proposals, parents before children. */
 export async function readProposals(sql: Sql): Promise<ProposalRow[]> {
   return sql<ProposalRow[]>`select hash, block, outcome from proposal order by height, staged_at`;
 }

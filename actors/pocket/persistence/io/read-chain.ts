@@ -8,12 +8,12 @@ import { byteaArray } from './bytea.ts';
 import { readValidators } from './load-state.ts';
 import type { Sql } from './pool.ts';
 
-/** Blocks of one answer, whatever the asker wants: bounds memory. */
+/** The most blocks in one reply, whatever was requested. It bounds memory use. */
 const MAX_BLOCKS = 256;
-/** Of a range: a peer may name heights up to 2^64 - 1, and PostgreSQL counts to 2^63 - 1. */
+/** The highest start of a range. A peer can request heights up to 2^64 - 1, but PostgreSQL stops at 2^63 - 1. */
 const MAX_FIRST = 2n ** 63n - 1n - BigInt(MAX_BLOCKS);
 const MAX_ANSWER_BYTES = 16_000_000;
-/** Headers of one answer, whatever the asker wants: 256 with the certificates of 100 validators. */
+/** The most header bytes in one reply: enough for 256 headers with certificates of 100 validators. */
 const MAX_HEADER_BYTES = 4_000_000;
 
 interface StoredRow {
@@ -51,7 +51,7 @@ export async function readHashAt(sql: Sql, height: bigint): Promise<Uint8Array |
   return row?.hash ?? null;
 }
 
-/** Canonical bytes of a committed block; null for one that is not here, or only with its header. */
+/** The canonical bytes of a committed block, or null if it is missing or only its header is stored. */
 export async function readBlock(sql: Sql, hash: Uint8Array): Promise<Uint8Array | null> {
   const [row] = await sql<StoredRow[]>`
     select height, header, commit_qc from block where hash = ${hash} and transactions is not null`;
@@ -74,7 +74,7 @@ export async function readBlocks(
     where total <= ${maxBytes} or height = ${first}
     order by height`;
   const last = rows.at(-1);
-  // A chain that begins later has nothing to say to who begins here.
+  // Return nothing if the stored chain starts above the requested height.
   if (last === undefined || rows[0]?.height !== first) return [];
   const bodies = await readBodies(sql, first, last.height);
   return rows.map((row) => ({ block: assemble(row, bodies), commitQc: row.commit_qc ?? new Uint8Array() }));
@@ -107,10 +107,12 @@ export async function readHeaders(
   return headers;
 }
 
-/** Blocks with a change to a validator that are looked at together: most of them change its stake or its absences only. */
+/** Blocks with a validator change that are examined per query. Most change only a stake or a missed-block count. */
 const MAX_CHANGES = 64;
 
-/** Headers that changed who decides, from a height on, and where to go on; null at the end. */
+/**
+ * The headers that changed the validator set, starting at a height, and the height to continue from (null at the end).
+ */
 export async function readValidatorSetChanges(
   sql: Sql,
   from: bigint,
@@ -130,7 +132,7 @@ export async function readValidatorSetChanges(
   return { headers, next: last && rows.length === MAX_CHANGES ? last.height + 1n : null };
 }
 
-/** A header with the validators of the next height, where it changes them. */
+/** Adds the next height's validator set to a header that changes it. */
 async function withValidators(sql: Sql, row: StoredRow, rules: ValidatorRules): Promise<StoredHeader> {
   const { height, header, commit_qc } = row;
   const { valSetHash, nextValSetHash } = decodeHeader(header);
@@ -142,8 +144,8 @@ async function withValidators(sql: Sql, row: StoredRow, rules: ValidatorRules): 
 }
 
 /**
- * Lowest heights of which the state and the whole block are here, above 1 where the chain began with a snapshot; and the height of
- * the last block.
+ * The lowest heights with a stored state and a full block (above 1 after a snapshot restore), and the height of the
+ * tip.
  */
 export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint }> {
   const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null }[]>`

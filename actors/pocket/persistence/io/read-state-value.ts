@@ -7,9 +7,9 @@ import type { Sql } from './pool.ts';
 import { readBalances } from './read-chain.ts';
 
 /**
- * What a state trie holds at a committed height: the tries keep digests, the rows the values.
+ * Reads a state value at a committed height. The tries hold only digests, and the rows hold the values.
  * @param key as in StateProof
- * @returns canonical bytes; null where there is no such row
+ * @returns canonical bytes, or null if there is no such row
  */
 export async function readStateValue(
   sql: Sql,

@@ -6,13 +6,13 @@ import { type ActorRow, decodeActorRow } from './load-state.ts';
 /** A table of the state, whose rows are versioned by height. */
 export interface StateTable {
   readonly name: string;
-  /** SQL of what changes at which height, in any order, as `changesOf` reads it. */
+  /** A query for the changes at each height, in any order, in the form that `changesOf` reads. */
   readonly changes: string;
-  /** What the changes of one height make of the tries. */
+  /** Converts the rows of one height into trie changes. */
   changesOf(rows: readonly object[]): TreeChanges;
 }
 
-/** What goes over all of the state goes over this list: a rollback, a check, a snapshot that takes its place. */
+/** Every operation on the whole state uses this list: rollback, check and snapshot restore. */
 export const STATE_TABLES: readonly StateTable[] = [
   {
     name: 'account',
@@ -44,7 +44,7 @@ export const STATE_TABLES: readonly StateTable[] = [
   },
   {
     name: 'state_value',
-    // A value leaves without a row of its own, unless a later one has taken its place.
+    // A value expires without a row of its own, unless a later row has replaced it.
     changes: `select height, tree, key, value from state_value
       union all select gone_height, tree, key, null from state_value s
       where gone_height <= (select max(height) from block) and not exists (select from state_value n

@@ -8,7 +8,7 @@ interface TermText {
   gateways: string[];
 }
 
-/** The terms of an actor as its row has them, JSON. */
+/** Encodes an actor's terms as the JSON stored in its row. */
 export function encodeTermsJson(terms: readonly Term[]): string {
   const texts = terms.map(({ until, chains, stake, gateways }): TermText => {
     return { until: String(until), chains, stake: String(stake), gateways: gateways.map(toHex) };

@@ -79,13 +79,13 @@ const REMEMBERED: CopyTarget = {
   columns: { replay_key: 'bytea', hash: 'bytea', valid_until_height: 'int8', bytes: 'bytea' },
 };
 
-/** What table `block` is told. */
+/** The data for a row of the `block` table. */
 interface BlockEntry {
   readonly header: Header;
   readonly hash: Uint8Array;
   /** Null for genesis. */
   readonly commitQc: Uint8Array | null;
-  /** Null where only the header is here. */
+  /** Null if only the header is stored. */
   readonly transactions: readonly Uint8Array[] | null;
 }
 
@@ -94,9 +94,9 @@ export interface DecidedBlock {
   readonly commitQc: Uint8Array;
 }
 
-/** What a commit did. */
+/** The result of a commit. */
 export interface WriteResult {
-  /** False if these very blocks were there already: an earlier attempt whose answer was lost. */
+  /** False if these blocks were already stored by an earlier attempt whose reply was lost. */
   readonly isNew: boolean;
   readonly rows: number;
   /** Transactions that left the journal. */
@@ -104,7 +104,8 @@ export interface WriteResult {
 }
 
 /**
- * Writes decided blocks, in order, with everything they bring, and takes back what they settle.
+ * Writes decided blocks in order with all their changes, and deletes the proposals and journal entries that they
+ * settle.
  * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
 export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<WriteResult> {
@@ -163,7 +164,7 @@ export async function writeGenesis(
   ]);
 }
 
-/** Writes the header that a chain without its beginning stands on, and who decided it. */
+/** Writes the base header of a chain that starts from a snapshot, and the validator set that decided it. */
 export async function writeSnapshotBase(
   tx: Transaction,
   block: { header: Header; hash: Uint8Array; commitQc: Uint8Array; voters: Uint8Array },
@@ -185,7 +186,10 @@ function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows
   return { target: balancesOf(table), rows: balanceRows(height, rows) };
 }
 
-/** @returns those that were not there already @throws COMMIT_CONFLICT */
+/**
+ * @returns the blocks that were not already stored
+ * @throws COMMIT_CONFLICT
+ */
 async function insertBlocks<Block extends BlockEntry>(tx: Transaction, blocks: readonly Block[]): Promise<Block[]> {
   const heights = await insertAbsent<bigint>(tx, { target: BLOCKS, rows: blocks.map(blockRow) }, 'height');
   for (const block of blocks) if (!heights.includes(block.header.height)) await requireStored(tx, block);
@@ -248,7 +252,7 @@ function transactionRows({ receipts, transactions }: StagedBlock, height: bigint
   return rows;
 }
 
-/** From this height on there is no such actor: a row says so, as rows are only ever inserted. */
+/** Marks an actor as removed from this height on. It inserts a row, because rows are never updated. */
 async function removeActor(tx: Transaction, height: bigint, { type, address }: ActorKey): Promise<void> {
   await tx()`
     insert into actor (actor_type, address, height, public_key, chains, service_url, staked_amount, paused_height,

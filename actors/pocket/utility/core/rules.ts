@@ -188,7 +188,7 @@ function whole(
   if (value >= min && value <= max) return value;
   throw new CodedError(
     'UTILITY_PARAM_INVALID',
-    `The genesis parameter ${name} is "${text.slice(0, 40)}"; write a whole number from ${min} to ${max}.`,
+    `The genesis parameter ${name} is "${text.slice(0, 40)}"; expected a whole number from ${min} to ${max}.`,
     { name },
   );
 }

@@ -1,4 +1,4 @@
-/** Keys by the height that they wait for. */
+/** Indexes keys by the height at which they are due. */
 export class HeightIndex {
   readonly #keys = new Map<bigint, Set<string>>();
 
@@ -13,7 +13,7 @@ export class HeightIndex {
     if (keys?.delete(key) && keys.size === 0) this.#keys.delete(height);
   }
 
-  /** Those whose height is reached. There are as many heights as may lie ahead, not as many as there are keys. */
+  /** The keys that are due at or before `height`. The cost depends on the number of pending heights, not of keys. */
   upTo(height: bigint): string[] {
     return [...this.#keys].filter(([at]) => at <= height).flatMap(([, keys]) => [...keys]);
   }

@@ -4,9 +4,9 @@ import { type Claim, decodeClaim } from '../../../chain/state/claim.ts';
 import { decodeSessionStart, type SessionStart } from '../../../chain/state/session-start.ts';
 import type { ActorKey, ChangeSet } from '../../protocol.ts';
 
-/** What a block wrote of what relays go by; null: it is gone. */
+/** A block's changes to the relay state. A null value is a deletion. */
 export interface RelayLayer {
-  /** All but validators, by actorMapKey. */
+  /** All actors except validators, by actorMapKey. */
   readonly actors: ReadonlyMap<string, Actor | null>;
   /** By first height. */
   readonly sessions: ReadonlyMap<bigint, SessionStart | null>;
@@ -18,7 +18,7 @@ export function actorMapKey({ type, address }: ActorKey): string {
   return `${type}/${toHex(address)}`;
 }
 
-/** @throws STATE_* where a value is none */
+/** @throws STATE_* if a value cannot be decoded */
 export function buildRelayLayer({
   actors,
   removedActors,

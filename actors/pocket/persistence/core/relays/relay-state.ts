@@ -5,30 +5,30 @@ import type { SessionStart } from '../../../chain/state/session-start.ts';
 import { HeightIndex } from './height-index.ts';
 import type { RelayLayer } from './layer.ts';
 
-/** Sessions whose lines are remembered: those that claims can be about, of a network with short ones. */
+/** The number of sessions whose rankings are cached: enough for all claimable sessions, even if sessions are short. */
 const REMEMBERED_LINES = 16;
 
 /** Addresses by service, each list by ascending rank. */
 export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
 
 /**
- * The staked actors but the validators, the sessions and the claims of the committed state: in memory, because every block asks for
- * some by their keys, and for those whose time has come. A stake has a minimum, so there are tens of thousands at most.
+ * The committed non-validator actors, sessions and claims. They are kept in memory because every block looks some up by
+ * key or by due height. The minimum stake limits them to tens of thousands.
  */
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
   readonly claims = new Map<string, Claim>();
-  /** When a stake is paid out. */
+  /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
-  /** Since when somebody is paused who does not leave. */
+  /** Paused actors that are not unstaking, by the height at which they were paused. */
   readonly paused = new HeightIndex();
-  /** When a claim is settled. */
+  /** Claims, by settlement height. */
   readonly settling = new HeightIndex();
-  /** By type of actor and seed of the session. They follow from that alone, so that branches share them. */
+  /** Rankings by actor type and session seed. They depend on nothing else, so branches share them. */
   readonly lines = new LruMap<string, Lines>(REMEMBERED_LINES);
 
-  /** Takes over what a committed block wrote, or what the database held. */
+  /** Applies the changes of a committed block, or the state loaded from the database. */
   apply(layer: RelayLayer): void {
     for (const [name, actor] of layer.actors) {
       this.#plan(this.actors.get(name), name, 'remove');

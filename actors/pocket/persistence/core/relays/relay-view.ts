@@ -17,10 +17,10 @@ import type { HeightIndex } from './height-index.ts';
 import { actorMapKey, type RelayLayer } from './layer.ts';
 import type { Lines, RelayState } from './relay-state.ts';
 
-/** What relays go by in one state: that of the tip, and what the staged blocks up to another one wrote. */
+/** The relay state at one block: the committed state, overlaid with the changes of the staged blocks up to it. */
 export class RelayView {
   readonly #state: RelayState;
-  /** Youngest first. */
+  /** Newest first. */
   readonly #layers: readonly RelayLayer[];
 
   constructor(state: RelayState, layers: readonly RelayLayer[]) {
@@ -28,7 +28,7 @@ export class RelayView {
     this.#layers = layers;
   }
 
-  /** What a block may touch, and what it has to do. */
+  /** Returns the values that a block requested and everything that is due in it. */
   answer(
     { height, pausedSince, actors, claims }: RelayRequest,
     rules: RelayRules,
@@ -55,8 +55,8 @@ export class RelayView {
   }
 
   /**
-   * Who serves an application, as all were when the session began.
-   * @param tip height and hash of the block that this is the state of
+   * The servicers of an application, with all actors as they were at the start of the session.
+   * @param tip the height and hash of this view's block
    * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY
    */
   session(
@@ -80,7 +80,7 @@ export class RelayView {
     const id = sessionId(start, service, application.publicKey);
     const seated = (type: number, seats: number): Actor[] =>
       assignSeats(this.#lines(type, start).get(service) ?? [], id, seats).map((one) =>
-        // Who leaves stays until the last claim on the session is settled.
+        // An unstaking actor stays in the state until the session's last claim is settled.
         asIn(this.#actor(actorMapKey({ type, address: one }))!, start.height),
       );
     const servicers = seated(ACTOR_SERVICER, rules.servicersPerSession);
@@ -106,7 +106,7 @@ export class RelayView {
     };
   }
 
-  /** Servicers of a session, if the one of the claim is among them, else 0. */
+  /** The number of servicers in the claim's session, or 0 if the claimant is not one of them. */
   #seats({ servicer, application: address, service, sessionHeight }: ClaimId, rules: RelayRules): number {
     const start = this.#session(sessionHeight);
     const application = this.#actor(actorMapKey({ type: ACTOR_APP, address }));
@@ -117,7 +117,7 @@ export class RelayView {
     return seated.some((one) => equalBytes(one, servicer)) ? seated.length : 0;
   }
 
-  /** The lines of a session, made once: who is in them is final with the block before it. */
+  /** The rankings of a session. They are computed once, because the block before the session fixes their members. */
   #lines(type: number, { height, seed }: SessionStart): Lines {
     const name = `${type}/${toHex(seed)}`;
     const known = this.#state.lines.get(name);
@@ -163,7 +163,7 @@ export class RelayView {
     return this.#sessions().find((one) => one.height === height);
   }
 
-  /** By ascending height: a handful. */
+  /** In ascending order of height. There are only a few. */
   #sessions(): SessionStart[] {
     const all = new Map<bigint, SessionStart | null>(this.#state.sessions);
     for (const { sessions } of [...this.#layers].reverse()) for (const [height, one] of sessions) all.set(height, one);
@@ -186,7 +186,7 @@ export class RelayView {
   }
 }
 
-/** Since when an actor is paused that does not leave. */
+/** The height at which an actor was paused, unless it is unstaking. */
 function pausedAndStaying({ pausedHeight, unstakingHeight }: Actor): bigint {
   return unstakingHeight === NO_HEIGHT ? pausedHeight : NO_HEIGHT;
 }

@@ -3,12 +3,12 @@ import { claimKey, decodeClaim } from '../../../chain/state/claim.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ValueChange } from '../../protocol.ts';
 
-/** A value of a trie that has no table of its own. Who reads it knows by its row when it is gone: nothing is written then. */
+/** A row for a trie that has no table of its own. It holds its own expiry height, so removal needs no write. */
 export interface ValueRow {
   readonly tree: 'session' | 'claim';
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** The block that takes it out of the state. */
+  /** The height of the block that removes it from the state. */
   readonly goneHeight: bigint;
 }
 
@@ -22,7 +22,7 @@ export function valueRow(tree: ValueRow['tree'], value: Uint8Array, offsets: Win
   return { tree, key: sessionKey(session.height), value, goneHeight: sessionWindows(session, offsets).lastSettlement };
 }
 
-/** The rows that a block brings. */
+/** The rows that a block inserts. */
 export function valueRows(values: readonly ValueChange[], offsets: WindowOffsets): ValueRow[] {
   return values.flatMap(({ tree, value }) =>
     tree === 'params' || value === null ? [] : valueRow(tree, value, offsets),

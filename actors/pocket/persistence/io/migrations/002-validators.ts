@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** Validators come and go: what they missed, what they were punished for, and rows that say that an actor is gone. */
+/** Supports changes to the validator set: missed blocks, slashing heights, and rows that mark an actor as removed. */
 export const validators: Migration = {
   version: 2,
   name: 'validators',

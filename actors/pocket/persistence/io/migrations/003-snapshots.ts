@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** A node may begin with the state of a height, without the blocks below it. */
+/** Lets a node start from the state at a height, without the earlier blocks. */
 export const snapshots: Migration = {
   version: 3,
   name: 'snapshots',

@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** Which blocks changed a validator is asked at each start of a node: by height, not by address. */
+/** Indexes actors by height, because every node start looks up the blocks that changed a validator. */
 export const actorHeights: Migration = {
   version: 4,
   name: 'actor-heights',

@@ -1,8 +1,8 @@
 import type { Migration } from './migration.ts';
 
 /**
- * Whoever misses a block now and then gets two rows each time, for ever: to read all of them for the latest of each actor took a
- * second for a week of blocks, and is done for every page of validators and every change of the set.
+ * Each occasional missed block adds two permanent rows. Scanning them all for each actor's latest row took a second per
+ * week of blocks, for every page of validators and every change to the set.
  */
 export const actorKeys: Migration = {
   version: 5,

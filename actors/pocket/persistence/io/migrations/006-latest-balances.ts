@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** The last row of every address, by one look into the primary key for each, however many rows it has. */
+/** The latest row of every address, with one primary key lookup per address regardless of its row count. */
 const latestOf = (table: 'account' | 'pool') => `
 create view ${table}_latest as
   with recursive latest (address, height, amount) as (
@@ -13,8 +13,8 @@ create view ${table}_latest as
 `;
 
 /**
- * A balance has a row for each block that changed it. To read all of them for the latest ones is what a start of persistence
- * and the supply waited for: 22 s for 100,000 accounts with 40 rows each, 0.8 s this way.
+ * A balance has a row for each block that changed it. Scanning them all delayed startup and the supply query: 22 s for
+ * 100,000 accounts with 40 rows each, against 0.8 s with this migration.
  */
 export const latestBalances: Migration = {
   version: 6,

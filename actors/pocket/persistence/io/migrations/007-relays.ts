@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** Applications and servicers, the sessions that they meet in, and what is claimed for them. */
+/** Adds applications, servicers, sessions and claims. */
 export const relays: Migration = {
   version: 7,
   name: 'relays',

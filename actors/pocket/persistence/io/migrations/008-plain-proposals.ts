@@ -1,6 +1,9 @@
 import type { Migration } from './migration.ts';
 
-/** A proposal lives for a second. To compress it cost the server half of what storing it did, and mostly came to nothing. */
+/**
+ * A proposal lives for about a second. Compressing it took half of the server's time to store it, and rarely saved
+ * space.
+ */
 export const plainProposals: Migration = {
   version: 8,
   name: 'plain-proposals',

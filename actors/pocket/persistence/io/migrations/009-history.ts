@@ -1,8 +1,8 @@
 import type { Migration } from './migration.ts';
 
 /**
- * What an address was part of, the latest first. `transactions_of` sorts all that it ever did; an explorer shows a page of it, and
- * asks again with every block.
+ * The transactions of an address, newest first. `transactions_of` sorts its whole history, while an explorer shows one
+ * page and reloads it with every block.
  */
 export const history: Migration = {
   version: 9,

@@ -1,11 +1,12 @@
 import type { Migration } from './migration.ts';
 
 /**
- * Every transaction goes to another page of the index of hashes, so what a block costs grows with the size of that index. By their first
- * seven bytes it has less than two fifths of the size. That no transaction is committed twice is the ledger's rule; it needs no constraint.
+ * Each transaction touches a different page of the hash index, so the cost of a block grows with the size of that
+ * index. Indexing only the first seven bytes shrinks it to under two fifths. No unique constraint is needed, because
+ * the ledger prevents duplicate transactions.
  *
- * Whoever looks for a hash names both its prefix and all of it, and so uses either index: a table of more than 2 GB, some five million
- * transactions, keeps the one it has, because to build another would take longer than a start may.
+ * Lookups specify both the prefix and the full hash, so they work with either index. A table above 2 GB (about five
+ * million transactions) keeps its old index, because building a new one would exceed the startup time limit.
  */
 export const hashPrefix: Migration = {
   version: 10,

@@ -14,35 +14,36 @@ import { readExtent } from '../read-chain.ts';
 import { HeightRows } from './height-rows.ts';
 import { StateReplay } from './replay-state.ts';
 
-/** Of a chain that is damaged all over, the first ones tell enough. */
+/** The first faults are enough to diagnose a badly damaged chain. */
 const MAX_FAULTS = 100;
 
-/** Something in the database that contradicts the rest of it. */
+/** An inconsistency in the database. */
 interface ChainFault {
   readonly part: 'blocks' | 'index' | 'state';
-  /** Heights at which it was found, one after the other. */
+  /** The range of consecutive heights at which it was found. */
   readonly from: bigint;
   readonly to: bigint;
   readonly message: string;
 }
 
 export interface ChainReport {
-  /** Of the last block. */
+  /** The height of the last block. */
   readonly height: bigint;
-  /** Lowest height whose state is here. */
+  /** The lowest height with a stored state. */
   readonly stateFrom: bigint;
   readonly transactions: number;
-  /** Up to this height all agree: a rollback to it leaves a sound chain. Null: up to none. */
+  /**
+   * The chain is consistent up to this height, so a rollback to it repairs the chain. Null if there is no such height.
+   */
   readonly soundTo: bigint | null;
-  /** The first ones. */
+  /** The first faults found. */
   readonly faults: readonly ChainFault[];
 }
 
 /**
- * Goes through the chain once, height by height, as the database holds it at one moment: blocks against their hashes, their
- * bodies and each other, the index against the transactions, and the rows of the state, put into tries again, against the state
- * hash of every header.
- * @param onProgress is told each height that is done
+ * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body
+ * and parent, the index against the transactions, and the state rebuilt from the rows against the header's state hash.
+ * @param onProgress called after each height
  */
 export async function checkChain(
   tx: Transaction,
@@ -50,7 +51,7 @@ export async function checkChain(
 ): Promise<ChainReport> {
   await tx()`set transaction isolation level repeatable read, read only`;
   await tx()`set local statement_timeout = 0`;
-  // All rows are read: a plan for the first of them would be the wrong one.
+  // All rows are read, so the planner must not optimize for the first few.
   await tx()`set local cursor_tuple_fraction = 1`;
   const { stateFrom, latest } = await readExtent(tx());
   const blocks = await HeightRows.open<BlockRow>(
@@ -101,7 +102,7 @@ function checkState({ header }: StoredHeader, tries: StateTries, faults: Faults)
   );
 }
 
-/** What was found, the same at several heights in a row as one. */
+/** Collects faults, and merges identical ones at consecutive heights. */
 class Faults {
   readonly list: { part: ChainFault['part']; from: bigint; to: bigint; message: string }[] = [];
   #first: bigint | null = null;

@@ -1,9 +1,9 @@
 import type { Transaction } from '../database.ts';
 
-/** Rows that are fetched at once: bounds the memory, beside what a single height has. */
+/** Rows per fetch. It bounds memory use, apart from the rows of a single height. */
 const SLICE_ROWS = 2_000;
 
-/** The rows of a query by ascending height, taken height by height: several may be open in one transaction. */
+/** A cursor that reads the rows of a query one height at a time. Several can be open in one transaction. */
 export class HeightRows<Row extends { readonly height: bigint }> {
   readonly #tx: Transaction;
   readonly #cursor: string;
@@ -15,7 +15,7 @@ export class HeightRows<Row extends { readonly height: bigint }> {
     this.#cursor = cursor;
   }
 
-  /** @param query by ascending height; the table names the cursor */
+  /** @param query ordered by height; the cursor is named after the table */
   static async open<Row extends { readonly height: bigint }>(
     tx: Transaction,
     table: string,

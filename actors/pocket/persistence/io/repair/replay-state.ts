@@ -9,7 +9,7 @@ interface TableRows extends Pick<StateTable, 'changesOf'> {
   readonly rows: HeightRows<{ readonly height: bigint }>;
 }
 
-/** The state of one height after the other, made from the rows of each height alone. */
+/** Rebuilds the state height by height, from the rows of each height. */
 export class StateReplay {
   readonly #tables: readonly TableRows[];
   readonly #window = new ReplayWindow();
@@ -19,7 +19,7 @@ export class StateReplay {
     this.#tables = tables;
   }
 
-  /** @param from the first height that is asked for: where a chain began with a snapshot, its height */
+  /** @param from the first height to rebuild; after a snapshot restore, the snapshot's height */
   static async open(tx: Transaction, from: bigint): Promise<StateReplay> {
     const tables: TableRows[] = [];
     for (const { name, changes, changesOf } of STATE_TABLES) {
@@ -32,7 +32,10 @@ export class StateReplay {
     return replay;
   }
 
-  /** Goes on to the next height; the tries are good until the one after it. @param body the transactions of its block */
+  /**
+   * Advances to the next height. The tries are valid until the next call.
+   * @param body the transactions of its block
+   */
   async advance(height: bigint, body: readonly IndexRow[]): Promise<StateTries> {
     let changes: TreeChanges = {};
     for (const { rows, changesOf } of this.#tables) changes = { ...changes, ...changesOf(await rows.upTo(height)) };
@@ -41,7 +44,7 @@ export class StateReplay {
     return this.#tries;
   }
 
-  /** True where there are rows that no height has asked for. */
+  /** True if unread rows remain. */
   async isLeft(): Promise<boolean> {
     for (const { rows } of this.#tables) if ((await rows.next()) !== null) return true;
     return false;

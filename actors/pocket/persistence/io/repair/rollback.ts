@@ -10,21 +10,21 @@ import { lockSchema } from '../migrate.ts';
 import { readExtent } from '../read-chain.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 
-/** What a rollback left, and what it took away. */
+/** The chain after a rollback, and what was removed. */
 export interface RollbackResult extends Pick<TipState, 'header' | 'hash'> {
   readonly removedBlocks: bigint;
-  /** Transactions of the removed blocks that wait again. */
+  /** Transactions of the removed blocks that were returned to the journal. */
   readonly journaled: number;
   /** Transactions of the removed blocks for which the journal has no room. */
   readonly dropped: number;
 }
 
 /**
- * Takes the last blocks back, in one transaction of the database: what is left is what was there when the block before them was
- * the last one, and gives the state hash that its header has. Nobody else may use the chain meanwhile.
+ * Rolls back the last blocks in one database transaction. The remaining rows are exactly those from when the new tip
+ * was committed, and match its state hash. Nothing else may use the chain meanwhile.
  *
- * Which of their transactions this node had accepted is not known any more, so that all of them which may still be committed go
- * back to the journal. They leave it again with the blocks that hold them.
+ * It is no longer known which of the removed transactions this node accepted, so all that can still be committed return
+ * to the journal. They leave it when they are committed again.
  * @throws ROLLBACK_BEYOND_GENESIS, ROLLBACK_BEFORE_STATE, STATE_CORRUPT
  */
 export async function rollBack(
@@ -34,7 +34,7 @@ export async function rollBack(
   const { latest, stateFrom } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const height = latest - blocks;
   requireState(height, { latest, stateFrom });
-  // An attempt whose answer was lost may have been through: the next one finds nothing above this height.
+  // An attempt whose reply was lost may have succeeded. The retry then finds nothing above this height.
   let returned = { journaled: 0, dropped: 0 };
   const tip = await database.transaction(
     Number.POSITIVE_INFINITY,
@@ -56,12 +56,12 @@ export async function rollBack(
   return { header: tip.header, hash: tip.hash, removedBlocks: blocks, ...returned };
 }
 
-/** True if no other validator has a say in the next block, so that perhaps nobody else has those before it. */
+/** True if this validator can decide the next block alone, in which case no other node may have the earlier blocks. */
 export async function hasQuorumAlone(database: Database, genesis: Genesis, key: Uint8Array | null): Promise<boolean> {
   if (key === null) return false;
   const { latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const read = database.run(Number.POSITIVE_INFINITY, (sql) => readValidators(sql, latest, validatorRules(genesis)));
-  // Rows that are damaged are no reason to keep them.
+  // Damaged rows must not prevent their own removal.
   const validators = await read.catch(() => null);
   return validators !== null && isQuorumOf(validators.active, [{ address: key }]);
 }
@@ -81,7 +81,7 @@ function requireState(height: bigint, { latest, stateFrom }: { latest: bigint; s
   );
 }
 
-/** Has the transactions above a height wait again, in their order, as far as there is room for them. */
+/** Returns the transactions above a height to the journal, in order, until it is full. */
 async function journalAgain(tx: Transaction, height: bigint): Promise<{ journaled: number; dropped: number }> {
   const [row] = await tx()<{ waiting: number; removed: number }[]>`
     select (select count(*) from journal)::integer as waiting, (select count(*) from tx

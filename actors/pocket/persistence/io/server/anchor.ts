@@ -2,15 +2,15 @@ import { linkSync, lstatSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * One empty file with two names, in the home and beside data that lies elsewhere. However the home is renamed, the
- * second name shows whether the first is still there, and whose home it is in.
+ * An empty file that is hard-linked into both the home and its external data directory. However the home is renamed,
+ * the link beside the data shows whether the home still exists, and which one it is.
  */
 const ANCHOR = 'anchor';
 
-/** Names of the anchor where there is nothing but the one beside the data: its home was deleted. */
+/** The link count once the home has been deleted and only the link beside the data remains. */
 export const ORPHANED_LINK_COUNT = 1;
 
-/** Connects a home with the folder of its data. */
+/** Links a home to the directory of its data. */
 export function createAnchor(home: string, folder: string): void {
   if (isAnchored(home, folder)) return;
   const [own, other] = namesOf(home, folder);
@@ -19,17 +19,17 @@ export function createAnchor(home: string, folder: string): void {
   try {
     linkSync(own, other);
   } catch {
-    // Two disks, or one without links: data without an anchor is never taken for that of a deleted home.
+    // Different file systems, or no hard links. Data without an anchor is never treated as orphaned.
   }
 }
 
-/** True if the folder holds the data of this very home. */
+/** True if the directory holds the data of this home. */
 export function isAnchored(home: string, folder: string): boolean {
   const [own, other] = namesOf(home, folder).map((path) => lstatSync(path, { throwIfNoEntry: false }));
   return own !== undefined && own.ino === other?.ino && own.dev === other.dev;
 }
 
-/** How many names the anchor in the folder has; 0 where there is none. */
+/** The link count of the anchor in a directory, or 0 if there is none. */
 export function countAnchorLinks(folder: string): number {
   return lstatSync(join(folder, ANCHOR), { throwIfNoEntry: false })?.nlink ?? 0;
 }

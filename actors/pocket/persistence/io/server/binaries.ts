@@ -25,9 +25,9 @@ export interface Binaries {
   readonly postgres: string;
   /** The major version. */
   readonly version: number;
-  /** Folder with bin/, lib/ and share/. */
+  /** The directory with bin/, lib/ and share/. */
   readonly folder: string;
-  /** Folder for a cluster that new homes are given a copy of; absent beside programs that are not ours. */
+  /** The directory for the template cluster that new homes copy. Absent for programs supplied by the operator. */
   readonly kept?: string;
 }
 
@@ -55,8 +55,8 @@ function packagedFolder(): { folder: string; version: string } {
 }
 
 /**
- * npm packages cannot hold symbolic links: a script makes them after the install. Where such scripts do not run, as npm may
- * have it, they are made here.
+ * npm packages cannot contain symbolic links, so an install script creates them. If scripts were disabled, they are
+ * created here.
  * @throws EMBEDDED_INCOMPLETE
  */
 function makeLinks(name: string, root: string): void {
@@ -68,7 +68,7 @@ function makeLinks(name: string, root: string): void {
     try {
       if (!isThere(link)) symlinkSync(relative(dirname(target), source), link);
     } catch (cause) {
-      // Another node was faster.
+      // Another node created it first.
       if (isThere(link)) continue;
       throw new CodedError(
         'EMBEDDED_INCOMPLETE',
@@ -115,13 +115,13 @@ export function findConfiguredBinaries(programs: string, identity: Identity | un
 }
 
 /**
- * Binaries for the server's user: those of the package, else a copy of them in the state folder (60 MB, 0.1 s),
- * shared by all homes.
+ * Finds binaries that the server's user can run: those in the package, or else a copy in the state directory (60 MB,
+ * 0.1 s) that all homes share.
  * @throws EMBEDDED_UNAVAILABLE, EMBEDDED_INCOMPLETE
  */
 export function findBinaries(identity: Identity | undefined, stateFolder: string, log: Logger): Binaries {
   const { folder, version } = packagedFolder();
-  // Not among the packages as root: their owner could not delete it.
+  // Root must not write into the packages, because their owner could not delete the files.
   const kept = identity === undefined ? join(folder, 'cluster') : join(stateFolder, `cluster-${version}`);
   const packaged = probe(folder, join(folder, 'bin'), identity);
   if (packaged !== undefined) return { ...packaged, kept };
@@ -158,12 +158,12 @@ function copyFolder(from: string, to: string): void {
   try {
     renameSync(partial, to);
   } catch {
-    // Someone else's copy is there; whether it runs is checked next.
+    // Another node's copy is already there. The caller checks that it runs.
     rmSync(partial, { recursive: true, force: true });
   }
 }
 
-/** An install under a strict umask is readable by its owner only, and so would be the copy. */
+/** Files installed under a strict umask are readable only by their owner, and the copy inherits that. */
 function makeReadable(path: string): void {
   const found = lstatSync(path);
   if (found.isSymbolicLink()) return;

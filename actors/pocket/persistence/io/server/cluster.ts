@@ -12,13 +12,14 @@ import { removeDirectories } from './untrusted-files.ts';
 export const DATABASE_USER = 'potoroo';
 export const DATABASE_NAME = 'potoroo';
 
-/** How long another node may take to make the cluster that is copied; then this one makes its own. */
+/** How long to wait for another node to create the template cluster, before running initdb for this home. */
 const PATIENCE_MS = 30_000;
 const POLL_MS = 20;
 
 /**
- * Makes the cluster of a home if there is none: a copy of one that is kept with the binaries, since initdb takes ten times the
- * processor time. It is made beside its final name and renamed when complete, so a crash leaves either nothing or everything.
+ * Creates a home's cluster if it is missing. It copies a template kept with the binaries, because initdb takes ten
+ * times the CPU time. The cluster is built under a temporary name and then renamed, so a crash never leaves a partial
+ * one.
  * @throws EMBEDDED_INIT
  */
 export async function makeCluster(context: ServerContext): Promise<void> {
@@ -32,16 +33,19 @@ export async function makeCluster(context: ServerContext): Promise<void> {
     const from = await keptCluster(context, kept);
     await makeWhole(data, (partial) => copy(context, from, partial));
   } catch (error) {
-    // As where the packages belong to another user.
+    // For example, when the packages belong to another user.
     context.log.debug({ error: toErrorRecord(error) }, 'no template cluster available: running initdb for this home');
     await own();
   }
 }
 
-/** Clusters to copy that this process makes, by folder: the lock keeps out others only. */
+/** The templates that this process is creating, by directory. The lock excludes only other processes. */
 const making = new Map<string, Promise<void>>();
 
-/** The cluster to copy, made on first use. @throws EMBEDDED_* and what the file system says where none can be kept */
+/**
+ * The template cluster, created on first use.
+ * @throws EMBEDDED_*, or a file system error if it cannot be stored
+ */
 async function keptCluster(context: ServerContext, folder: string): Promise<string> {
   const data = join(folder, 'data');
   if (existsSync(data)) return data;
@@ -63,7 +67,10 @@ async function makeKept(context: ServerContext, folder: string, data: string): P
   }
 }
 
-/** Takes a lock that others hold for some seconds. @returns releases it */
+/**
+ * Waits for a lock that others may hold for a few seconds.
+ * @returns a function that releases it
+ */
 async function whenFree(path: string): Promise<() => void> {
   for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs += POLL_MS) {
     const attempt = takeFileLock(path);

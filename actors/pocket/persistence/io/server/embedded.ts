@@ -18,25 +18,25 @@ import {
 import type { Identity } from './program.ts';
 import { launch, type ServerContext, shutDown, stopOrphanedServer } from './server.ts';
 
-/** `nobody`: PostgreSQL refuses to run as root. The number works without an entry in any table we could change. */
+/** `nobody`, because PostgreSQL refuses to run as root. A numeric ID works without changing any system file. */
 const UNPRIVILEGED: Identity = { uid: 65_534, gid: 65_534 };
-/** For root: where data of homes goes that the unprivileged user cannot enter. */
+/** When running as root, this holds the data of homes that the unprivileged user cannot enter. */
 const STATE_FOLDER = '/var/lib/potoroo';
-/** A server that dies alone is started again: at once, then after twice as long for each recent death. */
+/** A crashed server is restarted almost immediately. The delay doubles with each recent crash. */
 const RESTART_DELAY_MS = 50;
 const MAX_RESTART_DELAY_MS = 30_000;
 const RESTART_WINDOW_MS = 60_000;
 
 export interface EmbeddedDatabase {
-  /** For `database.url`, and for psql as it is. */
+  /** Usable unchanged for `database.url` and with psql. */
   readonly url: string;
   /** Directory of the unix socket, 0700. */
   readonly socketDirectory: string;
   readonly user: string;
   readonly database: string;
-  /** Of the server that runs now; it changes when it had to be started again. */
+  /** The process ID of the current server. It changes after a restart. */
   readonly pid: number;
-  /** Ends the server: fast shutdown, by force after some seconds. */
+  /** Stops the server with a fast shutdown, and forces it after a few seconds. */
   stop(): Promise<void>;
 }
 
@@ -48,10 +48,10 @@ export interface EmbeddedDatabase {
 export async function startEmbedded(options: {
   home: string;
   log: Logger;
-  /** Folder of the operator's own initdb and postgres; empty or absent: those of the package. */
+  /** The directory with the operator's own initdb and postgres. If empty or absent, the bundled ones are used. */
   programs?: string;
   stateFolder?: string;
-  /** Of the server, over those that a node needs. */
+  /** Server settings that override the defaults. */
   settings?: Readonly<Record<string, string>>;
 }): Promise<EmbeddedDatabase> {
   const { log, programs = '', stateFolder = STATE_FOLDER, settings = {} } = options;
@@ -65,7 +65,7 @@ export async function startEmbedded(options: {
       programs === '' ? findBinaries(identity, stateFolder, log) : findConfiguredBinaries(programs, identity);
     const place = prepareLocation(home, identity, stateFolder, log);
     recordLocation(place, { url: urlOf(place), binaries: binaries.folder });
-    // Not before: a home that was moved to another disk has just been connected with its data again.
+    // Only now, because a home that was moved to another disk has just been linked to its data again.
     if (identity !== undefined) await removeOrphans(stateFolder, log);
     const logFile = join(home, 'logs', 'postgres.log');
     const context: ServerContext = { binaries, identity, place, settings, logFile, log };
@@ -108,8 +108,8 @@ async function removeOrphans(stateFolder: string, log: Logger): Promise<void> {
 }
 
 /**
- * Two nodes on one home would stop each other's server: the second is refused.
- * @returns releases the home
+ * Locks a home, because two nodes on it would stop each other's server.
+ * @returns a function that releases the lock
  * @throws EMBEDDED_BUSY
  */
 function claim(home: string): () => void {

@@ -23,20 +23,20 @@ import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.
 /** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
 export interface ServerLocation {
   readonly version: 1;
-  /** The home this was made for, as a real path. */
+  /** The real path of the home that this location was created for. */
   readonly home: string;
   readonly data: string;
   readonly socket: string;
 }
 
-/** For `withHandle`: a directory, and no link to one. */
+/** Flags for `withHandle` that accept a directory but not a symbolic link to one. */
 const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 /** `sun_path` is 108 bytes on Linux and 104 on macOS, with the final zero and `/.s.PGSQL.5432`. */
 const MAX_SOCKET_DIRECTORY_BYTES = 85;
 
 /**
- * Decides where data and socket live, or reads what was decided before, and makes the directories.
+ * Chooses the data and socket directories, or reads the earlier choice, and creates them.
  * @throws EMBEDDED_PLACE
  */
 export function prepareLocation(
@@ -78,8 +78,8 @@ function newPlace(home: string, identity: Identity | undefined, stateFolder: str
 }
 
 /**
- * The place of a home whose record is damaged: inside of it, or where its anchor is. Where neither has a database it may
- * still be elsewhere, and an empty one in its stead would look like a loss.
+ * Recovers the location of a home whose record is damaged, by looking inside the home and then for its anchor. If
+ * neither has a database, it may still exist elsewhere, and starting with an empty one would look like data loss.
  * @throws EMBEDDED_PLACE
  */
 function lostPlace(home: string, stateFolder: string, log: Logger): ServerLocation {
@@ -99,8 +99,8 @@ function lostPlace(home: string, stateFolder: string, log: Logger): ServerLocati
 }
 
 /**
- * Elsewhere every choice is a new folder: one of the same home's path may belong to a home that was renamed, or may be
- * about to be removed by another node.
+ * An external location is always a new directory. An existing one for the same path may belong to a renamed home, or
+ * another node may be about to remove it.
  */
 function choosePlace(home: string, identity: Identity | undefined, stateFolder: string): ServerLocation {
   if (identity === undefined || canEnter(join(home, 'database'), identity)) return inside(home);
@@ -116,7 +116,7 @@ function outside(home: string, folder: string): ServerLocation {
   return placeIn(folder, home, basename(folder));
 }
 
-/** @param name tells the socket from others where it must lie in the temporary directory */
+/** @param name makes the socket directory unique if it has to be in the temporary directory */
 function placeIn(folder: string, home: string, name: string): ServerLocation {
   const near = join(folder, 'socket');
   const fits = Buffer.byteLength(near) <= MAX_SOCKET_DIRECTORY_BYTES;
@@ -157,12 +157,12 @@ function isElsewhere(place: ServerLocation, home: string): boolean {
   return countAnchorLinks(folder) > ORPHANED_LINK_COUNT || (place.home !== home && isClaimed(place));
 }
 
-/** True if there is a home where this was made for one, and its record names this data. */
+/** True if a home still exists at the recorded path and its record points to this data. */
 function isClaimed(place: ServerLocation): boolean {
   return readPlace(recordOf(place.home))?.data === place.data;
 }
 
-/** The server's user must pass through it, whatever the umask of this process. */
+/** The server's user must be able to traverse it, whatever the umask of this process. */
 export function prepareStateDirectory(stateFolder: string): void {
   try {
     for (const directory of [stateFolder, homesIn(stateFolder)]) {
@@ -185,7 +185,7 @@ function shortTemporary(): string {
   return Buffer.byteLength(temporary) <= MAX_SOCKET_DIRECTORY_BYTES - 21 ? temporary : '/tmp';
 }
 
-/** True if every directory down to this one lets the user pass. Access lists are not consulted: a safe no. */
+/** True if the user can traverse every directory down to this one. ACLs are ignored, which errs towards false. */
 function canEnter(directory: string, identity: Identity): boolean {
   for (let path = directory; ; path = dirname(path)) {
     const { mode, uid, gid } = statSync(path);
@@ -195,7 +195,7 @@ function canEnter(directory: string, identity: Identity): boolean {
   }
 }
 
-/** Makes a 0700 directory of the server's user. One that is someone else's is refused, not taken over. */
+/** Creates a 0700 directory for the server's user. Fails if another user already owns it. */
 export function ensurePrivateDirectory(directory: string, identity: Identity | undefined): void {
   const owner = identity?.uid ?? process.getuid?.();
   try {
@@ -239,21 +239,21 @@ function readPlace(path: string): ServerLocation | undefined {
   }
 }
 
-/** Data in the state folder whose home was deleted, or was given another database. */
+/** Finds data in the state directory whose home was deleted or now uses another database. */
 export function findOrphanedLocations(stateFolder: string): ServerLocation[] {
   const places: ServerLocation[] = [];
   for (const folder of foldersIn(stateFolder)) {
     const place = readPlace(join(folder, 'place.json'));
     // A home that was restored from a backup is not anchored until it is started.
     if (place === undefined || countAnchorLinks(folder) !== ORPHANED_LINK_COUNT || isClaimed(place)) continue;
-    // Not what the record says is removed: the server's user may write there.
+    // Do not use the paths in the record for removal, because the server's user can modify it.
     places.push(outside(place.home, folder));
   }
   return places;
 }
 
-/** Deletes what an orphaned place holds; its server must be stopped. Several nodes may do it at once. */
+/** Deletes an orphaned location, whose server must be stopped. Several nodes can do this concurrently. */
 export function removeLocation(place: ServerLocation): void {
-  // The folder, and with it what shows that it is an orphan, comes last: a removal that is cut off is done again.
+  // The directory that marks it as an orphan is removed last, so an interrupted removal is retried.
   removeDirectories(place.socket, place.data, dirname(place.data));
 }

@@ -10,10 +10,10 @@ export interface Identity {
   readonly gid: number;
 }
 
-/** What the programs of PostgreSQL are run with. */
+/** The context in which PostgreSQL programs run. */
 export interface ProgramContext {
   readonly identity: Identity | undefined;
-  /** The file that takes what they print. */
+  /** The file that receives their output. */
   readonly logFile: string;
   readonly log: Logger;
   /** Additional environment variables. */
@@ -28,7 +28,7 @@ export function spawnProgram(
   stdin: 'pipe' | 'ignore' = 'ignore',
 ): ChildProcess {
   const descriptor = openSync(logFile, 'a', 0o640);
-  // A group of its own: Ctrl-C in the terminal is for the node, which stops its actors before the database.
+  // Use a separate process group, so that Ctrl-C reaches only the node, which stops its actors before the database.
   const child = spawn(program, options, {
     ...identity,
     cwd: '/',
@@ -37,12 +37,16 @@ export function spawnProgram(
     stdio: [stdin, descriptor, descriptor],
   });
   closeSync(descriptor);
-  // One that cannot be started at all: who waits for it sees that it ended.
+  // If the program cannot be started, the caller sees it as having exited.
   child.on('error', (error) => log.error({ err: error }, `cannot run ${program}`));
   return child;
 }
 
-/** Runs a program that makes a database to its end. @param input for it to read @throws EMBEDDED_INIT */
+/**
+ * Runs a program that creates a database, and waits for it to exit.
+ * @param input its standard input
+ * @throws EMBEDDED_INIT
+ */
 export async function runProgram(
   context: ProgramContext,
   program: string,
@@ -50,7 +54,7 @@ export async function runProgram(
   input = '',
 ): Promise<void> {
   const child = spawnProgram(context, program, options, 'pipe');
-  // A program that died at once has closed its input: its exit code says so, not the pipe.
+  // A program that exits early closes its input. The exit code reports the failure, so pipe errors are ignored.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(input);
   const code = await waitForExit(child);
@@ -68,13 +72,13 @@ export async function waitForExit(child: ChildProcess): Promise<number | string>
   return child.exitCode ?? child.signalCode ?? 'unknown';
 }
 
-/** The last line of the log that tells of an error, else the last. */
+/** The last error line in the log, or else the last line. */
 export function readLastError(file: string): string {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
   return lines.findLast((line) => /ERROR|FATAL|error|could not/.test(line)) ?? lines.at(-1) ?? '';
 }
 
-/** Nothing of this process's environment reaches the server: PGDATA and locale variables would change it. */
+/** The server does not inherit this process's environment, because PGDATA and locale variables would affect it. */
 function environment(): NodeJS.ProcessEnv {
   return { PATH: process.env.PATH, LC_ALL: 'C', TZ: 'UTC' };
 }

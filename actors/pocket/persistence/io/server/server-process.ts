@@ -20,7 +20,7 @@ function isLinuxServerOn(pid: number, data: string): boolean {
     // A server's working directory is its data directory, also after that was renamed.
     return readlinkSync(`/proc/${pid}/cwd`) === data;
   } catch {
-    // In a container root may not look at the directory of another user's process, but at its command line.
+    // In a container, root may be unable to read another user's working directory, but can read the command line.
     return argumentsOf(pid).includes(data);
   }
 }
@@ -33,14 +33,17 @@ function argumentsOf(pid: number): string[] {
   }
 }
 
-/** True if a server listens in this directory, whoever can see its process: a socket is reached from other containers, too. */
+/**
+ * True if a server listens in this directory. This also detects servers in other containers, whose processes are
+ * hidden.
+ */
 export async function isSocketListening(socketDirectory: string): Promise<boolean> {
   const connection = connect(join(socketDirectory, '.s.PGSQL.5432'));
   try {
     await once(connection, 'connect');
     return true;
   } catch (error) {
-    // It has no room for one more: a server that is suspended.
+    // A full backlog indicates a suspended server.
     return hasCode(error, 'EAGAIN');
   } finally {
     connection.destroy();

@@ -11,9 +11,9 @@ import { isServerOn, isSocketListening } from './server-process.ts';
 import { measureSharedMemory, serverSettings } from './settings.ts';
 import { readSmallFile, withHandle } from './untrusted-files.ts';
 
-/** A start replays at most max_wal_size of log after a crash; a slow disk needs seconds for it. */
+/** Crash recovery replays at most max_wal_size of WAL, which takes seconds on a slow disk. */
 const START_TIMEOUT_MS = 60_000;
-/** Fast shutdown aborts transactions and writes a checkpoint; after this it is told to drop everything. */
+/** A fast shutdown aborts transactions and writes a checkpoint. After this time, an immediate shutdown follows. */
 const FAST_STOP_MS = 5_000;
 const IMMEDIATE_STOP_MS = 2_000;
 const POLL_MS = 10;
@@ -31,7 +31,10 @@ export interface ServerContext extends ProgramContext {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** Starts the server and waits until it takes connections. @throws EMBEDDED_START */
+/**
+ * Starts the server and waits until it accepts connections.
+ * @throws EMBEDDED_START
+ */
 export async function launch(context: ServerContext): Promise<ChildProcess> {
   rotateLog(context.logFile);
   const started = performance.now();
@@ -74,7 +77,7 @@ function spawnServer(context: ServerContext): ChildProcess {
 }
 
 let deathSignal: string[] | undefined;
-/** The prefix that makes the kernel interrupt the server when this process dies; empty where there is none. */
+/** The command prefix that makes the kernel signal the server when this process dies. Empty if unavailable. */
 function diesWithParent(): string[] {
   if (deathSignal === undefined) {
     const prefix = ['setpriv', '--pdeathsig', 'INT'];
@@ -101,7 +104,7 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
   return 'ended';
 }
 
-/** Stops a server that is our child. */
+/** Stops a server that is a child of this process. */
 export async function shutDown(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = waitForExit(child);
@@ -122,8 +125,8 @@ const STOP_STEPS = [
 ] as const;
 
 /**
- * Stops a server that outlived its node, and corrects a record that would keep the next one from starting.
- * @throws EMBEDDED_BUSY if one goes on that this process cannot see
+ * Stops a server that outlived its node, and repairs lock files that would block the next start.
+ * @throws EMBEDDED_BUSY if a server is running that this process cannot see
  */
 export async function stopOrphanedServer({ data, socket }: ServerLocation, log: Logger): Promise<void> {
   const state = readPidFile(data);
@@ -143,7 +146,8 @@ export async function stopOrphanedServer({ data, socket }: ServerLocation, log: 
   // The rest of the file stays: PostgreSQL uses it to find the backends of a killed server.
   log.info({ pid: state.pid }, 'clearing the process ID in a stale postmaster.pid');
   withHandle(join(data, PID_FILE), constants.O_RDWR | constants.O_NOFOLLOW, (handle) => {
-    // The folder above is the server's for sure; the data in it may be a link to those of another.
+    // The parent directory is known to belong to the server's user, but the data directory could be a link to another
+    // user's data.
     if (fstatSync(handle).uid !== lstatSync(dirname(data)).uid) return;
     writeSync(handle, readSmallFile(handle).replace(/^\d+/, String(NO_PROCESS)), 0);
   });
@@ -159,7 +163,10 @@ function removeEmptyPidFile(data: string): void {
   }
 }
 
-/** Waits for the end of a server in another container, which was told to stop when its node died. @throws EMBEDDED_BUSY */
+/**
+ * Waits for a server in another container to exit. It was signalled when its node died.
+ * @throws EMBEDDED_BUSY
+ */
 async function unserved(socket: string): Promise<void> {
   for (let waitedMs = 0; await isSocketListening(socket); waitedMs += UNSEEN_POLL_MS) {
     if (waitedMs >= FAST_STOP_MS) {

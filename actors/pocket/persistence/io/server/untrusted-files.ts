@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 
-/** Far more than the small files have that are read here. */
+/** Far larger than any of the files read here. */
 const MAX_BYTES = 65_536;
 
 /**
- * Root works where the server's user may write, who could put a link or a pipe in the place of anything at any moment: what is
- * looked at and changed is one opened thing, and opening it waits for nobody.
+ * Root works in directories where the server's user could replace any entry with a link or a pipe at any time. Checks
+ * and changes therefore use a single open handle, and opening it never blocks.
  */
 export function withHandle<T>(path: string, flags: number, work: (handle: number) => T): T {
   const handle = openSync(path, constants.O_NONBLOCK | flags);
@@ -17,13 +17,19 @@ export function withHandle<T>(path: string, flags: number, work: (handle: number
   }
 }
 
-/** The text of a small file; empty for anything else that has its name. @throws ENOENT, ELOOP for a link that is not followed */
+/**
+ * Reads a small regular file. Returns an empty string for anything else.
+ * @throws ENOENT, or ELOOP for a link that is not followed
+ */
 export function readSmallFile(handle: number): string {
   const found = fstatSync(handle);
   return found.isFile() && found.size <= MAX_BYTES ? readFileSync(handle, 'utf8') : '';
 }
 
-/** Deletes folders with all that is in them. Unlike rmSync, rm cannot be led out of a folder by a link that takes its place meanwhile. */
+/**
+ * Deletes directories recursively. Unlike rmSync, rm cannot be led outside a directory that is replaced by a link
+ * meanwhile.
+ */
 export function removeDirectories(...paths: string[]): void {
   execFileSync('rm', ['-rf', '--', ...paths], { stdio: 'pipe' });
 }

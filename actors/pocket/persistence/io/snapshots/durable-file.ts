@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 
-/** Writes a file; it is on disk when this resolves, its name once its directory is synced. */
+/** Writes and syncs a file. Its name is durable only after its directory is synced. */
 export async function writeDurable(path: string, bytes: Uint8Array): Promise<void> {
   const file = await open(path, 'w');
   try {

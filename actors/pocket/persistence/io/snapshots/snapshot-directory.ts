@@ -22,7 +22,7 @@ import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
-/** A snapshot that people carry: a folder as those in `snapshots/` of a home. */
+/** An exported snapshot. Its directory has the same layout as those in a home's `snapshots/`. */
 export class SnapshotDirectory implements SnapshotSource {
   readonly manifest: SnapshotManifest;
   readonly #directory: string;
@@ -32,7 +32,7 @@ export class SnapshotDirectory implements SnapshotSource {
     this.manifest = manifest;
   }
 
-  /** @throws SNAPSHOT_MISSING, SNAPSHOT_* for a manifest whose parts do not belong together */
+  /** @throws SNAPSHOT_MISSING, or SNAPSHOT_* for an inconsistent manifest */
   static async open(directory: string): Promise<SnapshotDirectory> {
     const bytes = await readIfExists(manifestFile(directory));
     if (bytes !== null) return new SnapshotDirectory(directory, decodeSnapshotManifest(bytes));
@@ -60,8 +60,8 @@ export class SnapshotDirectory implements SnapshotSource {
 }
 
 /**
- * Makes the snapshot of a height in a folder that does not exist yet; it has its name when all of it is on disk.
- * @param height 0: the latest that is possible
+ * Writes the snapshot of a height to a new directory, which gets its final name only when it is complete.
+ * @param height 0 for the latest possible height
  * @throws SNAPSHOT_HEIGHT
  */
 export async function createSnapshot(
@@ -103,7 +103,10 @@ function noHeight(first: bigint, last: bigint): CodedError {
   return new CodedError('SNAPSHOT_HEIGHT', message, { first, last });
 }
 
-/** Puts the state of a snapshot in the place of the chain, in one transaction. @throws as restoreSnapshot */
+/**
+ * Replaces the chain with the state of a snapshot, in one transaction.
+ * @throws as restoreSnapshot
+ */
 export async function restoreFrom(
   database: Database,
   snapshot: SnapshotSource,
@@ -117,7 +120,10 @@ export async function restoreFrom(
   );
 }
 
-/** Puts all values into tries: they must give the state hash of the header. @throws SNAPSHOT_*, STATE_HASH_MISMATCH */
+/**
+ * Rebuilds the tries from all values and checks them against the header's state hash.
+ * @throws SNAPSHOT_*, STATE_HASH_MISMATCH
+ */
 export async function verifyState(snapshot: SnapshotSource): Promise<void> {
   const { header } = snapshot.manifest;
   let tries = StateTries.empty();

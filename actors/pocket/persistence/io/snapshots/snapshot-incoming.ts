@@ -11,8 +11,8 @@ import { syncDirectory, writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /**
- * The one snapshot that is being fetched. What was fetched is durable: after a restart, the same manifest goes on where it
- * was, and another one begins anew.
+ * The snapshot that is being downloaded. Chunks are stored durably, so after a restart the same manifest resumes the
+ * download. A different manifest starts over.
  */
 export class IncomingSnapshot {
   readonly #directory: string;
@@ -40,7 +40,10 @@ export class IncomingSnapshot {
     return [...this.#begun.missing];
   }
 
-  /** Keeps a chunk; durable when this resolves. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH */
+  /**
+   * Stores a chunk durably.
+   * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH
+   */
   async put(index: number, chunk: Uint8Array): Promise<void> {
     const { manifest, missing } = this.#required;
     const info = manifest.chunks[index];
@@ -64,7 +67,10 @@ export class IncomingSnapshot {
     );
   }
 
-  /** The chunks in order. @throws SNAPSHOT_INCOMPLETE where the disk does not hold what was put there */
+  /**
+   * The chunks in order.
+   * @throws SNAPSHOT_INCOMPLETE if a stored chunk is missing or damaged
+   */
   async *chunks(): AsyncGenerator<{ info: SnapshotChunkInfo; bytes: Uint8Array }> {
     const { manifest, missing } = this.#required;
     for (const [index, info] of manifest.chunks.entries()) {
@@ -78,7 +84,7 @@ export class IncomingSnapshot {
     }
   }
 
-  /** Gives the complete directory away. */
+  /** Hands the complete directory to `take`. */
   async end(take: (directory: string, height: bigint) => Promise<void>): Promise<void> {
     const { height } = this.manifest.header;
     this.#begun = null;
@@ -90,7 +96,7 @@ export class IncomingSnapshot {
     await rm(this.#directory, { recursive: true, force: true });
   }
 
-  /** Drops what was left of a snapshot that the chain has passed, or that cannot be read. */
+  /** Discards a partial snapshot that the chain has passed, or that cannot be read. */
   async discardUnlessAbove(height: bigint): Promise<void> {
     const stored = await readIfExists(manifestFile(this.#directory));
     if (stored !== null && isAbove(stored, height)) return;

@@ -13,12 +13,12 @@ import { STATE_TABLES } from '../state-tables.ts';
 import { writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
-/** What stands for blocks and state in the database. Genesis (block 0 and its file) and the journal stay. */
+/** The tables of blocks and state. Genesis (block 0 and its file) and the journal are kept. */
 const EMPTIED = [...STATE_TABLES.map(({ name }) => name), 'tx', 'proposal', 'remembered', 'beginning'];
 
 /**
- * Puts the state of a snapshot in the place of the chain in the database, in the transaction of the caller, and rebuilds
- * the state from the rows as every start does. Whoever reads meanwhile sees what was there before.
+ * Replaces the chain in the database with a snapshot, in the caller's transaction, and rebuilds the state from the rows
+ * as at startup. Concurrent readers see the old chain.
  * @throws SNAPSHOT_INVALID, SNAPSHOT_INCOMPLETE, SNAPSHOT_NOT_NEEDED, STATE_HASH_MISMATCH
  */
 export async function restoreSnapshot(
@@ -28,7 +28,7 @@ export async function restoreSnapshot(
 ): ReturnType<typeof loadState> {
   const { manifest } = incoming;
   await tx()`set local statement_timeout = 0`;
-  // A next life of this actor waits at its migration until the server knows what became of this transaction.
+  // If this actor restarts, its migration waits on this lock until this transaction has ended.
   await lockSchema(tx);
   if (!(await isThere(tx, manifest))) await replaceChain(tx, incoming, options.relays);
   try {
@@ -44,7 +44,10 @@ export async function restoreSnapshot(
   }
 }
 
-/** True where an earlier attempt was through and only its answer was lost. @throws SNAPSHOT_NOT_NEEDED */
+/**
+ * True if an earlier attempt succeeded and only its reply was lost.
+ * @throws SNAPSHOT_NOT_NEEDED
+ */
 async function isThere(tx: Transaction, { header }: SnapshotManifest): Promise<boolean> {
   const [tip] = await tx()<{ height: bigint; hash: Uint8Array }[]>`
     select height, hash from block order by height desc limit 1`;
@@ -53,7 +56,10 @@ async function isThere(tx: Transaction, { header }: SnapshotManifest): Promise<b
   return false;
 }
 
-/** The block after the tip is fetched as a block: skipping none, a snapshot saves nothing. @throws SNAPSHOT_NOT_NEEDED */
+/**
+ * A snapshot must skip at least one block. The block right after the tip is fetched normally.
+ * @throws SNAPSHOT_NOT_NEEDED
+ */
 export function requireBelow(tip: bigint, height: bigint): void {
   if (tip + 1n < height) return;
   throw new CodedError(
@@ -65,7 +71,7 @@ export function requireBelow(tip: bigint, height: bigint): void {
 
 async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: RelayRules | null): Promise<void> {
   const { header, commitQc, voters } = incoming.manifest;
-  // Not truncate: it would lock out whoever reads, for as long as all this takes.
+  // Truncate would block readers for the whole restore.
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
   const reader = new SnapshotReader(header.height, relays?.offsets ?? null);
@@ -76,7 +82,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
 }
 
-/** The state hash binds the validators, so only rules of another network can make others of them. */
+/** The state hash commits to the validators, so only another network's rules can give a different set. */
 function otherValidators(hash: Uint8Array, { header }: SnapshotManifest): CodedError {
   return new CodedError('SNAPSHOT_INVALID', 'The validator set in the snapshot does not match its header.', {
     expected: toHex(header.nextValSetHash),

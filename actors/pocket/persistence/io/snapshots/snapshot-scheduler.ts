@@ -6,24 +6,24 @@ import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
-/** Between two slices of work the thread is free for at least this, and for as long as the slice took. */
+/** The shortest pause between slices of work. A pause also lasts at least as long as the slice before it. */
 const MIN_PAUSE_MS = 2;
 
 export interface SchedulerOptions {
-  /** Every so many blocks; 0: never. */
+  /** Blocks between snapshots. 0 disables them. */
   readonly interval: number;
   readonly rules: ValidatorRules;
   readonly windowBlocks: number;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: PersistenceMetrics;
-  /** Connections of their own: a snapshot takes no turn from blocks. */
+  /** Opens separate connections, so that a snapshot never delays a block. */
   openDatabase(): Database;
 }
 
 /**
- * Makes snapshots in the background, one at a time; of heights that come meanwhile only the last one is made. A failure
- * costs the snapshot, nothing else.
+ * Creates snapshots in the background, one at a time. If several become due meanwhile, only the latest is created. A
+ * failure loses only that snapshot.
  */
 export class SnapshotScheduler {
   readonly #store: SnapshotStore;
@@ -38,13 +38,18 @@ export class SnapshotScheduler {
     this.#options = options;
   }
 
-  /** The tip has this height. A snapshot is of the block below it, whose child carries the QC that all nodes know. */
+  /**
+   * Reports a new tip. Snapshots are taken one block below it, because the child carries the QC that all nodes share.
+   */
   committed(tip: bigint): void {
     const { interval } = this.#options;
     if (interval > 0 && (tip - 1n) % BigInt(interval) === 0n) this.#want(tip - 1n);
   }
 
-  /** At the start: the last one may be missing, because it was being made. @param from lowest height whose state is here */
+  /**
+   * At startup, creates the latest snapshot if it is missing, as after an interruption.
+   * @param from the lowest height with a stored state
+   */
   catchUp(tip: bigint, from: bigint): void {
     const { interval } = this.#options;
     if (interval === 0 || tip < 1n) return;
@@ -52,7 +57,7 @@ export class SnapshotScheduler {
     if (height >= from) this.#want(height);
   }
 
-  /** Gives up what is being made; it is begun anew at the next start. */
+  /** Aborts the snapshot in progress. It is created again at the next start. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#database?.close();
@@ -105,7 +110,7 @@ export class SnapshotScheduler {
     const { clock } = this.#options;
     let beganMs = clock.monotonicMs();
     return async () => {
-      if (this.#stopped) throw new Error('the actor stops');
+      if (this.#stopped) throw new Error('the actor is stopping');
       const pauseMs = Math.max(MIN_PAUSE_MS, clock.monotonicMs() - beganMs);
       await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
       beganMs = clock.monotonicMs();

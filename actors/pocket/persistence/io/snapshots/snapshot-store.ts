@@ -14,12 +14,12 @@ import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */
 const KEPT = 2;
-/** Directory of a snapshot that is being made. */
+/** The directory of a snapshot in progress. */
 const UNFINISHED = '.new';
 
 /**
- * The snapshots that were made, each in a directory named by its height. A directory has its final name only when all of
- * it is on disk.
+ * The local snapshots, each in a directory named after its height. A directory gets its final name only when it is
+ * complete on disk.
  */
 export class SnapshotStore {
   readonly #directory: string;
@@ -29,7 +29,7 @@ export class SnapshotStore {
     this.#directory = directory;
   }
 
-  /** Makes the directory, removes what was left unfinished, and finds what is there. */
+  /** Creates the directory, removes unfinished snapshots, and lists the rest. */
   async open(): Promise<void> {
     await mkdir(this.#directory, { recursive: true });
     const names = await readdir(this.#directory);
@@ -53,7 +53,7 @@ export class SnapshotStore {
     return isIndex && this.#heights.includes(height) ? readIfExists(chunkFile(this.#place(height), index)) : null;
   }
 
-  /** Reads a manifest; null for one that is of another version, or damaged. */
+  /** Reads a manifest. Returns null if it is damaged or has another version. */
   async read(height: bigint): Promise<SnapshotManifest | null> {
     const bytes = await this.manifest(height);
     try {
@@ -64,7 +64,7 @@ export class SnapshotStore {
     }
   }
 
-  /** Begins a snapshot anew. */
+  /** Starts a new snapshot. */
   async begin(height: bigint): Promise<UnfinishedSnapshot> {
     const place = this.#place(height);
     const unfinished = `${place}${UNFINISHED}`;
@@ -73,7 +73,7 @@ export class SnapshotStore {
     return new UnfinishedSnapshot(unfinished, () => this.adopt(unfinished, height));
   }
 
-  /** Takes a complete directory as the snapshot of a height, and removes those that are too many. */
+  /** Adds a complete directory as the snapshot of a height, and prunes the oldest snapshots. */
   async adopt(complete: string, height: bigint): Promise<void> {
     await syncDirectory(complete);
     await rm(this.#place(height), { recursive: true, force: true });
@@ -97,12 +97,12 @@ export class SnapshotStore {
   }
 }
 
-/** A snapshot on its way to the disk. */
+/** A snapshot that is being written. */
 export class UnfinishedSnapshot {
   readonly #directory: string;
   readonly #finish: () => Promise<void>;
   readonly #chunks: SnapshotChunkInfo[] = [];
-  /** Of the chunks so far. */
+  /** The size of the chunks written so far. */
   bytes = 0;
 
   constructor(directory: string, finish: () => Promise<void>) {

@@ -19,7 +19,7 @@ import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../lo
 import type { Sql } from '../pool.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
-/** Rows in one slice of work: some 10 ms of the thread, which a vote may have to wait for. */
+/** Rows per slice of work: about 10 ms, which may delay a vote. */
 const SLICE_ROWS = 2_000;
 
 const ACTOR_TYPES = { app: ACTOR_APP, fish: ACTOR_FISHERMAN, servicer: ACTOR_SERVICER, val: ACTOR_VALIDATOR } as const;
@@ -29,15 +29,14 @@ export interface SnapshotRequest {
   readonly rules: ValidatorRules;
   /** How far ahead a transaction's last height may lie. */
   readonly windowBlocks: number;
-  /** Waits between two slices of work; rejects to end it. */
+  /** Pauses between slices of work. Rejects to abort the snapshot. */
   pause(): Promise<void>;
 }
 
 /**
- * Writes the snapshot of a height below the tip: rows are versioned by height, so the state is read while blocks are being
- * committed.
- * @param tx in a transaction of its own, on a connection of its own
- * @returns bytes of all chunks
+ * Writes the snapshot of a height below the tip. Rows are versioned by height, so blocks can be committed meanwhile.
+ * @param tx a dedicated transaction on a dedicated connection
+ * @returns the total size of the chunks in bytes
  */
 export async function writeSnapshot(
   tx: Transaction,
@@ -62,7 +61,7 @@ async function readParts(sql: Sql, { height, rules }: SnapshotRequest) {
     throw new Error(`block ${height} and the one after it are not both in the database`);
   }
   const voters = encodeValidatorSet(await readVoters(sql, header, rules));
-  // Nodes may have committed a block with different QCs; its child carries one for all of them.
+  // Nodes may have committed a block with different QCs. The one in its child is the same for all.
   return { header: rows[0].header, commitQc: child.quorumCertificate, voters };
 }
 
@@ -75,7 +74,7 @@ async function writeChunks(tx: Transaction, snapshot: UnfinishedSnapshot, reques
         if (chunk !== null) await snapshot.add(chunk);
       }
       await request.pause();
-      // The connection of the cursor, or none.
+      // Throws if the cursor's connection was lost.
       tx();
     }
   }
@@ -83,7 +82,7 @@ async function writeChunks(tx: Transaction, snapshot: UnfinishedSnapshot, reques
   if (last !== null) await snapshot.add(last);
 }
 
-/** What a state trie of the height holds, by ascending key, slice by slice. */
+/** The values of a state trie at the height, ordered by key, in slices. */
 async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
   const { height } = request;
   if (tree === 'account' || tree === 'pool') {
@@ -116,7 +115,9 @@ function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
     order by name collate "C"`;
 }
 
-/** The replay window of a height (core/replay-window.ts): what was committed up to it, and may not be committed again. */
+/**
+ * The replay window at a height (core/replay-window.ts): the committed transactions that must not be committed again.
+ */
 function windowAt(sql: Sql, { height, windowBlocks }: SnapshotRequest): AsyncIterable<{ bytes: Uint8Array }[]> {
   const from = height - BigInt(windowBlocks);
   return sql<{ bytes: Uint8Array }[]>`

@@ -17,7 +17,7 @@ import { requireBelow, restoreSnapshot } from './snapshot-restore.ts';
 import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
-/** A snapshot that proved to be one of these is of no use any more. */
+/** A downloaded snapshot that fails with one of these errors is discarded. */
 const CONDEMNED = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED'];
 
 export interface SnapshotsOptions {
@@ -33,14 +33,14 @@ export interface SnapshotsOptions {
   readonly metrics: PersistenceMetrics;
 }
 
-/** The snapshots of a node: those that it made and serves, and the one that it takes over. */
+/** A node's snapshots: those that it creates and serves, and the one that it is restoring. */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
   readonly #rules: ValidatorRules;
   readonly #store: SnapshotStore;
   readonly #maker: SnapshotScheduler;
   readonly #incoming: IncomingSnapshot;
-  /** What is done to the incoming one is done one after the other. */
+  /** Serializes operations on the incoming snapshot. */
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(options: SnapshotsOptions) {
@@ -53,7 +53,7 @@ export class Snapshots {
     this.#maker = new SnapshotScheduler(this.#store, { ...options, rules: this.#rules, windowBlocks });
   }
 
-  /** Finds what is on disk, and removes what is not of this chain. */
+  /** Lists the snapshots on disk, and removes those that do not belong to this chain. */
   async open(tip: bigint, deadlineMs: number): Promise<void> {
     const { database, log } = this.#options;
     await this.#openDirectory(tip);
@@ -66,7 +66,7 @@ export class Snapshots {
     this.#maker.catchUp(tip, stateFrom);
   }
 
-  /** Blocks are worth more than snapshots: a node goes on without a place for these. */
+  /** Blocks matter more than snapshots, so the node keeps running if this directory is unusable. */
   async #openDirectory(tip: bigint): Promise<void> {
     const { directory, log, metrics } = this.#options;
     try {
@@ -97,7 +97,10 @@ export class Snapshots {
     return this.#store.chunk(height, index);
   }
 
-  /** @returns indexes of the chunks to fetch @throws SNAPSHOT_*, and what its parts raise */
+  /**
+   * @returns the indexes of the chunks to fetch
+   * @throws SNAPSHOT_*, and the decoding errors of the manifest's parts
+   */
   begin(manifest: Uint8Array, tip: bigint): Promise<number[]> {
     const { header } = decodeSnapshotManifest(manifest);
     this.#requireNetwork(header.networkId);
@@ -111,7 +114,7 @@ export class Snapshots {
   }
 
   /**
-   * Puts the incoming snapshot in the place of the chain: all of it in one transaction of the database, or nothing.
+   * Replaces the chain with the incoming snapshot, atomically in one database transaction.
    * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, STATE_HASH_MISMATCH
    */
   restore(deadlineMs: number): ReturnType<typeof loadState> {
@@ -142,7 +145,7 @@ export class Snapshots {
     return this.#maker.stop();
   }
 
-  /** What was restored is what this node would make of the height: it serves others as well. */
+  /** A restored snapshot is identical to one that this node would create, so it is served to peers too. */
   async #adopt(): Promise<void> {
     try {
       await this.#incoming.end((directory, height) => this.#store.adopt(directory, height));
@@ -157,7 +160,7 @@ export class Snapshots {
     return turn;
   }
 
-  /** Of a height below the beginning of the chain nothing in the database speaks against it. */
+  /** A snapshot below the start of the stored chain cannot be checked against the database, and is accepted. */
   async #isOurs(height: bigint, deadlineMs: number): Promise<boolean> {
     const manifest = await this.#store.read(height);
     if (manifest === null || manifest.header.networkId !== this.#options.genesis.networkId) return false;
