@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
-/** What the signer counts. */
+/** The metrics of a signer. */
 export interface SignerMetrics {
   readonly signatures: Counter<'type' | 'step'>;
   readonly refusals: Counter<'code'>;
@@ -30,7 +30,7 @@ export function signerMetrics(registry: Registry): SignerMetrics {
   };
 }
 
-/** What a node counts whose signer is another process. */
+/** The metrics of a node with a remote signer. */
 export interface RemoteMetrics {
   readonly connected: Gauge;
   readonly connects: Counter<'outcome'>;

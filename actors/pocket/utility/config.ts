@@ -39,7 +39,7 @@ export const utilityConfigSchema = z.strictObject({
 
 type UtilityConfig = z.infer<typeof utilityConfigSchema>;
 
-/** What the actor is started with. */
+/** The startup configuration of the actor. */
 export interface UtilityStart {
   utility: UtilityConfig;
   genesis: Genesis;

@@ -66,7 +66,10 @@ export class Intake {
     this.#metrics = metrics;
   }
 
-  /** Resolves when the accepted transactions are durable. @throws SUBMIT_TOO_MANY, INTAKE_FULL, persistence's */
+  /**
+   * Resolves when the accepted transactions are durable.
+   * @throws SUBMIT_TOO_MANY, INTAKE_FULL, or an error from persistence
+   */
   submit(transactions: readonly Uint8Array[]): Promise<SubmitResult[]> {
     if (transactions.length > MAX_SUBMITTED) {
       throw new CodedError('SUBMIT_TOO_MANY', `Submit at most ${MAX_SUBMITTED} transactions at once.`);

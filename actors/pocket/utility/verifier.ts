@@ -81,7 +81,7 @@ export class Verifier {
         const verdicts = await this.#pool.verifyBatch(batch.map(signedMessage));
         this.#learn(batch, verdicts);
       } catch {
-        break; // full, or its threads die
+        break; // The pool is full, or its threads are failing.
       }
     }
     return unknown.slice(from);

@@ -54,13 +54,13 @@ export type SyncRequest =
   | { kind: 'block' /** 32 bytes. */; blockHash: Uint8Array }
   | { kind: 'metadata' }
   | { kind: 'headers' /** First height, from 1. */; from: bigint /** 1 to MAX_SYNC_BLOCKS. */; count: number }
-  | { kind: 'manifest' /** Of the snapshot, from 1. */; height: bigint }
-  | { kind: 'chunk' /** Of the snapshot, from 1. */; height: bigint /** From 0. */; index: number };
+  | { kind: 'manifest' /** The snapshot's height, from 1. */; height: bigint }
+  | { kind: 'chunk' /** The snapshot's height, from 1. */; height: bigint /** From 0. */; index: number };
 
 /** Canonical bytes inside; they are not decoded here. */
 export type SyncResponse =
   | { kind: 'blocks'; blocks: SyncedBlock[] }
-  | { kind: 'block' /** Null: not known. */; block: Uint8Array | null }
+  | { kind: 'block' /** Null if unknown. */; block: Uint8Array | null }
   | { kind: 'metadata'; metadata: SyncMetadata }
   | { kind: 'headers'; headers: SyncedHeader[] }
   | { kind: 'manifest' /** Null: there is none. */; manifest: Uint8Array | null }
@@ -83,7 +83,7 @@ const RESPONSE: Format<typeof SyncResponseSchema> = {
 export function encodeSyncRequest(request: SyncRequest): Uint8Array {
   checkRequest(request);
   const { kind, ...value } = request;
-  // The names of the kinds and of their fields are those of the wire.
+  // The kinds and their fields have the same names as on the wire.
   const wire = { case: kind, value } as NonNullable<WireRequest['request']>;
   return encodeCanonical(SyncRequestSchema, { version: SYNC_VERSION, request: wire });
 }

@@ -36,7 +36,7 @@ const CONSENSUS_VERSION = 1;
 
 export { MAX_QC_BYTES };
 
-/** The largest block, both certificates and a kilobyte of the rest. */
+/** The largest block, both certificates, and a kilobyte for the other fields. */
 const MAX_CONSENSUS_MESSAGE_BYTES = MAX_BLOCK_BYTES + MAX_QC_BYTES + MAX_TIMEOUT_CERTIFICATE_BYTES + 1_024;
 
 const NO_HASH = new Uint8Array();
@@ -73,7 +73,10 @@ export interface ConsensusMessage {
   block: Uint8Array | null;
   /** Canonical bytes of a QC; null in votes. */
   justify: Uint8Array | null;
-  /** A candidate's VRF proof (chain/sortition.ts), 80 bytes; at NEWROUND and in PREPARE proposals, where leaders are drawn. */
+  /**
+   * A candidate's VRF proof (sortition.ts), 80 bytes. Present at NEWROUND and in PREPARE proposals if leaders are
+   * elected by sortition.
+   */
   proof: Uint8Array | null;
   /** Canonical bytes of a timeout certificate for the round; in PREPARE proposals of rounds above 0 and only there. */
   timeout: Uint8Array | null;
@@ -84,7 +87,7 @@ export interface ConsensusMessage {
   networkId: string;
 }
 
-/** What a signature says. */
+/** The fields that a signature covers. */
 export interface SignedView {
   networkId: string;
   type: number;
@@ -189,7 +192,7 @@ export function consensusSignBytes(view: SignedView): Uint8Array {
   return signBytesOf(view, view.justify ? sha256(view.justify) : NO_HASH);
 }
 
-/** The same, where only the hash of the QC is at hand; empty for none. */
+/** Like consensusSignBytes, but takes the hash of the QC (empty for none). */
 export function signBytesOf(view: Omit<SignedView, 'justify'>, justifyHash: Uint8Array): Uint8Array {
   const { networkId, type, height, round, step, blockHash } = view;
   return encodeCanonical(ConsensusSignBytesSchema, {

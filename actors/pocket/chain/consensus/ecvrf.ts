@@ -6,25 +6,25 @@ import { sha512 } from '../../../../wasm/hash/hash.ts';
 import { PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 
 /**
- * A verifiable random function, ECVRF-EDWARDS25519-SHA512-ELL2 of RFC 9381: for a key and an input there is one output
- * of 64 bytes, which only the holder of the seed can compute and everybody with the public key can check.
+ * The verifiable random function ECVRF-EDWARDS25519-SHA512-ELL2 of RFC 9381. Each key and input have one 64-byte
+ * output. Only the holder of the seed can compute it, and anyone with the public key can verify it.
  *
- * Of the two suites for this curve, ELL2 maps an input to the curve in a fixed number of steps and for every input (TAI
- * tries until it hits), by the map of RFC 9380 that the curve library has ready and tested.
+ * Of the two suites for this curve, ELL2 maps every input to the curve in a fixed number of steps, whereas TAI retries
+ * until it succeeds. It uses the RFC 9380 map, which the curve library provides and tests.
  *
- * One output a key and input, whoever made the key: points are taken in their canonical encoding only, s below the
- * group order, and keys of small order are refused. A proof is not that unique: the holder of the seed can make others
- * (another nonce, a point of small order added to gamma), all of the same output. So compare outputs, never proofs.
+ * The output is unique even for a maliciously chosen key: points must be canonically encoded, s must be below the group
+ * order, and keys of small order are rejected. Proofs are not unique. The holder of the seed can create others with the
+ * same output, by using another nonce or adding a point of small order to gamma. Always compare outputs, never proofs.
  */
 
 export const VRF_PROOF_BYTES = 80;
 export const VRF_OUTPUT_BYTES = 64;
 
-/** What tells this suite from others, in all that it hashes. */
+/** The suite identifier, which is included in every hash. */
 const SUITE = 0x04;
-/** Name of the map to the curve, made of the RFC's prefix, that of the map and the suite. */
+/** The domain of the map to the curve: the RFC's prefix, the name of the map, and the suite. */
 const MAP_DOMAIN = 'ECVRF_edwards25519_XMD:SHA-512_ELL2_NU_\x04';
-/** What a hash is for, its first bytes; all of them end in BACK. */
+/** Domain separation prefixes for each hash. Every hash input ends with BACK. */
 const CHALLENGE_FRONT = Uint8Array.of(SUITE, 2);
 const OUTPUT_FRONT = Uint8Array.of(SUITE, 3);
 const BACK = Uint8Array.of(0);
@@ -35,21 +35,19 @@ const SCALAR_BYTES = 32;
 const { BASE, Fn } = ed25519.Point;
 
 interface Proof {
-  /** The point that the output is a hash of. */
+  /** The point that is hashed to give the output. */
   gamma: EdwardsPoint;
   c: bigint;
   s: bigint;
 }
 
 /**
- * The proof of 80 bytes, which has the output in it (vrfOutput). Always the same for the same seed and input.
+ * Computes the deterministic 80-byte proof, which contains the output (see vrfOutput).
  *
- * The seed is that of the validator's Ed25519 key, and both take their nonce from the same half of its hash: a
- * signature of the very 32 bytes that the input is mapped to would have the nonce of the proof, and the two would give
- * the key away. No such signature exists: what is signed with these keys is always protobuf with a domain or a type in
- * it, longer than 32 bytes (consensus messages, stream certificates, transactions). Never sign a bare hash or point
- * with them.
- *
+ * The seed is the validator's Ed25519 seed, and signatures and proofs derive their nonces from the same half of its
+ * hash. A signature over the exact 32 bytes that the input maps to would reuse the proof's nonce and reveal the key. No
+ * such signature exists, because these keys sign only protobuf messages that contain a domain or type and are longer
+ * than 32 bytes (consensus messages, stream certificates, transactions). Never sign a bare hash or point with them.
  * @param seed 32 bytes
  * @param alpha the input, of any length
  * @throws CodedError SEED_INVALID
@@ -66,8 +64,8 @@ export function vrfProve(seed: Uint8Array, alpha: Uint8Array): Uint8Array {
 }
 
 /**
- * The output of 64 bytes, if `proof` shows that it is the one of this key and input; null for anything else, malformed
- * keys and proofs included.
+ * Returns the 64-byte output if `proof` is valid for this key and input. Otherwise returns null, even for a malformed
+ * key or proof.
  */
 export function vrfVerify(publicKey: Uint8Array, alpha: Uint8Array, proof: Uint8Array): Uint8Array | null {
   const key = decodePoint(publicKey);
@@ -75,22 +73,22 @@ export function vrfVerify(publicKey: Uint8Array, alpha: Uint8Array, proof: Uint8
   if (key === null || key.isSmallOrder() || decoded === null) return null;
   const { gamma, c, s } = decoded;
   const h = mapToCurve(publicKey, alpha);
-  // Everything here is public, so the time it takes may depend on it.
+  // All values here are public, so variable-time arithmetic is safe.
   const u = BASE.multiplyUnsafe(s).subtract(key.multiplyUnsafe(c));
   const v = h.multiplyUnsafe(s).subtract(gamma.multiplyUnsafe(c));
   return challengeOf(publicKey, [h, gamma, u, v]) === c ? outputOf(gamma) : null;
 }
 
 /**
- * The output in a proof, which is not checked: only for proofs made here or verified before. Null if the bytes are
- * none.
+ * Extracts the output without verifying the proof. Use it only on proofs that were created here or already verified.
+ * Returns null for a malformed proof.
  */
 export function vrfOutput(proof: Uint8Array): Uint8Array | null {
   const decoded = decodeProof(proof);
   return decoded === null ? null : outputOf(decoded.gamma);
 }
 
-/** The key is part of what is mapped, so that no two keys share a point. */
+/** The key is part of the mapped input, so that no two keys share a point. */
 function mapToCurve(publicKey: Uint8Array, alpha: Uint8Array): EdwardsPoint {
   return ed25519_hasher.encodeToCurve(concatBytes(publicKey, alpha), { DST: MAP_DOMAIN }) as EdwardsPoint;
 }
@@ -101,7 +99,7 @@ function challengeOf(publicKey: Uint8Array, points: readonly EdwardsPoint[]): bi
   return bytesToNumberLE(digest.subarray(0, CHALLENGE_BYTES));
 }
 
-/** Times the cofactor first: what has been added of small order is gone. */
+/** Multiplies by the cofactor first, which removes any small-order component. */
 function outputOf(gamma: EdwardsPoint): Uint8Array {
   return sha512(concatBytes(OUTPUT_FRONT, gamma.clearCofactor().toBytes(), BACK));
 }
@@ -115,7 +113,8 @@ function decodeProof(proof: Uint8Array): Proof | null {
 }
 
 /**
- * As RFC 8032 decodes: y below the field's order, no sign on x = 0. That is stricter than where signatures are checked.
+ * Decodes as in RFC 8032: y must be below the field order, and x = 0 must have no sign. This is stricter than signature
+ * verification.
  */
 function decodePoint(bytes: Uint8Array): EdwardsPoint | null {
   if (bytes.length !== PUBLIC_KEY_BYTES) return null;

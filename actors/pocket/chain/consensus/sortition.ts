@@ -7,28 +7,28 @@ import { ElectionInputSchema } from '../gen/sortition_pb.ts';
 import { VRF_OUTPUT_BYTES } from './ecvrf.ts';
 
 /**
- * Sortition: who may lead a round is drawn by each validator for itself, in proportion to stake, and known to others
- * only when the proof is shown (the published design of Pocket V1, leader election). Every uPOKT staked is drawn with
- * the same small chance; the VRF output says how many of a validator's were, and the best of all that were drawn leads.
- * Where none was, a weighted round robin tells the leader.
+ * Leader election by sortition, as in the published design of Pocket V1. Each validator determines privately whether it
+ * is a candidate, with a probability proportional to its stake. Others learn this only from its proof. Every staked
+ * uPOKT is drawn with the same small probability, and the VRF output determines how many of a validator's were drawn.
+ * The owner of the best one leads. If none was drawn, a weighted round robin selects the leader.
  *
- * Whole numbers throughout: all machines come to the same verdict.
+ * All arithmetic is on integers, so every machine gets the same result.
  */
 
 const DOMAIN = 'potoroo/election/v1';
 
 /**
- * How many uPOKT are drawn a round, on average, in the whole network; a constant of the network. With 7, one round of a
- * thousand (e^-7) has nobody and falls back to the round robin, whose leader an attacker knows beforehand; and a
- * round costs 7 proofs to verify on average, at most, each a few milliseconds.
+ * The average number of uPOKT drawn per round across the network; a network constant. With 7, one round in a thousand
+ * (e^-7) has no candidate and falls back to the round robin, whose leader an attacker can predict. A round averages at
+ * most 7 proofs to verify, each taking a few milliseconds.
  */
 export const EXPECTED_CANDIDATES = 7;
 /** More would only cost more proofs. Bounds the rounding error of candidateWeight. */
 export const MAX_EXPECTED_CANDIDATES = 100;
-/** With 100 expected, the chance of 512 is below 2^-512: no output says so. */
+/** With 100 expected, the probability of a weight of 512 is below 2^-512, so no output yields it. */
 const MAX_WEIGHT = 512;
 
-/** From turn to turn of the round robin, of a ring of 2^64: that divided by the golden ratio, cut to a whole number. */
+/** The step of the round robin on a ring of size 2^64: 2^64 divided by the golden ratio, rounded down. */
 const GOLDEN_STEP = 0x9e37_79b9_7f4a_7c15n;
 const TURN_BITS = 64n;
 
@@ -42,17 +42,15 @@ export interface StakedValidator {
 export interface Candidate {
   /** 20 bytes. */
   readonly address: Uint8Array;
-  /** 32 bytes, of candidateValue. */
+  /** The 32-byte result of candidateValue. */
   readonly value: Uint8Array;
 }
 
 /**
- * What a validator makes a VRF proof over for a round: the canonical bytes of domain, network, height, round and
- * parent.
+ * The VRF input for a round: the canonical encoding of domain, network, height, round and parent.
  *
- * A parent is known a block ahead only, so nobody can work out early when to attack whom. But its proposer knows it
- * first and can try several: each try is one more draw of its own for the next height, at the price of a block made
- * anew.
+ * The parent is known only one block ahead, so an attacker cannot identify future leaders early. Its proposer knows it
+ * first and can grind: each attempt gives it another draw for the next height, at the cost of rebuilding the block.
  * @param election parentHash: 32 bytes, the hash of the block at height - 1
  * @throws CodedError SORTITION_INVALID
  */
@@ -70,15 +68,15 @@ export function electionInput(election: {
 }
 
 /**
- * How many uPOKT of a validator are drawn, 0 for no candidate: the smallest j with output < CDF(j), where the output is
- * a fraction (its 64 bytes, big-endian, over 2^512) and CDF that of a binomial distribution of `stake` trials with the
- * chance expected / totalStake. The chance is at most a half, which only networks of a few uPOKT reach.
+ * The number of a validator's uPOKT that are drawn; 0 means that it is not a candidate. This is the smallest j with
+ * output < CDF(j). The output is read as a fraction (64 big-endian bytes over 2^512). The CDF is that of a binomial
+ * distribution with `stake` trials and probability expected / totalStake. The probability is capped at one half, which
+ * affects only networks with a few uPOKT.
  *
- * Fractions are whole multiples of 2^-512, rounded down. The first term is at least 2^(-2 * expected), and wrong by at
- * most 2 * stake * 2^-512; the others follow from it exactly but for the rounding of each. So the CDF is wrong by less
- * than 2^-170, for 1000 validators of the largest stake and 100 expected: that is the chance of another verdict than
- * that of exact fractions.
- *
+ * Fractions are multiples of 2^-512, rounded down. The first term is at least 2^(-2 * expected), with an error of at
+ * most 2 * stake * 2^-512. Each further term adds only its own rounding error. For 1000 validators with the maximum
+ * stake and 100 expected, the error of the CDF is therefore below 2^-170. That bounds the probability that the result
+ * differs from exact arithmetic.
  * @param beta the VRF output, 64 bytes
  * @param stake uPOKT, 0 to totalStake
  * @param totalStake uPOKT of all validators, above 0
@@ -99,7 +97,7 @@ export function candidateWeight(beta: Uint8Array, stake: bigint, totalStake: big
   let reached = term;
   while (drawn >= reached) {
     term = (term * (stake - weight) * hits) / ((weight + 1n) * misses);
-    // The end of the distribution: what rounding has taken is missing from its sum.
+    // The tail of the distribution. Because of rounding, the sum never quite reaches 1.
     if (term === 0n) break;
     weight++;
     reached += term;
@@ -108,12 +106,12 @@ export function candidateWeight(beta: Uint8Array, stake: bigint, totalStake: big
 }
 
 /**
- * By what candidates are compared, 32 bytes: the highest of one digest for each uPOKT drawn. So the best of all that
- * were drawn in the network leads, and a validator leads in proportion to its stake, however it is split. The VRF
- * output itself would not do: it is high for every candidate of little stake, or it would be none, and one with most of
- * the stake would lead less often than many small ones.
+ * The 32-byte value by which candidates are compared: the highest of one digest per drawn uPOKT. The best drawn uPOKT
+ * in the network wins, so a validator leads in proportion to its stake, however that is split. The raw VRF output would
+ * be biased: a small stake becomes a candidate only with a high output, so a validator with most of the stake would
+ * lead less often than many small ones.
  * @param beta the VRF output, 64 bytes
- * @param weight that candidateWeight told, above 0
+ * @param weight the result of candidateWeight, above 0
  * @throws CodedError SORTITION_INVALID
  */
 export function candidateValue(beta: Uint8Array, weight: number): Uint8Array {
@@ -132,7 +130,7 @@ export function candidateValue(beta: Uint8Array, weight: number): Uint8Array {
   return highest;
 }
 
-/** The one that leads: of the higher value, or of the lower address where the values are equal. */
+/** The winner of two candidates: the higher value, or the lower address on a tie. */
 export function betterCandidate<C extends Candidate>(a: C, b: C): C {
   const byValue = compareBytes(a.value, b.value);
   if (byValue !== 0) return byValue > 0 ? a : b;
@@ -140,16 +138,15 @@ export function betterCandidate<C extends Candidate>(a: C, b: C): C {
 }
 
 /**
- * The leader of a round without candidates, and a rule of its own: of any run of turns (height + round counts them), a
- * validator has its share by stake.
+ * Selects the leader of a round without candidates, and also works as a standalone rule. Over any run of turns
+ * (numbered height + round), each validator leads in proportion to its stake.
  *
- * A turn is a position on the ring of all stakes, in the order of the addresses, and the next one is a golden section
- * further: no step spreads turns more evenly. Of N turns in a row each validator has its share to within 3 + 3.6 ln N
- * (Kuipers and Niederreiter, Uniform Distribution of Sequences, chapter 2, theorem 3.4), of 100,000 in practice to
- * within 5; positions drawn by a hash would be off by a hundred there. Nobody with less than 38 % of the stake has two
- * turns in a row, so that the round after a dead leader's has another one. Nothing is kept between calls.
- *
- * @param entries of different addresses, in any order; who has no stake never leads
+ * A turn is a position on the ring of all stakes, ordered by address. Each turn advances by the golden section, the
+ * step that spreads turns most evenly. Over N consecutive turns, each validator gets its share to within 3 + 3.6 ln N
+ * (Kuipers and Niederreiter, Uniform Distribution of Sequences, chapter 2, theorem 3.4). In practice the error over
+ * 100,000 turns is at most 5, where hashed positions would be off by a hundred. No validator with less than 38% of the
+ * stake gets two turns in a row, so a dead leader is followed by a different one. The function is stateless.
+ * @param entries with distinct addresses, in any order; an entry without stake never leads
  * @throws CodedError SORTITION_INVALID
  */
 export function weightedRoundRobin<S extends StakedValidator>(entries: readonly S[], height: bigint, round: number): S {
@@ -171,8 +168,8 @@ export function weightedRoundRobin<S extends StakedValidator>(entries: readonly 
 }
 
 /**
- * (numerator / denominator) ^ exponent in units of 2^-512, by squaring from the highest bit on: no value in between is
- * below the result, which is therefore too low by at most 2 * exponent units.
+ * (numerator / denominator) ^ exponent in units of 2^-512, by squaring from the highest bit. No intermediate value is
+ * below the result, so the result is too low by at most 2 * exponent units.
  */
 function powerOfFraction(numerator: bigint, denominator: bigint, exponent: bigint): bigint {
   const bits = BigInt(8 * VRF_OUTPUT_BYTES);

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
-/** No amount may exceed it, so that the sum of any two fits any store and no digit string is unbounded. */
+/** The upper bound on amounts. It keeps the sum of any two storable and limits the length of digit strings. */
 export const MAX_AMOUNT = 2n ** 128n - 1n;
 
 /** Digits of MAX_AMOUNT: longer texts are refused before they are converted. */

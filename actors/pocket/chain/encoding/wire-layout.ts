@@ -11,13 +11,13 @@ export interface WireField {
   readonly kind: WireKind;
   /** A list has its tag before each entry. */
   readonly isList: boolean;
-  /** Of a nested message. */
+  /** The layout of a nested message. */
   readonly layout: WireLayout | null;
   /** The last string read from this field. Type names and network IDs repeat, so the string is reused. */
   lastText: string;
 }
 
-/** What reader and writer need to know of a schema. */
+/** The parts of a schema that the reader and writer need. */
 export interface WireLayout {
   /** In the order of their numbers. */
   readonly fields: readonly WireField[];

@@ -137,7 +137,7 @@ class Reader {
     return this.#longVarint(value);
   }
 
-  /** @param low its lowest 49 bits */
+  /** @param low the lowest 49 bits of the value */
   #longVarint(low: number): bigint {
     let value = BigInt(low);
     for (let shift = 49n; shift < 64n; shift += 7n) {

@@ -9,7 +9,7 @@ const GIVE_UP = Symbol('not written');
 const ROOM_BYTES = 65_536;
 const room = new Uint8Array(ROOM_BYTES);
 
-/** Up to here a number is exact. */
+/** The largest integer that a number holds exactly. */
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
 
 /**

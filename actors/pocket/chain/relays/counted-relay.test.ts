@@ -65,7 +65,10 @@ test('a record that does not show what is claimed is refused, and the message sa
     ['does not count', good, { target: new Uint8Array(32) }],
     ['signature of the relay', { ...good, request: foreign.request }],
     ['signature of the response', { ...good, response: foreign.response }],
-    ['signature of the response', { ...good, response: leafSignature(signBatch('request', SERVICER, [good.result]), 0) }],
+    [
+      'signature of the response',
+      { ...good, response: leafSignature(signBatch('request', SERVICER, [good.result]), 0) },
+    ],
   ];
   for (const [problem, one, terms] of cases) {
     assert.throws(

@@ -2,7 +2,7 @@ import { minAmount } from '../encoding/amounts.ts';
 import { BASE_TARGET, claimedAmount } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
 
-/** Of 10,000 parts. */
+/** In basis points. */
 const DAO_SHARE = 450n;
 const PROPOSER_SHARE = 1_400n;
 const OWNER_SHARE = 250n;
@@ -12,7 +12,7 @@ const WHOLE = 10_000n;
 export interface Shares {
   readonly dao: bigint;
   readonly proposer: bigint;
-  /** Of the service. */
+  /** The share of the service's owner. */
   readonly owner: bigint;
   readonly servicer: bigint;
 }

@@ -1,39 +1,39 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 
 /**
- * Whether a claim has to be proved, drawn as the published chain draws it: by the first number of the generator of Go's
- * math/rand, seeded with a varint that is read from a digest (relay mining, B5). The draw is as coarse as that seed: half of
- * all seeds come from one byte.
+ * Decides whether a claim needs a proof, exactly as the published chain does: by the first number from Go's math/rand,
+ * seeded with a varint read from a digest (relay mining, B5). The draw is only as fine as that seed, and half of all
+ * seeds come from a single byte.
  */
 
 const INT32_MAX = 2n ** 31n - 1n;
-/** What Go takes instead of 0. */
+/** The seed that Go substitutes for 0. */
 const ZERO_SEED = 89_482_311n;
 /** Values thrown away before the state of the generator is filled. */
 const DISCARDED = 20;
 /** Each word of the state is made of three values of the seeding generator. */
 const VALUES_PER_WORD = 3;
 /**
- * The generator adds two words of its state, of 607: these are the ones that it begins with, with what is mixed into them, words
- * of its own state after 7.8 * 10^12 steps.
+ * The generator adds two of its 607 state words. These are the first two, with the constants mixed into them, which are
+ * words of its own state after 7.8 * 10^12 steps.
  */
 const FIRST = { index: 333, mixed: 0xbfb2f4d968b759c3n };
 const SECOND = { index: 606, mixed: 0x39a00a3a31c025c6n };
-/** Bits of a number that Go draws; as a fraction it is rounded to the nearest double. */
+/** The bits in a number that Go draws. As a fraction, it is rounded to the nearest double. */
 const DRAWN_BITS = 63;
-/** Where that is 1, by a chance of 2^-54, Go draws again, which we do not follow. */
+/** If the fraction rounds to 1 (probability 2^-54), Go draws again. This code uses this value instead. */
 const MOST = 1 - Number.EPSILON / 2;
-/** A varint of 64 bits has at most so many bytes. */
+/** The maximum length of a 64-bit varint. */
 const VARINT_BYTES = 10;
 
-/** A number from 0 to below 1, the same for the same bytes. */
+/** A deterministic number in [0, 1) for these bytes. */
 export function seededFraction(bytes: Uint8Array): number {
   const seed = seedOf(sha256(bytes));
   const drawn = BigInt.asUintN(DRAWN_BITS, wordOf(seed, FIRST) + wordOf(seed, SECOND));
   return Math.min(Number(drawn) / 2 ** DRAWN_BITS, MOST);
 }
 
-/** The zig-zag varint at the beginning; 0 where none fits 64 bits. */
+/** The leading zig-zag varint, or 0 if it does not fit 64 bits. */
 function seedOf(digest: Uint8Array): bigint {
   let value = 0n;
   for (let i = 0; i < VARINT_BYTES; i++) {
@@ -57,7 +57,7 @@ function wordOf(seed: bigint, { index, mixed }: { index: number; mixed: bigint }
   return BigInt.asUintN(64, (a << 40n) ^ (b << 20n) ^ c) ^ mixed;
 }
 
-/** The multiplicative generator that seeds the other: 48271 x modulo 2^31 - 1. */
+/** The multiplicative generator that seeds the main one: 48271 x modulo 2^31 - 1. */
 function nextValue(x: bigint): bigint {
   return (48_271n * x) % INT32_MAX;
 }

@@ -3,31 +3,31 @@ import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 
 /**
- * The arithmetic of relay mining: how hard it is to find a relay that counts, and what those that were found stand for.
- * Exact integers throughout (relay mining, B2 to B6); every node comes to the same numbers.
+ * The arithmetic of relay mining: the difficulty for a relay to count, and how many relays the counted ones represent.
+ * It uses exact integers throughout (relay mining, B2 to B6), so every node gets the same results.
  */
 
 const TARGET_BYTES = 32;
-/** The easiest target: of 2^256 digests all but the highest count. */
+/** The easiest target: every digest except the highest counts. */
 export const BASE_TARGET = 2n ** 256n - 1n;
-/** What a claim counts in is a u64. */
+/** The counts in a claim are u64. */
 const COUNT_BITS = 64;
 
 /** The weight of a new count in the moving average: the double 0.1, which is ALPHA / 2^55 exactly. */
 const ALPHA = 3_602_879_701_896_397n;
 const SHIFT = 55n;
-/** The weight of the former average: the rest, exact. */
+/** The weight of the previous average: exactly 1 minus that weight. */
 const REST = 2n ** SHIFT - ALPHA;
-/** Products and their sum are rounded to this many bits, to the nearest, as on the chain that these numbers agree with. */
+/** Products and their sum are rounded to the nearest value with this many bits, to match the published chain. */
 const MANTISSA_BITS = 64;
 
-/** A number that need not be whole. */
+/** A rational number. */
 export interface Fraction {
   readonly numerator: bigint;
   readonly denominator: bigint;
 }
 
-/** @throws CodedError RELAY_TARGET_INVALID where it has not 32 bytes or is 0: then nothing counts */
+/** @throws CodedError RELAY_TARGET_INVALID if it is not 32 bytes, or is 0 so that no relay would count */
 export function decodeTarget(target: Uint8Array): bigint {
   const value = target.length === TARGET_BYTES ? BigInt(`0x${toHex(target)}`) : 0n;
   if (value > 0n) return value;
@@ -40,15 +40,15 @@ export function encodeTarget(target: bigint): Uint8Array {
   return fromHex(target.toString(16).padStart(2 * TARGET_BYTES, '0'));
 }
 
-/** Relays that one counting relay stands for: the reciprocal of the chance to count. */
+/** The number of relays that one counted relay represents: the reciprocal of the probability of counting. */
 export function relayMultiplier(target: bigint): Fraction {
   const divisor = greatestCommonDivisor(BASE_TARGET, target);
   return { numerator: BASE_TARGET / divisor, denominator: target / divisor };
 }
 
 /**
- * The target that makes `wanted` of `estimated` relays count, if `previous` lets all of them.
- * @throws CodedError RELAY_ESTIMATE_INVALID where a count is not above 0
+ * The target at which `wanted` of `estimated` relays count, given that all of them count at `previous`.
+ * @throws CodedError RELAY_ESTIMATE_INVALID if a count is not positive
  */
 export function nextTarget(previous: bigint, wanted: bigint, estimated: bigint): bigint {
   requireCount(wanted);
@@ -58,20 +58,20 @@ export function nextTarget(previous: bigint, wanted: bigint, estimated: bigint):
 }
 
 /**
- * The moving average of counted relays: a tenth of the new count, nine tenths of the former average, as floats of a mantissa of
- * 64 bits, cut to a whole number.
+ * The moving average of counted relays: one tenth of the new count plus nine tenths of the previous average. It is
+ * computed in floating point with a 64-bit mantissa and truncated to an integer.
  */
 export function nextAverage(previous: bigint, count: bigint): bigint {
   const scaled = toMantissa(toMantissa(ALPHA * count) + toMantissa(REST * previous));
   return BigInt.asUintN(COUNT_BITS, scaled >> SHIFT);
 }
 
-/** Compute units that the claimed ones stand for, whole ones. */
+/** The whole compute units that the claimed units represent. */
 export function estimatedComputeUnits(claimed: bigint, target: bigint): bigint {
   return (claimed * BASE_TARGET) / target;
 }
 
-/** What a claim is worth, uPOKT: one exact fraction, cut to a whole number at the very end. */
+/** The value of a claim in uPOKT, computed as one exact fraction and truncated only at the end. */
 export function claimedAmount(
   claimed: bigint,
   target: bigint,
@@ -80,7 +80,10 @@ export function claimedAmount(
   return (claimed * BASE_TARGET * rate.multiplier) / (target * rate.granularity);
 }
 
-/** The path whose closest leaf a claim has to show. @param blockHash of the block before the proof window opens */
+/**
+ * The path whose closest leaf a claim must prove.
+ * @param blockHash the hash of the block before the proof window opens
+ */
 export function proofPath(blockHash: Uint8Array, sessionId: string): Uint8Array {
   const id = new TextEncoder().encode(sessionId);
   const bytes = new Uint8Array(blockHash.length + id.length);
@@ -89,7 +92,7 @@ export function proofPath(blockHash: Uint8Array, sessionId: string): Uint8Array 
   return sha256(bytes);
 }
 
-/** Keeps the highest 64 bits: to the nearest, halves to the even one. */
+/** Rounds to the highest 64 bits, with ties to even. */
 function toMantissa(value: bigint): bigint {
   const excess = BigInt(Math.max(0, value.toString(2).length - MANTISSA_BITS));
   if (excess === 0n) return value;

@@ -174,7 +174,7 @@ export const genesisSchema = z.strictObject({
   empty_block_interval_ms: whole(1, 3_600_000).default(1_000),
   /** 1,000 blocks are 8 to 16 minutes: long enough to sign offline, short enough to keep the replay window small. */
   tx_window_blocks: whole(1, 100_000).default(1_000),
-  /** What a validator's vote weighs. */
+  /** How voting power is assigned. */
   vote_weight: z.enum(['validator', 'stake'], 'expected "validator" (one each) or "stake"').default('validator'),
   /** How the leader of a round is found. */
   leader_election: z

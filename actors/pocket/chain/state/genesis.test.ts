@@ -143,7 +143,7 @@ test('a wrong entry is named with its value and what to write instead', () => {
     ['validators[0].chains', /once/, (f) => (f.validators[0]!.chains = ['0001', '0001'])],
     ['validators[0].paused_height', /-1/, (f) => (f.validators[0]!.paused_height = 3)],
     ['validators[0].actor_type', /set it to 4/, (f) => (f.validators[0]!.actor_type = 1)],
-    ['params.blocks_per_sesion', /no parameter/, (f) => (f.params.blocks_per_sesion = 1)],
+    ['params.blocks_per_sesion', /unknown parameter/, (f) => (f.params.blocks_per_sesion = 1)],
     ['params.message_send_fee', /whole number/, (f) => (f.params.message_send_fee = '-1')],
     ['params.acl_owner', /address/, (f) => (f.params.acl_owner = 'me')],
   ];

@@ -45,7 +45,7 @@ export interface Genesis {
   applications: Actor[];
   servicers: Actor[];
   fishermen: Actor[];
-  /** Every parameter, by ascending name. */
+  /** Every parameter, sorted by name. */
   params: ReadonlyMap<string, string>;
 }
 
@@ -55,7 +55,7 @@ export function maxValidators({ maxBlockBytes }: Pick<Genesis, 'maxBlockBytes'>)
   return Math.min(MAX_VALIDATORS, Math.floor(room / HEADER_BYTES_PER_VALIDATOR));
 }
 
-/** Who decides height 1. */
+/** The validator set of height 1. */
 export function genesisValidators(genesis: Genesis): ValidatorSet {
   return validatorSet(activeValidators(genesis.validators, genesis.voteWeight, maxValidators(genesis)));
 }

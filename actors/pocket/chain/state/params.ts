@@ -37,7 +37,7 @@ const OTHER_MESSAGES = [
   'fisherman_pause_servicer',
 ];
 
-/** What relays go by. The offsets are in blocks: relays/relay-rules.ts tells what each counts from. */
+/** The relay parameters. The offsets are in blocks, and relays/relay-rules.ts defines where each starts. */
 const RELAYS: Readonly<Record<string, string>> = {
   session_grace: '6',
   claim_window_open_offset: '6',
@@ -61,14 +61,16 @@ const RELAYS: Readonly<Record<string, string>> = {
 /** The governance parameters of a network without relays, with their defaults, by ascending name. */
 export const DEFAULT_PARAMS: ReadonlyMap<string, string> = byName(defaults());
 
-/** Those of a network with relays. */
+/** The parameters of a network with relays. */
 export const RELAY_PARAMS: ReadonlyMap<string, string> = byName([
   ...DEFAULT_PARAMS,
   ...withOwners(Object.entries(RELAYS)),
   ['blocks_per_session', '60'],
 ]);
 
-/** The parameters that a network gets when its relays begin: those that it has not, and the length of sessions if it had none. */
+/**
+ * The parameters that a network gains when relays are enabled: the missing ones, and the session length if it had none.
+ */
 export function addedByRelays(params: ReadonlyMap<string, string>): [string, string][] {
   const lacks = ([name]: [string, string]): boolean =>
     !params.has(name) || (name === 'blocks_per_session' && params.get(name) === DEFAULT_PARAMS.get(name));
@@ -94,7 +96,10 @@ export function encodeParam(param: { name: string; value: string; height: bigint
   return encodeCanonical(ParamSchema, param);
 }
 
-/** Reads what encodeParam wrote. @throws STATE_* */
+/**
+ * Decodes the output of encodeParam.
+ * @throws STATE_*
+ */
 export function decodeParam(bytes: Uint8Array): { name: string; value: string; height: bigint } {
   const { name, value, height } = decodeCanonical(PARAM, bytes);
   ensure(name !== '', 'STATE', 'name', 'is missing');

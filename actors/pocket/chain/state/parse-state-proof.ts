@@ -6,8 +6,8 @@ import { stateProofJsonSchema } from './state-proof-schema.ts';
 import type { ProvableTree } from './state-values.ts';
 
 /**
- * Reads a document. What it says twice must be the same both times, so that nobody is misled by the part for people.
- * @param json what JSON.parse gave
+ * Parses a proof document. Its human-readable fields must match the encoded bytes, so that they cannot mislead.
+ * @param json the result of JSON.parse
  * @throws PROOF_MALFORMED, PROOF_MISMATCH, HEADER_*, STATE_*
  */
 export function parseStateProof(json: unknown): StateProof {
@@ -26,7 +26,7 @@ export function parseStateProof(json: unknown): StateProof {
       power: BigInt(voter.power),
     })),
   };
-  // The bytes may say what no document has room for, such as a height beyond what JSON keeps exactly.
+  // The bytes may hold values that a document cannot represent, such as a height too large for a JSON number.
   requireSame(said, checkForm(stateProofJson(read)));
   return read;
 }
@@ -54,7 +54,7 @@ function keyBytes(tree: ProvableTree, key: string): Uint8Array {
   });
 }
 
-/** Both went through the schema: their members stand in the same order. */
+/** Both were parsed by the schema, so their keys are in the same order. */
 function requireSame(said: StateProofJson, meant: StateProofJson): void {
   for (const field of Object.keys(meant) as (keyof StateProofJson)[]) {
     if (JSON.stringify(said[field]) === JSON.stringify(meant[field])) continue;

@@ -7,7 +7,7 @@ export interface SessionStart {
   /** Its first block. */
   height: bigint;
   number: bigint;
-  /** How many it has. */
+  /** Its length in blocks. */
   blocks: bigint;
   /** Hash of the block before it. */
   seed: Uint8Array;

@@ -59,7 +59,7 @@ export interface SnapshotManifest {
   chunks: SnapshotChunkInfo[];
 }
 
-/** Of a manifest, as canonical bytes. */
+/** The parts of a manifest, as canonical bytes. */
 interface ManifestParts {
   header: Uint8Array;
   commitQc: Uint8Array;
@@ -87,9 +87,7 @@ const CHUNK: Format<typeof SnapshotChunkSchema> = {
   maxBytes: MAX_SNAPSHOT_CHUNK_BYTES,
 };
 
-/**
- * @throws SNAPSHOT_MALFORMED, and what its parts raise: only a manifest that proves itself has an encoding
- */
+/** @throws SNAPSHOT_MALFORMED, or the errors of its parts: only a consistent manifest can be encoded */
 export function encodeSnapshotManifest(parts: ManifestParts): Uint8Array {
   const { header } = manifestOf(parts);
   return encodeCanonical(SnapshotManifestSchema, {
@@ -138,7 +136,7 @@ export function isSnapshotChunk(info: SnapshotChunkInfo, bytes: Uint8Array): boo
   return bytes.length === info.bytes && equalBytes(sha256(bytes), info.hash);
 }
 
-/** Bytes that a value takes in a chunk; those of the chunk itself are at most SNAPSHOT_CHUNK_FRAME_BYTES. */
+/** The bytes that a value occupies in a chunk. The chunk's own framing adds at most SNAPSHOT_CHUNK_FRAME_BYTES. */
 export function snapshotValueBytes(value: Uint8Array): number {
   return value.length + VALUE_FRAME_BYTES;
 }

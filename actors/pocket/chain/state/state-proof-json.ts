@@ -6,7 +6,7 @@ import type { SessionStart } from './session-start.ts';
 import type { StateProof } from './state-proof.ts';
 import { ACTOR_KINDS, decodeStateValue, type ProvableTree, type StateValue } from './state-values.ts';
 
-/** First thing in a file with a proof; another form gets another number. */
+/** The first field of a proof file. An incompatible format gets a new number. */
 const FORMAT = 'potoroo-state-proof/1';
 
 /** An account in a document; amounts are in uPOKT, base 10, and bytes are hex everywhere. */
@@ -28,7 +28,7 @@ interface ActorJson {
   output_addr: string;
   missed_blocks: number;
   punished_height: number;
-  /** Where there are any. */
+  /** Omitted if there are none. */
   gateways?: string[];
   terms?: { until: number; chains: string[]; staked_amount: string; gateways: string[] }[];
 }
@@ -58,7 +58,7 @@ interface ClaimJson {
   settle_height: number;
 }
 
-/** A proof as it is served and kept in files; `state-proof-schema.ts` says what each member is. */
+/** A proof as it is served and saved to files. `state-proof-schema.ts` describes each field. */
 export interface StateProofJson {
   format: typeof FORMAT;
   network_id: string;
@@ -75,7 +75,10 @@ export interface StateProofJson {
   validators: { address: string; public_key: string; power: string }[];
 }
 
-/** The document of a proof. @throws HEADER_*, STATE_* where its parts are malformed */
+/**
+ * Converts a proof to its JSON document.
+ * @throws HEADER_*, STATE_* if a part is malformed
+ */
 export function stateProofJson(proof: StateProof): StateProofJson {
   const header = decodeHeader(proof.header);
   return {
@@ -99,7 +102,7 @@ export function stateProofJson(proof: StateProof): StateProofJson {
   };
 }
 
-/** For people: what a value says. */
+/** The human-readable form of a value. */
 export function stateValueJson(value: StateValue): NonNullable<StateProofJson['decoded']> {
   if ('account' in value) return { address: toHex(value.account.address), amount: value.account.amount.toString() };
   if ('actor' in value) return actorText(value.actor);
@@ -154,7 +157,7 @@ function termText({ until, chains, stake, gateways }: Term) {
   return { until: Number(until), chains, staked_amount: stake.toString(), gateways: gateways.map(toHex) };
 }
 
-/** A key as people write it: the name of a parameter, else hex. */
+/** The text form of a key: a parameter's name, or otherwise hex. */
 export function keyText(tree: ProvableTree, key: Uint8Array): string {
   return tree === 'params' ? new TextDecoder().decode(key) : toHex(key);
 }

@@ -78,8 +78,8 @@ const claimJson = z
   .describe('A value of the claim tree.');
 
 /**
- * A state proof as it is served and kept in files. It takes nothing else to check it but what is trusted. Its type is
- * written out beside it: who uses the light client gets types that need no other package.
+ * A state proof as it is served and saved to files. Verifying it needs only a root of trust. Its type is declared
+ * separately, so that the light client's types depend on no other package.
  */
 export const stateProofJsonSchema = z
   .strictObject({

@@ -57,7 +57,7 @@ export interface Proven {
   readonly key: Uint8Array;
   /** Null: the key is absent. */
   readonly value: StateValue | null;
-  /** To go on from. */
+  /** The verified header, for verifying later ones. */
   readonly header: TrustedHeader;
 }
 

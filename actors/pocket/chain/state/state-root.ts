@@ -16,7 +16,7 @@ export function rootKey(name: string): Uint8Array {
   return new TextEncoder().encode(name);
 }
 
-/** The state hash that these tries have together, 32 bytes. */
+/** The 32-byte state hash of these tries. */
 export function stateHashOf(trees: readonly TreeHash[]): Uint8Array {
   const trie = SparseMerkleTrie.empty().update(rootEntries(trees));
   const hash = trie.root;

@@ -21,7 +21,7 @@ export type ProvableTree = (typeof PROVABLE_TREES)[number];
 export interface Param {
   readonly name: string;
   readonly value: string;
-  /** Of its last change. */
+  /** The height of its last change. */
   readonly height: bigint;
 }
 

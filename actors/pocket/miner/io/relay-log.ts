@@ -61,7 +61,7 @@ export class RelayLog {
     return this.#units;
   }
 
-  /** @throws RELAY_LOG_FAILED; then nothing of it is in the log */
+  /** @throws RELAY_LOG_FAILED, in which case nothing was appended */
   append(records: readonly Uint8Array[], units: bigint): void {
     const bytes = framed(records);
     try {

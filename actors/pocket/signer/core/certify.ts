@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
-/** Longest life of a stream certificate: whoever steals a node key keeps it no longer. 30 days, in ms. */
+/** The longest lifetime of a stream certificate, 30 days. It limits how long a stolen node key is useful. */
 const MAX_LIFE_MS = 30 * 24 * 3_600_000;
 /** libp2p peer ids in base58 or base32: letters and digits, 52 or 59 of them for an Ed25519 key. */
 const PEER_ID = /^[0-9A-Za-z]{1,128}$/;

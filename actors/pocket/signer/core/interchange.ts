@@ -5,7 +5,7 @@ import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../chain/consensus/c
 import { fromHex, normalizeHex, toHex } from '../../chain/encoding/hex.ts';
 import type { RecordContent, RecordOwner } from './record.ts';
 
-/** A record on its way to another machine: all that the key has promised, and no key. */
+/** A record for transfer to another machine. It holds everything that the key has committed to, but not the key. */
 export interface ExportedRecord extends RecordContent {
   readonly owner: RecordOwner;
 }
@@ -23,7 +23,7 @@ const qc = z
   .overwrite(normalizeHex)
   .regex(/^([0-9a-f]{2})+$/)
   .nullable();
-/** As a decimal text: JSON numbers end at 2^53. */
+/** A decimal string, because JSON numbers are exact only up to 2^53. */
 const height = z
   .string()
   .regex(/^(0|[1-9]\d{0,18})$/, 'must be a decimal number')
@@ -40,7 +40,7 @@ const schema = z.strictObject({
   step: z.int().min(0).max(5),
   prepare_qc: qc,
   locked_qc: qc,
-  /** Messages of the view of height and round. */
+  /** The messages signed at this height and round. */
   signed: z
     .array(
       z.strictObject({
@@ -82,7 +82,10 @@ export function formatExport({ owner, state, guard }: ExportedRecord): string {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-/** @param name how messages call the file @throws CodedError SIGNER_EXPORT_INVALID */
+/**
+ * @param name the file's name in error messages
+ * @throws CodedError SIGNER_EXPORT_INVALID
+ */
 export function parseExport(text: string, name: string): ExportedRecord {
   const parsed = schema.safeParse(parseJson(text, { name, code: 'SIGNER_EXPORT_INVALID' }));
   if (!parsed.success) {
@@ -108,7 +111,7 @@ export function parseExport(text: string, name: string): ExportedRecord {
   };
 }
 
-/** A lock of another height would bind nothing, or too much. */
+/** A lock from another height would be either ineffective or too strict. */
 function qcAt(name: string, key: string, text: string | null, height: bigint): Uint8Array | null {
   if (text === null) return null;
   const bytes = fromHex(text);

@@ -7,16 +7,16 @@ import { MAX_QC_BYTES } from '../../chain/encoding/sizes.ts';
 import type { SignerProtocol } from '../protocol.ts';
 
 /**
- * What a node and its remote signer say to each other: frames on one long-lived stream, a request of the node, the
- * answer of the signer, matched by an id. Payloads are msgpack maps; both ends check what they get against the schemas
- * below, so that a wrong peer costs a connection and nothing else.
+ * The wire protocol between a node and its remote signer. Requests and responses are frames on one long-lived stream,
+ * matched by ID. Payloads are msgpack maps. Both ends validate them against the schemas below, so a misbehaving peer
+ * can only lose its connection.
  */
 export const REMOTE_PROTOCOL = '/potoroo/signer/1';
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
-/** The largest request shows a header, in which there is a QC, its own QC, and a full set of validators. */
+/** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */
 export const MAX_REMOTE_BYTES = 3 * MAX_QC_BYTES;
-/** A QC and some: what a header has besides is small. */
+/** A QC plus a margin for the other header fields, which are small. */
 const MAX_HEADER_BYTES = MAX_QC_BYTES + 16_384;
 
 type Questions = SignerProtocol['ask'];
@@ -25,11 +25,11 @@ interface Identity {
   address: Uint8Array;
 }
 
-/** Everything that can be asked over the connection: what a signer is asked, and first of all who it is. */
+/** The methods of the connection: the signer's requests, and the initial handshake. */
 export type RemoteMethods = {
   [K in keyof Questions]: { body: RequestOf<Questions[K]>; reply: ReplyOf<Questions[K]> };
 } & {
-  /** Opens a stream: one network on both ends. */
+  /** The first request on a stream. It checks that both ends are on the same network. */
   hello: { body: { networkId: string }; reply: Identity };
 };
 export type RemoteMethod = keyof RemoteMethods;
@@ -104,15 +104,15 @@ const answerSchema = z.strictObject({
     .optional(),
 });
 
-/** A request, by the name of what is asked. */
+/** A request, tagged with its method. */
 export type RemoteRequest = {
   [K in RemoteMethod]: { id: number; ask: K; body: RemoteMethods[K]['body'] };
 }[RemoteMethod];
 
-/** What of an answer does not depend on what was asked. */
+/** The envelope of a response, which is the same for all methods. */
 export type RemoteResponse = { id: number } & ({ body: unknown } | { error: ErrorRecord });
 
-/** No records: they would make the meaning of a frame depend on the frames before it. Stakes may be larger than 64 bits. */
+/** Msgpack records are off, because they make a frame depend on earlier frames. Stakes can exceed 64 bits. */
 const packr = new Packr({ useRecords: false, mapsAsObjects: true, int64AsType: 'bigint', useBigIntExtension: true });
 
 export function encodeRequest(request: RemoteRequest): Uint8Array {
@@ -129,7 +129,10 @@ export function encodeResponse(answer: RemoteResponse): Uint8Array {
   return packr.pack(answer);
 }
 
-/** The body is checked by `parseReply`, once it is known what was asked. @throws SIGNER_LINK_MALFORMED */
+/**
+ * Decodes the envelope. `parseReply` validates the body once the method is known.
+ * @throws SIGNER_LINK_MALFORMED
+ */
 export function decodeResponse(payload: Uint8Array): RemoteResponse {
   const { id, body, error } = checked(answerSchema, unpacked(payload));
   return error === undefined ? { id, body } : { id, error };

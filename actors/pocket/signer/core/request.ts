@@ -14,17 +14,20 @@ const MAX_HEIGHT = 2n ** 64n - 1n;
 const MAX_ROUND = 2 ** 32 - 1;
 const HASH_BYTES = 32;
 
-/** A request whose form is right, with its QC decoded. */
+/** A well-formed request, with its QC decoded. */
 export interface CheckedRequest extends SignRequest {
   readonly justifyQc: QuorumCertificate | null;
 }
 
-/** The refusal of what is no message that may be signed. */
+/** The error for a request that is not a valid consensus message. */
 export function invalidRequestError(reason: string): CodedError {
   return new CodedError('SIGN_INVALID', `Invalid signing request: ${reason}. This is a bug in the caller.`);
 }
 
-/** Checks the form of a request, which depends neither on what was signed before nor on the rules. @throws SIGN_INVALID, QC_* */
+/**
+ * Checks the form of a request, independently of earlier signatures and the safety rules.
+ * @throws SIGN_INVALID, QC_*
+ */
 export function checkRequest(request: SignRequest): CheckedRequest {
   const { type, height, round, step, blockHash, justify } = request;
   if (type !== MESSAGE_PROPOSE && type !== MESSAGE_VOTE)
@@ -40,7 +43,7 @@ export function checkRequest(request: SignRequest): CheckedRequest {
     throw invalidRequestError('its round is out of range');
   checkBlockHash(step, blockHash);
   if (justify !== null && !(justify instanceof Uint8Array)) throw invalidRequestError('its justification is not bytes');
-  // A copy: the record keeps it, and would keep the whole message that it came in.
+  // Copy it, or the record would keep the whole original message in memory.
   const qc = justify === null ? null : Uint8Array.from(justify);
   const justifyQc = qc === null ? null : decodeQc(qc);
   return { type, height, round, step, blockHash, justify: qc, justifyQc };

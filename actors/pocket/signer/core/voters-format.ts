@@ -25,7 +25,7 @@ const schema = z.strictObject({
     .min(1),
 });
 
-/** Keeps what was proven, so that a restarted signer need not be shown the whole chain of changes again. */
+/** Serializes the verified sets, so that a restarted signer does not need every change again. */
 export function formatVoters({ sets, changedBy }: Voters, networkId: string): string {
   const document = {
     version: VERSION,
@@ -43,7 +43,7 @@ export function formatVoters({ sets, changedBy }: Voters, networkId: string): st
   return `${JSON.stringify(document)}\n`;
 }
 
-/** Null for what is damaged or of another network: then the changes are shown again, from the genesis on. */
+/** Returns null if the text is damaged or from another network. The changes are then resent from genesis. */
 export function parseVoters(text: string, networkId: string): Voters | null {
   try {
     const { network, changed_by, sets } = schema.parse(JSON.parse(text));

@@ -5,11 +5,11 @@ import { createLibp2p } from 'libp2p';
 import { createEncrypter } from '../../../../runtime/libp2p/encrypter.ts';
 import { createMuxer } from '../../../../runtime/libp2p/muxer.ts';
 
-/** For a dial, the Noise handshake, the negotiation of a stream: far above a slow round trip. */
+/** The timeout for dialing, the Noise handshake and stream negotiation. It far exceeds a slow round trip. */
 export const LINK_TIMEOUT_MS = 5_000;
-/** One node talks at a time; the rest is for those that come back and those that are refused. */
+/** One node is served at a time. The other slots are for reconnecting and rejected peers. */
 const MAX_CONNECTIONS = 8;
-/** One stream carries all; a second one may come before the end of the first was noticed. */
+/** One stream carries everything, but a second may open before the first is noticed to have closed. */
 export const MAX_STREAMS = 2;
 
 export interface LinkHostOptions {
@@ -20,8 +20,8 @@ export interface LinkHostOptions {
 }
 
 /**
- * One end of the connection between a node and its signer: TCP, Noise, one stream, and no service that would tell
- * strangers anything. Noise proves to both ends which peer id the other one has.
+ * One end of the connection between a node and its signer: TCP, Noise and one stream, with no service that reveals
+ * anything to unknown peers. Noise authenticates both peer IDs.
  */
 export function createLinkHost({ key, listen, gate }: LinkHostOptions): Promise<Libp2p> {
   return createLibp2p({
@@ -40,7 +40,7 @@ export function createLinkHost({ key, listen, gate }: LinkHostOptions): Promise<
       dialTimeout: LINK_TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_MS,
       outboundStreamProtocolNegotiationTimeout: LINK_TIMEOUT_MS,
-      // The client of this folder reconnects; two of them would fight.
+      // RemoteClient reconnects by itself, and a second mechanism would conflict with it.
       reconnectRetries: 0,
     },
   });

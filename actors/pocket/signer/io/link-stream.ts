@@ -6,19 +6,19 @@ import { encodeFrame, type Frame } from '../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../runtime/libp2p/framed-stream.ts';
 import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 
-/** Frames that may wait for the line: an end that takes none of them is as good as gone. */
+/** The most frames in the send queue. A peer that reads none of them is treated as disconnected. */
 const MAX_QUEUED = 64;
-/** For what was said last to leave. */
+/** The time allowed for flushing the last frames. */
 const FAREWELL_MS = 1_000;
 
 export interface LinkStreamEvents {
-  /** What it throws ends the stream. */
+  /** If it throws, the stream is closed. */
   frame(frame: Frame): void;
-  /** Why no more frames will come. Called once, in a later turn. */
+  /** Reports why the stream closed. Called once, asynchronously. */
   closed(reason: string): void;
 }
 
-/** The stream between node and signer: frames in both directions, a bounded queue before the line. */
+/** The bidirectional frame stream between node and signer, with a bounded send queue. */
 export class LinkStream {
   readonly #framed: FramedStream;
   readonly #queue: Uint8Array[] = [];
@@ -32,7 +32,7 @@ export class LinkStream {
       broken: (fault, error) => {
         this.#reason = error === undefined ? fault : toErrorRecord(error).message;
       },
-      // The stream says that it is closed before it says what was wrong.
+      // The stream reports that it closed before it reports the error.
       closed: () => setImmediate(() => events.closed(this.#reason)),
     });
   }
@@ -46,14 +46,14 @@ export class LinkStream {
     this.#flush();
   }
 
-  /** Ends it at once. */
+  /** Closes the stream immediately. */
   close(reason: string): void {
     this.#reason = reason;
     this.#queue.length = 0;
     this.#framed.abort(reason);
   }
 
-  /** Ends it once all is sent. */
+  /** Closes the stream after all queued frames are sent. */
   finish(reason: string): void {
     this.#reason = reason;
     this.#finishing = true;

@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../runtime/files/file-lock.ts';
 
 /**
- * Takes the lock of a safety record; returns how to release it.
+ * Locks a safety record and returns a function that releases the lock.
  * @throws CodedError SIGNER_RECORD_LOCKED
  */
 export function takeLock(path: string): () => void {

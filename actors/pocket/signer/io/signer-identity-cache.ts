@@ -14,16 +14,16 @@ interface Identity {
 
 const schema = z.strictObject({
   version: z.literal(1),
-  /** `signer.remote` at the time: another signer is another key. */
+  /** The value of `signer.remote` when this was cached. A different signer may have a different key. */
   remote: z.string(),
   public_key: z.string().regex(/^[0-9a-f]{64}$/),
-  /** The last one given out; empty for none. */
+  /** The last certificate issued; empty for none. */
   certificate: z.string().regex(/^([0-9a-f]{2})*$/),
 });
 
 /**
- * What a node remembers of its remote signer, so that it can start and follow the chain while that is away: whose key it
- * is, and the certificate that opens the streams of other validators. Nothing in it can sign.
+ * Caches the remote signer's identity and the certificate that opens streams to other validators, so that a node can
+ * start and follow the chain while the signer is unreachable. Nothing in it can be used to sign.
  */
 export class SignerIdentityCache {
   readonly #path: string;
@@ -32,7 +32,10 @@ export class SignerIdentityCache {
   #identity: Identity | undefined;
   #certificate = new Uint8Array(0);
 
-  /** @param path of the file, which may be absent @param remote of the configuration */
+  /**
+   * @param path the cache file, which may not exist
+   * @param remote the configured `signer.remote`
+   */
   constructor(path: string, remote: string, log: Logger) {
     this.#path = path;
     this.#remote = remote;
@@ -45,7 +48,7 @@ export class SignerIdentityCache {
     return this.#identity;
   }
 
-  /** The certificate last given out, if it is for this peer id and not expired. */
+  /** The last certificate issued, if it is for this peer ID and has not expired. */
   certificate(peerId: string, nowMs: number): { certificate: Uint8Array; expires_ms: number } | undefined {
     if (this.#certificate.length === 0) return undefined;
     const known = decodeCertificate(this.#certificate);
@@ -53,7 +56,7 @@ export class SignerIdentityCache {
     return { certificate: this.#certificate, expires_ms: known.expiresMs };
   }
 
-  /** Keeps what the signer says it is; another key than before makes the certificate worthless. */
+  /** Stores the identity that the signer reported. A changed key invalidates the cached certificate. */
   met({ publicKey, address }: Identity): void {
     if (this.#identity !== undefined && equalBytes(this.#identity.publicKey, publicKey)) return;
     this.#identity = { publicKey: Uint8Array.from(publicKey), address: Uint8Array.from(address) };

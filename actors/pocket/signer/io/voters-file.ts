@@ -7,8 +7,8 @@ import { genesisVoters, type Voters } from '../core/voters.ts';
 import { formatVoters, parseVoters } from '../core/voters-format.ts';
 
 /**
- * What is proven about the sets of validators, in a file beside the record. It is a convenience: without it, or with a
- * damaged one, the signer begins at the genesis and is shown the changes again.
+ * Stores the verified validator sets beside the record. It is only a cache: if it is missing or damaged, the signer
+ * starts from genesis and receives the changes again.
  */
 export class VotersFile {
   readonly #path: string;
@@ -21,7 +21,7 @@ export class VotersFile {
     this.#log = log;
   }
 
-  /** @param validators those of the genesis */
+  /** @param validators the genesis validators */
   read(validators: readonly Validator[]): Voters {
     try {
       const voters = parseVoters(readFileSync(this.#path, 'utf8'), this.#networkId);

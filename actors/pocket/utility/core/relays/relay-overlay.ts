@@ -20,7 +20,7 @@ export interface RelayView {
   readonly claims: ReadonlyMap<string, Claim>;
   /** By hex claim key: the number of servicers in the session, or 0 if the claimant has no seat. */
   readonly seats: ReadonlyMap<string, number>;
-  /** Of the parent. */
+  /** The parent's hash. */
   readonly blockHash: Uint8Array;
 }
 
@@ -35,7 +35,7 @@ export class RelayOverlay {
   readonly #claims: Map<string, Claim>;
   readonly #writtenSessions = new Set<bigint>();
   readonly #writtenClaims = new Set<string>();
-  /** In this block. */
+  /** The number of claims in this block. */
   claimsTaken = 0;
   proofsTaken = 0;
 
