@@ -1,11 +1,76 @@
-import type { Behaviour } from '../actor/actor.ts';
-import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol } from '../actor/main-protocol.ts';
+import type { Logger } from 'pino';
+import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
+import { declaredPeers } from '../actor/control.ts';
+import { ActorHost } from '../actor/host.ts';
+import { threadMetrics } from '../actor/host-metrics.ts';
+import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from '../actor/main-protocol.ts';
+import type { Clock } from '../clock.ts';
+import { portChannel } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import type { Random } from '../random.ts';
 import type { Child } from './child.ts';
 import type { ActorStatus } from './child-spec.ts';
+import type { ConnectionEnd } from './connections.ts';
+
+/** The main thread's role as an actor: which actors it calls, and a callback for when it can call them. */
+export interface MainPart {
+  readonly uses: readonly Protocol[];
+  readonly observes: boolean;
+  started(context: Context<MainProtocol, unknown>): void;
+}
+
+interface MainActorOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly status: () => ActorStatus[];
+  readonly fail: (error: unknown) => void;
+}
+
+/** Runs the main thread as an actor, so that other actors can query the supervisor and listen to its events. */
+export class MainActor {
+  readonly host: ActorHost;
+  readonly connectionEnd: ConnectionEnd;
+  readonly #watch = new ActorWatch();
+  #emit: Context<MainProtocol, unknown>['emit'] = () => undefined;
+
+  constructor({ uses, observes, started }: MainPart, { status, ...environment }: MainActorOptions) {
+    const definition: ActorDefinition<Protocol, unknown> = {
+      protocol: mainProtocol,
+      uses,
+      listens: [],
+      observes,
+      start: (context): Behaviour<Protocol> => {
+        const main = context as unknown as Context<MainProtocol, unknown>;
+        this.#emit = main.emit;
+        started(main);
+        return mainBehaviour(status);
+      },
+    };
+    this.host = new ActorHost(definition, {
+      ...environment,
+      name: mainProtocol.name,
+      incarnation: 1,
+      config: {},
+      schedule: (task) => setImmediate(task),
+    });
+    threadMetrics(this.host.registry);
+    this.connectionEnd = {
+      name: mainProtocol.name,
+      incarnation: 1,
+      peers: declaredPeers(definition),
+      bind: ({ port, ...binding }) => this.host.bind({ ...binding, channel: portChannel(port) }),
+    };
+  }
+
+  /** Emits an event for each actor whose state has changed. */
+  emitChanges(children: readonly Child[]): void {
+    for (const event of this.#watch.news(children)) this.#emit('actor', event);
+  }
+}
 
 /** The main thread's handlers for `mainProtocol`. It keeps one note per actor. */
-export function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {
+function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {
   const notes = new Map<string, Uint8Array>();
   const behaviour: Behaviour<MainProtocol> = {
     tell: {},
@@ -32,7 +97,7 @@ export function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> 
 }
 
 /** Detects changes in the state of the actors. */
-export class ActorWatch {
+class ActorWatch {
   readonly #told = new Map<string, string>();
 
   /** Returns the changes since the last call. */

@@ -1,34 +1,23 @@
 import type { Logger } from 'pino';
-import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
-import { declaredPeers, type Notice } from '../actor/control.ts';
+import type { Notice } from '../actor/control.ts';
 import { readThreadStats } from '../actor/flight-recorder.ts';
-import { ActorHost } from '../actor/host.ts';
-import { threadMetrics } from '../actor/host-metrics.ts';
-import { type MainProtocol, mainProtocol } from '../actor/main-protocol.ts';
+import { mainProtocol } from '../actor/main-protocol.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
-import { portChannel } from '../messaging/channel.ts';
-import type { Protocol } from '../messaging/protocol.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import { type Child, createChild, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
-import { BindFailure, type ConnectionEnd, ConnectionManager } from './connections.ts';
+import { BindFailure, ConnectionManager } from './connections.ts';
 import { DeathRecords } from './death-records.ts';
 import { type Decision, decide } from './decision.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
-import { ActorWatch, mainBehaviour } from './main-actor.ts';
+import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
+import { restartSet } from './restart-set.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
 import { WATCH_MS, Watchdog } from './watchdog.ts';
-
-/** The main thread's role as an actor: which actors it calls, and a callback for when it can call them. */
-export interface MainPart {
-  readonly uses: readonly Protocol[];
-  readonly observes: boolean;
-  started(context: Context<MainProtocol, unknown>): void;
-}
 
 export interface SupervisorOptions {
   /** In start order. Groups are stopped in reverse order. */
@@ -78,12 +67,10 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #children: readonly Child[];
   readonly #names: readonly string[];
-  readonly #main: ActorHost;
-  readonly #switchboard: ConnectionManager;
+  readonly #main: MainActor;
+  readonly #connections: ConnectionManager;
   readonly #metrics: SupervisorMetrics;
   readonly #records: DeathRecords;
-  readonly #watched = new ActorWatch();
-  #emit: Context<MainProtocol, unknown>['emit'] = () => undefined;
   #giveUp!: (reason: CodedError) => void;
   #work: Promise<void> = Promise.resolve();
   #stopping = false;
@@ -111,27 +98,22 @@ export class Supervisor {
     this.#ceased = new Promise((resolve) => {
       this.#endWaits = resolve;
     });
-    const definition = this.#mainDefinition(main);
-    this.#main = new ActorHost(definition, {
-      name: mainProtocol.name,
-      incarnation: 1,
-      config: {},
+    this.#main = new MainActor(main, {
       clock,
       random,
       log,
-      schedule: (task) => setImmediate(task),
+      status: () => this.status(),
       fail: (error) => this.#surrender(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
     });
-    threadMetrics(this.#main.registry);
-    this.#metrics = supervisorMetrics(this.#main.registry);
+    this.#metrics = supervisorMetrics(this.#main.host.registry);
     this.#records = new DeathRecords(options, this.#names, this.#metrics);
-    this.#switchboard = new ConnectionManager(this.#mainEnd(definition), this.#children);
+    this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children);
   }
 
   /** Starts all actors. On failure, stops those that have started. @throws the first actor's error, THREAD_STUCK */
   async start(): Promise<void> {
-    await this.#main.start();
-    await this.#main.ready();
+    await this.#main.host.start();
+    await this.#main.host.ready();
     try {
       await this.#serial(() => this.#bringUp(this.#children, (lives) => this.#allReady(lives)));
       this.#watch();
@@ -148,7 +130,7 @@ export class Supervisor {
   async stop(): Promise<void> {
     this.#cease(stopped());
     await this.#serial(() => this.#takeDown(this.#children));
-    await this.#main.stop();
+    await this.#main.host.stop();
   }
 
   /**
@@ -173,7 +155,7 @@ export class Supervisor {
   async restart(name: string, config?: unknown): Promise<void> {
     const child = this.#child(name);
     child.config = config ?? child.config;
-    const affected = this.#closure(child);
+    const affected = restartSet(this.#children, child);
     await this.#serial(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
@@ -204,35 +186,6 @@ export class Supervisor {
     throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: there are ${this.#names.slice(1).join(', ')}`, {
       name,
     });
-  }
-
-  #mainDefinition({ uses, observes, started }: MainPart): ActorDefinition<Protocol, unknown> {
-    return {
-      protocol: mainProtocol,
-      uses,
-      listens: [],
-      observes,
-      start: (context): Behaviour<Protocol> => {
-        const main = context as unknown as Context<MainProtocol, unknown>;
-        this.#emit = main.emit;
-        started(main);
-        return mainBehaviour(() => this.status());
-      },
-    };
-  }
-
-  #mainEnd(definition: ActorDefinition<Protocol, unknown>): ConnectionEnd {
-    return {
-      name: mainProtocol.name,
-      incarnation: 1,
-      peers: declaredPeers(definition),
-      bind: ({ port, ...binding }) => this.#main.bind({ ...binding, channel: portChannel(port) }),
-    };
-  }
-
-  /** Emits an event for each actor whose state has changed. */
-  #tellNews(): void {
-    for (const news of this.#watched.news(this.#children)) this.#emit('actor', news);
   }
 
   /** Stops starting and restarting actors. */
@@ -279,7 +232,7 @@ export class Supervisor {
 
   /**
    * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
-   * @throws Casualty with the actor that caused the failure
+   * @throws StartFailure with the actor that caused the failure
    */
   async #bringUp(children: readonly Child[], last: (lives: Incarnation[]) => Promise<void>): Promise<void> {
     if (this.#stopping) throw stopped();
@@ -354,7 +307,7 @@ export class Supervisor {
     const { recoveryMs, incarnation, spec } = child;
     if (recoveryMs !== null) this.#metrics.recovery.observe({ actor: spec.name }, recoveryMs / 1_000);
     this.#options.log.info({ child: spec.name, incarnation, recovery_ms: recoveryMs }, 'actor serves again');
-    this.#tellNews();
+    this.#main.emitChanges(this.#children);
   }
 
   /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
@@ -414,7 +367,7 @@ export class Supervisor {
 
   async #connect(lives: readonly Incarnation[]): Promise<void> {
     const fresh = new Set(lives.map(({ child }) => child));
-    const bindings = this.#switchboard.connect(new Set(lives.map(({ child }) => child.spec.name)));
+    const bindings = this.#connections.connect(new Set(lives.map(({ child }) => child.spec.name)));
     await Promise.all(bindings.map((binding) => binding.catch((error: unknown) => this.#notBound(fresh, error))));
   }
 
@@ -436,15 +389,15 @@ export class Supervisor {
 
   /** Reconnects two running actors, unless that has already happened. */
   #onPortClosed(a: string, b: string): void {
-    const generation = this.#switchboard.generation(a, b);
+    const generation = this.#connections.generation(a, b);
     this.#options.clock.after(PORT_GRACE_MS, () => {
       this.#change(async () => {
-        if (this.#stopping || this.#switchboard.generation(a, b) !== generation) return;
+        if (this.#stopping || this.#connections.generation(a, b) !== generation) return;
         const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
         if (ends.some(({ thread }) => !thread)) return;
         this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
         this.#metrics.rebinds.inc();
-        const made = this.#switchboard.reconnect(a, b).catch((error: unknown) => this.#notBound(new Set(), error));
+        const made = this.#connections.reconnect(a, b).catch((error: unknown) => this.#notBound(new Set(), error));
         await Promise.race([made, this.#ceased]);
       });
     });
@@ -473,7 +426,7 @@ export class Supervisor {
     if (death.selfInflicted) log.error(facts, 'actor died');
     else log.warn(facts, 'actor was ended');
     this.#carryOut(child, decision, code);
-    this.#tellNews();
+    this.#main.emitChanges(this.#children);
   }
 
   #carryOut(child: Child, decision: Decision, code: string): void {
@@ -514,7 +467,7 @@ export class Supervisor {
       child.budget.reset();
       child.phase = 'resting';
     }
-    this.#tellNews();
+    this.#main.emitChanges(this.#children);
     this.#metrics.resting.set({ group: group.name }, 1);
     this.#wakes.get(group)?.();
     this.#wakes.set(
@@ -539,9 +492,9 @@ export class Supervisor {
   async #replace(child: Child, code: string): Promise<void> {
     if (this.#stopping || (code !== 'ORDERED' && child.phase !== 'down')) return;
     if (this.#wakes.has(child.group)) this.#awake(child.group);
-    const affected = this.#closure(child);
+    const affected = restartSet(this.#children, child);
     await this.#takeDown(affected);
-    this.#tellNews();
+    this.#main.emitChanges(this.#children);
     for (const { spec } of affected) this.#metrics.restarts.inc({ actor: spec.name, reason: code });
     for (const group of this.#options.groups) {
       const members = affected.filter((one) => one.group === group);
@@ -566,28 +519,6 @@ export class Supervisor {
         this.#change(() => this.#replace(other, error.death.reason.code));
     }
   }
-
-  /**
-   * The actors to restart together, in start order: this one, any others that are down, and all their dependents.
-   * Actors that they call and that are in backoff are included, because they could not become ready without them.
-   */
-  #closure(child: Child): Child[] {
-    const down = this.#children.filter(({ phase }) => phase === 'down');
-    const names = new Set([child, ...down].map(({ spec }) => spec.name));
-    for (const name of names) {
-      const member = this.#children.find((other) => other.spec.name === name);
-      for (const dependent of member?.spec.dependents ?? []) names.add(dependent);
-      for (const { spec, phase } of this.#children) {
-        if (phase === 'waiting' && member?.declared.uses.includes(spec.name)) names.add(spec.name);
-      }
-    }
-    return this.#children.filter((one) => names.has(one.spec.name) && (one === child || isRevived(one)));
-  }
-}
-
-/** An actor that has ended, or whose group is backing off, is not restarted on behalf of another. */
-function isRevived({ phase }: Child): boolean {
-  return phase !== 'ended' && phase !== 'resting';
 }
 
 function notBack({ spec, phase }: Child): CodedError {
