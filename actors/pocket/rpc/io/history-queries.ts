@@ -4,7 +4,7 @@ import type { Fees, IndexedTransaction } from '../core/render.ts';
 import type { BalanceResponse, BlockLineResponse } from '../core/responses.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database } from './database.ts';
-import { type TransactionRow, toIndexedTransaction, transactionColumns } from './queries.ts';
+import { type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
 
 /**
  * SQL for paginated history. It uses only the views and functions that persistence declares stable, as

@@ -1,0 +1,83 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
+import { decodeQc } from '../../chain/consensus/consensus.ts';
+import type { BlockEvent } from '../core/live/events.ts';
+import type { Database } from './database.ts';
+import { type HeightQueries, unknownHeight } from './height-queries.ts';
+
+export interface BlockRecord {
+  readonly header: Header;
+  readonly transactions: Uint8Array[];
+  readonly commitQc: Uint8Array | null;
+}
+
+/** A block as sent to subscribers. */
+interface CommittedBlock extends Omit<BlockEvent, 'event'> {
+  readonly header: Header;
+}
+
+interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers' | 'transactions' | 'size_bytes'> {
+  transactions: number | null;
+  size_bytes: number | null;
+  header: Uint8Array;
+  commit_qc: Uint8Array | null;
+}
+
+/** The SQL for single blocks. */
+export function blockQueries(database: Database, { resolveBlock }: HeightQueries) {
+  return {
+    async block(height: bigint): Promise<BlockRecord> {
+      return blockAt(database, await resolveBlock(height));
+    },
+
+    async blockByHash(hash: string): Promise<BlockRecord> {
+      const [row] = await database.query(
+        'block_by_hash',
+        (sql) => sql<{ height: bigint }[]>`select height from block_by_hash(${hash})`,
+      );
+      if (row !== undefined) return blockAt(database, row.height);
+      throw new CodedError('BLOCK_NOT_FOUND', 'no committed block has this hash', { hash });
+    },
+
+    /** The summary of a committed block, for subscribers. @throws BLOCK_NOT_FOUND */
+    async committed(height: bigint): Promise<CommittedBlock> {
+      const [row] = await database.query(
+        'committed',
+        (sql) => sql<CommittedRow[]>`
+        select height, hash as block_hash, state_hash, timestamp_ms, proposer, transactions, size_bytes, header, commit_qc
+        from v_blocks where height = ${height}`,
+      );
+      if (row === undefined) throw unknownHeight(height);
+      const { header, commit_qc, transactions, size_bytes, ...block } = row;
+      const qc = commit_qc === null ? null : decodeQc(commit_qc);
+      return {
+        ...block,
+        header: decodeHeader(header),
+        // A block restored from a snapshot has only its header.
+        transactions: transactions ?? 0,
+        size_bytes: size_bytes ?? 0,
+        round: qc?.round ?? 0,
+        signers: qc?.signatures.length ?? 0,
+      };
+    },
+  };
+}
+
+async function blockAt(database: Database, at: bigint): Promise<BlockRecord> {
+  const [row] = await database.query(
+    'block',
+    (sql) => sql<{ header: Uint8Array; commit_qc: Uint8Array | null }[]>`
+      select header, commit_qc from v_blocks where height = ${at}`,
+  );
+  if (row === undefined) throw unknownHeight(at);
+  const body = await database.query(
+    'block_body',
+    (sql) => sql<{ bytes: Uint8Array }[]>`
+      select bytes from v_transactions where height = ${at} order by index`,
+  );
+  return {
+    header: decodeHeader(row.header),
+    transactions: body.map((one) => one.bytes),
+    commitQc: row.commit_qc,
+  };
+}

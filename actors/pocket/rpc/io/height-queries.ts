@@ -1,0 +1,99 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { LatestBlock } from '../core/health.ts';
+import type { PaceBlock } from '../core/live/pace.ts';
+import type { Database } from './database.ts';
+
+/** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
+const TIP_PATIENCE_MS = 2_000;
+
+/** Lowest heights of which the state and the whole block are in the database, and the last one. */
+interface Extent {
+  readonly state_from: bigint;
+  readonly blocks_from: bigint;
+  readonly latest: bigint;
+}
+
+/**
+ * The SQL for the tip of the chain and the range of stored heights. Every result comes from the database. Consensus
+ * reports a block slightly later, so a height cached from it would lag.
+ */
+export function heightQueries(database: Database) {
+  const tip = async (): Promise<bigint> => {
+    const [row] = await database.query(
+      'tip',
+      (sql) => sql<{ tip: bigint | null }[]>`
+      select max(height) as tip from v_blocks`,
+      TIP_PATIENCE_MS,
+    );
+    return present(row?.tip);
+  };
+
+  const extent = async (): Promise<Extent> => {
+    const [row] = await database.query('extent', (sql) => sql<Extent[]>`select * from v_extent`);
+    if (row !== undefined) return { ...row, latest: present(row.latest) };
+    return { state_from: 0n, blocks_from: 0n, latest: present(null) };
+  };
+
+  const resolveFrom =
+    (lowest: 'state_from' | 'blocks_from') =>
+    async (height: bigint): Promise<bigint> => {
+      const { latest, [lowest]: earliest } = await extent();
+      if (height > latest) throw unknownHeight(height, latest);
+      const at = height === 0n ? latest : height;
+      if (at < earliest) throw beforeBeginning(at, earliest);
+      return at;
+    };
+  /** The height whose state a request means; 0 is the tip. @throws BLOCK_NOT_FOUND */
+  const resolve = resolveFrom('state_from');
+  /** The height of the block that a request means; 0 is the tip. @throws BLOCK_NOT_FOUND */
+  const resolveBlock = resolveFrom('blocks_from');
+
+  return {
+    tip,
+    extent,
+    resolve,
+    resolveBlock,
+
+    /** The latest block: its height, and its time in ms since the epoch. */
+    async latest(): Promise<LatestBlock> {
+      const [row] = await database.query(
+        'latest',
+        (sql) => sql<LatestBlock[]>`
+        select height, timestamp_ms from v_blocks order by height desc limit 1`,
+        TIP_PATIENCE_MS,
+      );
+      return row ?? { height: present(null), timestamp_ms: 0n };
+    },
+
+    /** The last blocks, newest first: how quickly the chain moves. */
+    async pace(blocks: number): Promise<PaceBlock[]> {
+      const rows = await database.query(
+        'pace',
+        (sql) => sql<PaceBlock[]>`
+        select height, timestamp_ms, coalesce(transactions, 0) as transactions from v_blocks
+        order by height desc limit ${blocks}`,
+        TIP_PATIENCE_MS,
+      );
+      return [...rows];
+    },
+  };
+}
+export type HeightQueries = ReturnType<typeof heightQueries>;
+
+function present(tip: bigint | null | undefined): bigint {
+  if (tip !== null && tip !== undefined) return tip;
+  throw new CodedError('DATABASE_UNAVAILABLE', 'the database has no genesis block yet: retry later');
+}
+
+export function unknownHeight(height: bigint, latest?: bigint): CodedError {
+  const hint = latest === undefined ? '' : `: the latest is ${latest}`;
+  return new CodedError('BLOCK_NOT_FOUND', `no block is committed at height ${height}${hint}`, { height, latest });
+}
+
+function beforeBeginning(height: bigint, earliest: bigint): CodedError {
+  const hint = `it started from a snapshot and has data from height ${earliest} on. Use a node with a longer history`;
+  return new CodedError('BLOCK_NOT_FOUND', `this node has no block or state at height ${height}: ${hint}`, {
+    height,
+    earliest,
+  });
+}

@@ -1,0 +1,151 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { ValidatorStake } from '../core/live/events.ts';
+import type { Fees } from '../core/render.ts';
+import type { ActorResponse } from '../core/responses.ts';
+import type { Database, Sql } from './database.ts';
+import type { HeightQueries } from './height-queries.ts';
+
+export interface PoolRecord {
+  readonly address: string;
+  readonly name: string;
+  readonly amount: string;
+}
+
+/** A staked actor as the database gives it; lists as JSON. */
+interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways'> {
+  chains: string;
+  output_address: string;
+  gateways: string;
+}
+
+/** The SQL for the state at a height: accounts, staked actors and parameters. */
+export function stateQueries(database: Database, { tip, resolve }: HeightQueries) {
+  return {
+    /** Balance at a height; 0 for an address that never received anything. */
+    async balance(address: string, height: bigint): Promise<bigint> {
+      const at = await resolve(height);
+      const [row] = await database.query(
+        'balance',
+        (sql) => sql<{ amount: string }[]>`
+        select amount from account_at(${address}, ${at})`,
+      );
+      return BigInt(row?.amount ?? 0);
+    },
+
+    async supply(height: bigint): Promise<{ pools: PoolRecord[]; accounts: bigint }> {
+      const at = await resolve(height);
+      const pools = await database.query(
+        'pools',
+        (sql) => sql<PoolRecord[]>`
+        select address, name, amount from pools_at(${at}) order by name`,
+      );
+      const [sum] = await database.query(
+        'supply',
+        (sql) => sql<{ amount: string }[]>`
+        select coalesce(sum(amount), 0) as amount from accounts_at(${at})`,
+      );
+      return { pools: [...pools], accounts: BigInt(sum?.amount ?? 0) };
+    },
+
+    /** A page of the actors of a type at a height, by address. */
+    async actors(
+      type: string,
+      height: bigint,
+      page: { offset: number; limit: number; sort: 'asc' | 'desc' },
+    ): Promise<ActorResponse[]> {
+      const rows = await database.query(
+        'actors',
+        (sql) => sql<ActorRow[]>`
+        select ${actorColumns(sql)} from actors_of(${type}, ${height}, ${page.sort === 'desc'})
+        limit ${page.limit} offset ${page.offset}`,
+      );
+      return rows.map(actorAnswer);
+    },
+
+    async actorCount(type: string, height: bigint): Promise<number> {
+      const [row] = await database.query(
+        'actor_count',
+        (sql) => sql<{ count: number }[]>`
+        select actor_count(${type}, ${height})::int as count`,
+      );
+      return row?.count ?? 0;
+    },
+
+    async actor(type: string, address: string, height: bigint): Promise<ActorResponse> {
+      const at = await resolve(height);
+      const [row] = await database.query(
+        'actor',
+        (sql) => sql<ActorRow[]>`
+        select ${actorColumns(sql)} from actor_at(${type}, ${address}, ${at})`,
+      );
+      if (row !== undefined) return actorAnswer(row);
+      throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
+    },
+
+    /** Validators that may decide the height after this one, by address. */
+    async active(height: bigint): Promise<ValidatorStake[]> {
+      const rows = await database.query(
+        'active',
+        (sql) => sql<ValidatorStake[]>`
+        select address, staked_amount::text as staked_amount from actors_of('validator', ${height})
+        where paused_height < 0 and unstaking_height < 0 order by address`,
+      );
+      return [...rows];
+    },
+
+    /** Message fees at a height, by parameter name. */
+    async fees(height: bigint): Promise<Fees> {
+      const rows = await database.query(
+        'fees',
+        (sql) => sql<{ name: string; value: string }[]>`
+      select name, value from params_at(${height}) where name like 'message%fee'`,
+      );
+      return new Map(rows.map(({ name, value }) => [name, BigInt(value)]));
+    },
+
+    /** @throws PARAM_NOT_FOUND */
+    async param(name: string, height: bigint): Promise<{ value: string; height: bigint }> {
+      const at = await resolve(height);
+      const [row] = await database.query(
+        'param',
+        (sql) => sql<{ value: string; height: bigint }[]>`
+        select value, height from params_at(${at}) where name = ${name}`,
+      );
+      if (row !== undefined) return row;
+      throw new CodedError('PARAM_NOT_FOUND', `the network has no parameter ${name} at height ${at}`, { name });
+    },
+
+    /** The relay chains that a servicer serves at a height. */
+    async supportedChains(height: bigint): Promise<string[]> {
+      const at = await resolve(height);
+      const rows = await database.query(
+        'supported_chains',
+        (sql) => sql<{ chain: string }[]>`
+        select distinct unnest(chains) as chain from actors_of('servicer', ${at})
+        where paused_height < 0 and unstaking_height < 0 order by chain`,
+      );
+      return rows.map(({ chain }) => chain);
+    },
+
+    async params(): Promise<{ name: string; value: string }[]> {
+      const at = await tip();
+      const rows = await database.query(
+        'params',
+        (sql) => sql<{ name: string; value: string }[]>`
+        select name, value from params_at(${at}) order by name`,
+      );
+      return [...rows];
+    },
+  };
+}
+
+function actorColumns(sql: Sql) {
+  return sql`address, actor_type, public_key, to_json(chains)::text as chains, service_url,
+    staked_amount::text as staked_amount, paused_height, unstaking_height, output_address, missed_blocks,
+    punished_height, to_json(gateways)::text as gateways`;
+}
+
+function actorAnswer({ chains, output_address, gateways, ...row }: ActorRow): ActorResponse {
+  const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address };
+  return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;
+}

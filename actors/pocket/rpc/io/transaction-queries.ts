@@ -1,0 +1,103 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { fromHex } from '../../chain/encoding/hex.ts';
+import type { IndexedTransaction } from '../core/render.ts';
+import type { HashesResponse } from '../core/responses.ts';
+import type { Database, Sql } from './database.ts';
+import { unknownHeight } from './height-queries.ts';
+
+/** Transactions after which a tx_hashes answer ends: about 3.5 MB of JSON. */
+const MAX_HASHES = 50_000n;
+
+export interface TransactionRow {
+  height: bigint;
+  index: number;
+  hash: string;
+  code: number;
+  error: string;
+  signer: string;
+  recipient: string;
+  message_type: string;
+  bytes: Uint8Array;
+}
+
+/** The SQL for committed transactions. */
+export function transactionQueries(database: Database) {
+  return {
+    async transactionCount(height: bigint): Promise<number> {
+      const [row] = await database.query(
+        'block_size',
+        (sql) => sql<{ transactions: number }[]>`
+        select transactions from v_blocks where height = ${height}`,
+      );
+      if (row === undefined) throw unknownHeight(height);
+      return row.transactions;
+    },
+
+    async blockTransactions(
+      height: bigint,
+      page: { offset: number; limit: number; sort: 'asc' | 'desc' },
+    ): Promise<IndexedTransaction[]> {
+      const rows = await database.query(
+        'block_txs',
+        (sql) => sql<TransactionRow[]>`
+        select ${transactionColumns(sql)} from v_transactions where height = ${height}
+        order by index ${page.sort === 'asc' ? sql`asc` : sql`desc`} limit ${page.limit} offset ${page.offset}`,
+      );
+      return rows.map(toIndexedTransaction);
+    },
+
+    async transaction(hash: string): Promise<IndexedTransaction> {
+      const [row] = await database.query(
+        'tx',
+        (sql) => sql<TransactionRow[]>`
+        select ${transactionColumns(sql)} from transaction_by_hash(${hash})`,
+      );
+      if (row === undefined) {
+        throw new CodedError('TX_NOT_FOUND', 'no committed transaction has this hash', { hash });
+      }
+      return toIndexedTransaction(row);
+    },
+
+    /** Hashes of a range of heights, cut before the answer grows beyond MAX_HASHES; the first height always fits. */
+    async hashes(from: bigint, to: bigint): Promise<HashesResponse> {
+      const rows = await database.query(
+        'tx_hashes',
+        (sql) => sql<{ height: bigint; hash: string; state_hash: string; timestamp_ms: bigint; hashes: string }[]>`
+        select b.height, b.hash, b.state_hash, b.timestamp_ms, coalesce((
+            select string_agg(t.hash, ',' order by t.index) from v_transactions t where t.height = b.height
+          ), '') as hashes
+        from (
+          select height, hash, state_hash, timestamp_ms, transactions,
+            sum(transactions) over (order by height) as running
+          from v_blocks where height between ${from} and ${to} and transactions is not null
+        ) b
+        where b.running <= ${MAX_HASHES} or b.height = ${from} order by b.height`,
+      );
+      return rows.map((row) => ({
+        height: row.height,
+        block_hash: row.hash,
+        state_hash: row.state_hash,
+        timestamp_ms: row.timestamp_ms,
+        hashes: row.hashes === '' ? [] : row.hashes.split(','),
+      }));
+    },
+  };
+}
+
+export function transactionColumns(sql: Sql) {
+  return sql`height, index, hash, code, error, signer, recipient, message_type, bytes`;
+}
+
+export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
+  return {
+    height: row.height,
+    index: row.index,
+    hash: fromHex(row.hash),
+    bytes: row.bytes,
+    code: row.code,
+    error: row.error,
+    signer: fromHex(row.signer),
+    recipient: fromHex(row.recipient),
+    messageType: row.message_type,
+  };
+}
