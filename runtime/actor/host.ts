@@ -1,20 +1,22 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import { afterAwake, type Clock } from '../clock.ts';
-import { CodedError, isTrap, toErrorRecord } from '../errors.ts';
+import { CodedError } from '../errors.ts';
 import type { Channel } from '../messaging/channel.ts';
 import { Link } from '../messaging/link.ts';
 import { Mailbox } from '../messaging/mailbox.ts';
-import type { Lane, Protocol } from '../messaging/protocol.ts';
-import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from '../messaging/wire.ts';
+import { numbered } from '../messaging/numbering.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import { frameCodec, OBSERVE, OP, type Op } from '../messaging/wire.ts';
 import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
-import type { ActorDefinition, Behaviour, Context, Envelope, Observation, Peer } from './actor.ts';
+import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { fingerprint } from './fingerprint.ts';
-import { type BoxedMessage, createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
+import { type Arrival, Dispatcher, type Handler, type Route } from './dispatcher.ts';
+import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
+import { createPeer } from './peer.ts';
 import { Quarantine } from './quarantine.ts';
 
 /** The environment of an actor host. It is the only difference between a worker thread and the single-thread host. */
@@ -62,50 +64,6 @@ export const BIND_DEADLINE_MS = 5_000;
 /** Time for a thread to report its metrics, ms; a scrape waits for the slowest. */
 const OBSERVE_DEADLINE_MS = 1_000;
 
-type Specs = Readonly<Record<string, { readonly lane: Lane }>>;
-
-interface Numbered {
-  readonly list: readonly { readonly key: string; readonly lane: Lane }[];
-  readonly index: ReadonlyMap<string, number>;
-}
-
-const numberings = new WeakMap<Specs, Numbered>();
-
-/** Numbers the messages of a protocol in declaration order, so that both ends agree. */
-function numbered(specs: Specs): Numbered {
-  let numbering = numberings.get(specs);
-  if (!numbering) {
-    const list = Object.entries(specs).map(([key, spec]) => ({ key, lane: spec.lane }));
-    numbering = { list, index: new Map(list.map((spec, position) => [spec.key, position])) };
-    numberings.set(specs, numbering);
-  }
-  return numbering;
-}
-
-type Handler = (body: object, envelope: Envelope) => unknown;
-
-interface Route {
-  /** The message name, for traces. */
-  readonly name: string;
-  readonly lane: Lane;
-  readonly handler: Handler;
-}
-
-interface Arrival {
-  readonly envelope: WireEnvelope;
-  /** The window credit that the sender spent on it. */
-  readonly weight: number;
-}
-
-/**
- * The fingerprint that identifies a message across incarnations. It is 0 for messages that must never be quarantined:
- * those without a body, which cannot be told apart, and the runtime's own metrics requests.
- */
-function nameOf({ op, type, body }: WireEnvelope): number {
-  if (op === OP.observe || Object.keys(body as object).length === 0) return 0;
-  return fingerprint(op, type, body);
-}
-
 /** Runs one actor: its links, its mailbox and its lifecycle. */
 export class ActorHost {
   readonly #definition: ActorDefinition<Protocol, unknown>;
@@ -115,8 +73,7 @@ export class ActorHost {
   readonly #metrics: HostMetrics;
   readonly #links = new Map<string, { link: Link; incarnation: number; listener: boolean }>();
   readonly #protocols: ReadonlyMap<string, Protocol>;
-  readonly #box: FlightRecorder;
-  readonly #quarantine: Quarantine;
+  readonly #dispatcher: Dispatcher;
   #behaviour: Behaviour<Protocol> | undefined;
   #isReady = false;
   /** Peers that restarted while the actor was becoming ready. It is notified afterwards. */
@@ -129,11 +86,16 @@ export class ActorHost {
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
-    // Record messages even if nobody reads them, to keep a single code path.
-    this.#box = environment.thread?.box ?? new FlightRecorder(createRecorderMemory(), []);
-    this.#quarantine = new Quarantine(environment.thread?.quarantine ?? [], (notice) =>
-      environment.thread?.notify(notice),
-    );
+    const { clock, recorder, fail, thread } = environment;
+    this.#dispatcher = new Dispatcher({
+      clock,
+      recorder,
+      fail,
+      metrics: this.#metrics,
+      // Record messages even if nobody reads them, to keep a single code path.
+      box: thread?.box ?? new FlightRecorder(createRecorderMemory(), []),
+      quarantine: new Quarantine(thread?.quarantine ?? [], (notice) => thread?.notify(notice)),
+    });
   }
 
   get registry(): Registry {
@@ -234,7 +196,7 @@ export class ActorHost {
       random,
       log,
       metrics: this.#registry,
-      peer: (protocol) => this.#peer(protocol),
+      peer: (protocol) => createPeer(protocol, () => this.#links.get(protocol.name)?.link, this.#metrics),
       emit: (type, body, trace = '') => {
         const index = events.index.get(type)!;
         for (const { link, listener } of this.#links.values()) {
@@ -244,38 +206,6 @@ export class ActorHost {
       observe: () => this.#observe(),
       tracer: this.#tracer(),
       fail: (error) => this.#environment.fail(error),
-    };
-  }
-
-  #peer<Q extends Protocol>(protocol: Q): Peer<Q> {
-    const tells = numbered(protocol.tell);
-    const asks = numbered(protocol.ask);
-    const link = (): Link | undefined => this.#links.get(protocol.name)?.link;
-    const dropped = (lane: Lane): false => {
-      this.#metrics.dropped(lane, 'peer_down');
-      return false;
-    };
-    return {
-      tell(type, body, trace = '') {
-        const index = tells.index.get(type)!;
-        const { lane } = tells.list[index]!;
-        return link()?.tell(OP.tell, index, lane, body, trace) ?? dropped(lane);
-      },
-      ask(type, body, options) {
-        const index = asks.index.get(type)!;
-        const { lane } = asks.list[index]!;
-        const timeoutMs = options?.timeoutMs ?? protocol.ask[type]!.timeoutMs;
-        const target = link();
-        const answer = target
-          ? target.ask(OP.ask, index, lane, body, { timeoutMs, trace: options?.trace ?? '' })
-          : Promise.reject(
-              new CodedError('ACTOR_RESTARTED', `${protocol.name} is down. Retry shortly.`, { peer: protocol.name }),
-            );
-        return answer as Promise<never>;
-      },
-      get ready() {
-        return link()?.ready ?? false;
-      },
     };
   }
 
@@ -324,7 +254,7 @@ export class ActorHost {
       );
       return;
     }
-    this.#mailbox.put({ lane: route.lane, run: () => this.#handle(from, link, arrival, route) });
+    this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, arrival, route) });
   }
 
   #observeRoute(type: number): Route {
@@ -346,64 +276,5 @@ export class ActorHost {
     const spec = numbered(op === OP.ask ? protocol.ask : protocol.tell).list[type];
     const handlers = (op === OP.ask ? behaviour.ask : behaviour.tell) as Record<string, Handler>;
     return spec && { name: spec.key, lane: spec.lane, handler: handlers[spec.key]! };
-  }
-
-  #handle(from: string, link: Link, { envelope: wire, weight }: Arrival, route: Route): Promise<void> | undefined {
-    const { clock } = this.#environment;
-    const nowMs = clock.monotonicMs();
-    if (wire.deadlineMs > 0 && nowMs > wire.deadlineMs) {
-      this.#metrics.dropped(route.lane, 'asker_gave_up');
-      link.finished(route.lane, weight);
-      return undefined;
-    }
-    const boxed = { from, op: wire.op, type: wire.type, fingerprint: nameOf(wire) };
-    const refusal = this.#quarantine.refusal(boxed, wire.body, nowMs);
-    if (refusal) {
-      this.#metrics.dropped(route.lane, 'dead_letter');
-      link.finished(route.lane, weight);
-      if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(refusal), wire.trace);
-      return undefined;
-    }
-    const nowUs = Number(clock.monotonicNs() / 1000n);
-    this.#metrics.hop(from, Math.max(0, nowUs - wire.sentUs) / 1e6);
-    this.#metrics.handled(route.lane);
-    return this.#run(link, { envelope: wire, weight }, route, boxed);
-  }
-
-  #run(link: Link, { envelope: wire, weight }: Arrival, route: Route, boxed: BoxedMessage): Promise<void> | undefined {
-    const { clock, fail, recorder } = this.#environment;
-    const entry = this.#box.begin(boxed, clock.now());
-    const span = recorder?.begin(wire.trace, route.name, wire.sentUs);
-    const answer = (reply: unknown): void => {
-      this.#box.ends(entry);
-      span?.end('');
-      link.finished(route.lane, weight);
-      if (wire.id !== 0) link.reply(wire.id, (reply ?? {}) as object, wire.trace);
-    };
-    const refuse = (error: unknown): void => {
-      const ends = wire.id === 0 || isTrap(error);
-      if (ends) this.#box.blame(entry);
-      this.#box.ends(entry);
-      span?.end(toErrorRecord(error).code);
-      link.finished(route.lane, weight);
-      if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(error), wire.trace);
-      if (ends) fail(error);
-    };
-    try {
-      const envelope = {
-        from: boxed.from,
-        trace: span?.context ?? wire.trace,
-        deadlineMs: wire.deadlineMs === 0 ? Infinity : wire.deadlineMs,
-      };
-      const result = route.handler(wire.body as object, envelope);
-      if (result instanceof Promise) {
-        this.#box.waits(entry);
-        return result.then(answer, refuse);
-      }
-      answer(result);
-    } catch (error) {
-      refuse(error);
-    }
-    return undefined;
   }
 }
