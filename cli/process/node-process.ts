@@ -1,8 +1,6 @@
-import { readFileSync, rmSync } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
-import { CodedError, type ErrorRecord, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
+import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { type NodeLog, openNodeLog } from '../log/node-log.ts';
@@ -11,7 +9,9 @@ import { type AdminTarget, serveAdmin } from './admin.ts';
 import type { ControlServer } from './control-socket.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
-import { StopSignals } from './signals.ts';
+import { tellParent } from './parent.ts';
+import { type Endpoints, removeRunFiles, writeNodeFile } from './run-files.ts';
+import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shutdown.ts';
 
 /** What this file needs of a running node. */
 export interface RunningNode<Config> extends AdminTarget {
@@ -34,16 +34,6 @@ interface NodeParts<Config> {
 /** Rejects with SUPERVISOR_STOPPED if it was told to stop meanwhile. */
 type NodeStarter<Config, Node> = (parts: NodeParts<Config>) => Promise<Node>;
 
-/** Where a running node can be reached. */
-export interface Endpoints {
-  /** For programs, in run/node.json. */
-  readonly file: Readonly<Record<string, string | null>>;
-  /** For a log. */
-  readonly line: string;
-  /** For people at a terminal. */
-  readonly text: readonly string[];
-}
-
 /** What one kind of node has of its own. */
 export interface NodeKind<Config, Node> {
   /** Reads the configuration of a home. */
@@ -61,16 +51,6 @@ export interface ProcessOptions {
   /** Instead of `log.format` of the configuration. */
   readonly logFormat?: NodeConfig['log']['format'] | undefined;
 }
-/** What a node tells the process that started it. */
-export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };
-/** What that process may say. Closing the channel means the same. */
-export interface StopRequest {
-  kind: 'stop';
-}
-
-/** A stop that takes longer is cut off: whoever waits for us promised an end in five seconds. */
-const STOP_DEADLINE_MS = 3_500;
-
 /** Failures that leave a thread behind which cannot be ended. */
 const STUCK = new Set(['THREAD_STUCK', 'NODE_STOP_TIMEOUT']);
 
@@ -97,19 +77,19 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
   kind: NodeKind<Config, Node>,
 ): Promise<number> {
   const layout = homeLayout(home);
-  const stopping = new StopWish();
+  const stopping = new ShutdownTrigger();
   let reload = (): void => undefined;
   onHangup(() => reload());
   try {
     const config = kind.load(layout);
-    const release = await Promise.race([lockHome(layout), stopping.wished]);
+    const release = await Promise.race([lockHome(layout), stopping.requested]);
     if (release === undefined) return EXIT_OK;
     try {
       removeRunFiles(layout);
       const nodeLog = openNodeLog({ ...config.log, format: logFormat ?? config.log.format });
       const { log, relay } = nodeLog;
       log.info({ home: layout.home, version, pid: process.pid }, 'starting');
-      const parts = { config, home: layout.home, version, log, relay, stopping: stopping.wished };
+      const parts = { config, home: layout.home, version, log, relay, stopping: stopping.requested };
       const up = startUnlessStopped(kind.start, parts);
       reload = reloader(() => kind.load(layout), parts, nodeLog, up);
       try {
@@ -134,10 +114,10 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   kind: NodeKind<Config, Node>,
   parts: NodeParts<Config>,
   up: Promise<Node | null>,
-  stopping: StopWish,
+  stopping: ShutdownTrigger,
 ): Promise<number> {
   const node = await Promise.race([up, stopping.overdue]);
-  if (node === undefined) throw overdue(parts.log);
+  if (node === undefined) throw stopTimeoutError(parts.log);
   if (node === null) {
     parts.log.info('stopped while it was starting');
     return EXIT_OK;
@@ -147,7 +127,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   writeNodeFile(layout, places, admin?.path ?? null);
   note(parts.relay === undefined ? `node ${layout.home}: ${places.line}` : textOf(layout, places));
   await tellParent({ kind: 'ready' });
-  const failure = await Promise.race([stopping.wished, node.failed]);
+  const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();
   // What it failed of is what counts; that it cannot stop either is no news.
   const stopped = node.stop().then(
@@ -157,9 +137,9 @@ async function supervise<Config, Node extends RunningNode<Config>>(
       return true;
     },
   );
-  const orderly = await Promise.race([stopped, failure === undefined ? stopping.overdue : deadline()]);
+  const orderly = await Promise.race([stopped, failure === undefined ? stopping.overdue : stopDeadline()]);
   if (failure !== undefined) throw failure;
-  if (orderly === undefined) throw overdue(parts.log);
+  if (orderly === undefined) throw stopTimeoutError(parts.log);
   parts.log.info('stopped');
   return EXIT_OK;
 }
@@ -215,88 +195,6 @@ async function openAdmin(layout: HomeLayout, node: AdminTarget, log: Logger): Pr
   }
 }
 
-/** Files that are true only while a node runs. */
-function removeRunFiles({ nodeFile, rpcAddress, metricsAddress, adminSocket }: HomeLayout): void {
-  for (const file of [nodeFile, rpcAddress, metricsAddress, adminSocket]) rmSync(file, { force: true });
-}
-
-function overdue(log: Logger): CodedError {
-  const message = `the node did not stop within ${STOP_DEADLINE_MS} ms and is being killed. It recovers at the next start`;
-  log.error({ limit_ms: STOP_DEADLINE_MS }, message);
-  return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_MS });
-}
-
-function killSelf(): void {
-  process.kill(process.pid, 'SIGKILL');
-}
-
-function deadline(): Promise<undefined> {
-  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS).unref());
-}
-
-/** Everything that may ask this process to stop. */
-class StopWish {
-  readonly wished: Promise<void>;
-  /** Settles when a wish was not granted in time. */
-  readonly overdue: Promise<undefined>;
-  readonly #close: () => void;
-
-  constructor() {
-    let stop!: () => void;
-    this.wished = new Promise((resolve) => {
-      stop = resolve;
-    });
-    this.overdue = this.wished.then(deadline);
-    const signals = new StopSignals({ stop, force: killSelf });
-    // Under a parent, Ctrl-C in the terminal is for the parent: it stops its nodes in order.
-    const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);
-    const detach = signals.attach(['SIGTERM']);
-    const onMessage = (message: unknown): void => {
-      if ((message as StopRequest | null)?.kind === 'stop') stop();
-    };
-    process.on('message', onMessage);
-    process.on('disconnect', stop);
-    // Started by a parent that is gone already.
-    if (process.send && !process.connected) stop();
-    this.#close = () => {
-      detachInterrupt();
-      detach();
-      process.off('message', onMessage);
-      process.off('disconnect', stop);
-    };
-  }
-
-  close(): void {
-    this.#close();
-  }
-}
-
-function ignoreInterrupt(): () => void {
-  const ignore = (): void => undefined;
-  process.on('SIGINT', ignore);
-  return () => process.off('SIGINT', ignore);
-}
-
-/** Tells the parent, if there is one that still listens. */
-async function tellParent(notice: NodeNotice): Promise<void> {
-  if (!process.connected || !process.send) return;
-  await new Promise<void>((resolve) => process.send?.(notice, undefined, {}, () => resolve()));
-}
-
-function writeNodeFile(layout: HomeLayout, { file }: Endpoints, adminSocket: string | null): void {
-  const node = { pid: process.pid, started: new Date().toISOString(), ...file, admin_socket: adminSocket };
-  writeFileAtomically(layout.nodeFile, `${JSON.stringify(node, null, 2)}\n`);
-}
-
 function textOf({ home }: HomeLayout, { text }: Endpoints): string[] {
   return ['', `The node in ${home} is up. Ctrl-C stops it.`, ...text.map((line) => `  ${line}`), ''];
-}
-
-/** What an actor has written down of where it listens; null where it does not. */
-export function readPublishedUrl(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return null;
-  }
 }

@@ -6,7 +6,8 @@ import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts'
 import { protectSecret } from '../../runtime/files/secret-access.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { programName } from '../terminal/terminal.ts';
-import { type Endpoints, type NodeKind, readPublishedUrl } from './node-process.ts';
+import type { NodeKind } from './node-process.ts';
+import { type Endpoints, readPublishedUrl } from './run-files.ts';
 
 /** A node of the Pocket network. @param start of actors/nodes/pocket.ts, whose libraries take a while to load */
 export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {

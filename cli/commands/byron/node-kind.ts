@@ -1,7 +1,8 @@
 import type { ByronNode, ByronNodeOptions } from '../../../actors/nodes/byron.ts';
 import { type ByronConfig, loadByronConfig } from '../../../config/byron.ts';
 import { httpUrl } from '../../../runtime/http/listen.ts';
-import { type NodeKind, readPublishedUrl } from '../../process/node-process.ts';
+import type { NodeKind } from '../../process/node-process.ts';
+import { readPublishedUrl } from '../../process/run-files.ts';
 
 /** The Byron node kind. @param start passed in because actors/nodes/byron.ts is slow to load */
 export function byronNode(start: (options: ByronNodeOptions) => Promise<ByronNode>): NodeKind<ByronConfig, ByronNode> {

@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeNotice, StopRequest } from '../../process/node-process.ts';
+import type { NodeNotice, StopRequest } from '../../process/parent.ts';
 
 /** A node allows itself 3.5 s to shut down. After that it is stuck. */
 const STOP_DEADLINE_MS = 4_000;

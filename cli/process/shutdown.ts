@@ -1,0 +1,64 @@
+import type { Logger } from 'pino';
+import { CodedError } from '../../runtime/errors.ts';
+import type { StopRequest } from './parent.ts';
+import { StopSignals } from './signals.ts';
+
+/** A stop that takes longer is cut off: whoever waits for us promised an end in five seconds. */
+const STOP_DEADLINE_MS = 3_500;
+
+export function stopTimeoutError(log: Logger): CodedError {
+  const message = `the node did not stop within ${STOP_DEADLINE_MS} ms and is being killed. It recovers at the next start`;
+  log.error({ limit_ms: STOP_DEADLINE_MS }, message);
+  return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_MS });
+}
+
+export function killSelf(): void {
+  process.kill(process.pid, 'SIGKILL');
+}
+
+export function stopDeadline(): Promise<undefined> {
+  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS).unref());
+}
+
+/** Everything that may ask this process to stop. */
+export class ShutdownTrigger {
+  readonly requested: Promise<void>;
+  /** Settles when a wish was not granted in time. */
+  readonly overdue: Promise<undefined>;
+  readonly #close: () => void;
+
+  constructor() {
+    let stop!: () => void;
+    this.requested = new Promise((resolve) => {
+      stop = resolve;
+    });
+    this.overdue = this.requested.then(stopDeadline);
+    const signals = new StopSignals({ stop, force: killSelf });
+    // Under a parent, Ctrl-C in the terminal is for the parent: it stops its nodes in order.
+    const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);
+    const detach = signals.attach(['SIGTERM']);
+    const onMessage = (message: unknown): void => {
+      if ((message as StopRequest | null)?.kind === 'stop') stop();
+    };
+    process.on('message', onMessage);
+    process.on('disconnect', stop);
+    // Started by a parent that is gone already.
+    if (process.send && !process.connected) stop();
+    this.#close = () => {
+      detachInterrupt();
+      detach();
+      process.off('message', onMessage);
+      process.off('disconnect', stop);
+    };
+  }
+
+  close(): void {
+    this.#close();
+  }
+}
+
+function ignoreInterrupt(): () => void {
+  const ignore = (): void => undefined;
+  process.on('SIGINT', ignore);
+  return () => process.off('SIGINT', ignore);
+}
