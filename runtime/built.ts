@@ -1,2 +1,2 @@
-/** The folder of the compiled files, dist/: this file lies one folder below it, and so does every bundle that has it. */
+/** The build directory, dist/. This file, and every bundle that includes it, is one level below it. */
 export const BUILT = new URL('../', import.meta.url);

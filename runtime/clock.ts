@@ -1,18 +1,22 @@
-/** Time as a parameter: a node runs on the system clock, a simulation on a virtual one. */
+/** An injectable clock. A node uses the system clock, and a simulation uses a virtual one. */
 export interface Clock {
-  /** Milliseconds since the epoch. People and NTP put it forward and back: for dates, and times of other machines. */
+  /**
+   * Milliseconds since the epoch. Operators and NTP can move it in either direction, so use it only for dates and for
+   * comparison with other machines.
+   */
   now(): number;
   /** Nanoseconds from an arbitrary origin shared by all threads of a process; never goes back. */
   monotonicNs(): bigint;
-  /** The same in milliseconds: what waits, rests and ends is measured with it. */
+  /** The monotonic time in milliseconds. Use it for delays, backoff and deadlines. */
   monotonicMs(): number;
-  /** Calls back once after `delay_ms`; the returned function cancels. */
+  /** Calls back once after `delayMs`. Returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
 }
 
 /**
- * Calls back after `delay_ms` in which this process could have acted: in two halves, so that after it was suspended the
- * second half is still to come, and whoever has an answer on the way can deliver it. The returned function cancels.
+ * Calls back after a delay during which this process was able to run. The delay is split in two halves, so after a
+ * suspension the second half remains and a pending response can still arrive. Returns a function that cancels the
+ * timer.
  */
 export function afterAwake(clock: Clock, delayMs: number, callback: () => void): () => void {
   let cancel = clock.after(delayMs / 2, () => {
@@ -21,7 +25,7 @@ export function afterAwake(clock: Clock, delayMs: number, callback: () => void):
   return () => cancel();
 }
 
-/** The clock of the machine. */
+/** The system clock. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonicNs: () => process.hrtime.bigint(),

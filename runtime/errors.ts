@@ -1,7 +1,7 @@
 /**
- * The one class of coded errors. A code is stable and documented; `data` carries the numbers an operator
- * needs; the message says what to do. The class crosses a thread hop as {code, message, data}, and so does
- * any other error that has a string `code` (Node's and Postgres's have one).
+ * The only class of coded errors. The code is stable and documented, `data` holds the values that an operator needs,
+ * and the message says what to do. It crosses threads as {code, message, data}, as does any other error with a string
+ * `code`, such as those of Node and PostgreSQL.
  */
 export class CodedError extends Error {
   readonly code: string;
@@ -15,22 +15,22 @@ export class CodedError extends Error {
   }
 }
 
-/** What of an error crosses a thread or is written to a report. */
+/** The parts of an error that are sent between threads or written to a report. */
 export interface ErrorRecord {
   code: string;
   message: string;
   data: Readonly<Record<string, unknown>>;
 }
 
-/** The code of an error that carries none: a bug, reported as such. */
+/** The code for an error that has none. Such an error is reported as a bug. */
 export const INTERNAL_ERROR = 'INTERNAL_ERROR';
 
-/** True if `error` is a coded error, of ours or of anyone else's, with this code. */
+/** True if `error` has this code, whether it is a CodedError or not. */
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && (error as { code?: unknown }).code === code;
 }
 
-/** A kernel broke off in the middle: what it left in its memory is not to be used. */
+/** True if a WebAssembly kernel trapped. Its memory must not be used afterwards. */
 export function isTrap(error: unknown): boolean {
   return error instanceof WebAssembly.RuntimeError || hasCode(error, KERNEL_TRAP);
 }
@@ -49,7 +49,7 @@ const ADDRESS_SPACE_EXHAUSTED =
   'Cannot reserve address space for WebAssembly memory. A node reserves up to 128 GB of virtual memory and uses little of it. ' +
   'Remove the limit (ulimit -v, LimitAS=) and limit resident memory instead (MemoryMax=, a container memory limit).';
 
-/** The error as one that keeps its code when it ends a thread: classes do not survive that, properties do. */
+/** Converts an error so that it keeps its code when it ends a thread. Properties survive that, but classes do not. */
 export function withCode(error: unknown): unknown {
   if (!isTrap(error)) return error;
   const coded = fromErrorRecord(toErrorRecord(error));
@@ -57,14 +57,14 @@ export function withCode(error: unknown): unknown {
   return coded;
 }
 
-/** Flattens any thrown value for a hop. Never throws. */
+/** Converts any thrown value to a record that can be sent to another thread. Never throws. */
 export function toErrorRecord(error: unknown): ErrorRecord {
   if (error instanceof CodedError) return { code: error.code, message: error.message, data: error.data };
   if (isTrap(error)) return { code: KERNEL_TRAP, message: (error as Error).message, data: {} };
   if (isWasmReservationFailure(error))
     return { code: 'ADDRESS_SPACE_LIMIT', message: ADDRESS_SPACE_EXHAUSTED, data: {} };
   if (error instanceof Error) {
-    // A coded error that ended a thread comes without its class.
+    // A coded error that ended a thread arrives without its class.
     const { code, data } = error as { code?: unknown; data?: unknown };
     const kept = typeof data === 'object' && data !== null ? { ...data } : {};
     return { code: typeof code === 'string' ? code : INTERNAL_ERROR, message: error.message, data: kept };
@@ -72,7 +72,7 @@ export function toErrorRecord(error: unknown): ErrorRecord {
   return { code: INTERNAL_ERROR, message: String(error), data: {} };
 }
 
-/** Rebuilds the error on the other side of a hop. */
+/** Rebuilds an error from its record on the receiving thread. */
 export function fromErrorRecord(record: ErrorRecord): CodedError {
   return new CodedError(record.code, record.message, { ...record.data });
 }

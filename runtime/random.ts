@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-/** Randomness as a parameter: cryptographic in a node, seeded in a simulation. */
+/** An injectable source of randomness. It is cryptographic in a node and seeded in a simulation. */
 export interface Random {
   /** `size` random bytes. */
   bytes(size: number): Uint8Array;

@@ -1,4 +1,6 @@
-/** Entry of a thread whose actor's module is imported as it is. Bundles have entries of their own: scripts/bundle.mjs. */
+/**
+ * The entry point of a thread that imports its actor's module directly. Bundles have their own (scripts/bundle.mjs).
+ */
 import { serveActor } from './actor/serve-actor.ts';
 
 serveActor(({ module }) => import(module));

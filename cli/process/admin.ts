@@ -5,9 +5,9 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 
-/** Status and faults are answered at once, unless the main thread is very busy. */
+/** Status and fault commands return immediately, unless the main thread is very busy. */
 const ANSWER_TIMEOUT_MS = 15_000;
-/** A restart in order: the slowest start of an actor is that of persistence on a database that is coming up. */
+/** The timeout of a graceful restart. The slowest case is persistence waiting for a database that is starting. */
 const RESTART_TIMEOUT_MS = 180_000;
 
 const actor = z.string().min(1).max(64);
@@ -42,23 +42,23 @@ const statusSchema: z.ZodType<ActorStatus> = z.object({
   cpu_s: figure,
   heap_bytes: figure,
   external_bytes: figure,
-  // Of a node that runs an older version they are not known.
+  // Nodes that run an older version do not report these.
   delay_ms: figure.default(null),
   waiting: figure.default(null),
 });
 const statusesSchema = z.array(statusSchema);
 
-/** What the orders act on: a running node. */
+/** The running node that admin commands act on. */
 export interface AdminTarget {
   /** In start order. */
   status(): ActorStatus[];
-  /** Resolves when it is ordered, not when the actor is back. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
+  /** Resolves when the kill is issued, not when the actor has restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
   kill(actor: string, by?: Fault): Promise<void>;
-  /** Resolves when it serves again. @throws ACTOR_UNKNOWN */
+  /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
 }
 
-/** Lets `potoroo actor` look at the actors of a running node, kill and restart them. */
+/** Lets `potoroo actor` inspect, kill and restart the actors of a running node. */
 export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
   const obey = async (order: AdminOrder): Promise<unknown> => {
     if (order.action === 'status') return node.status();
@@ -67,7 +67,7 @@ export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlSe
   return serveControlSocket({ wanted, schema: orderSchema, obey });
 }
 
-/** The node that runs on a home, from another process. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
+/** A client for the admin socket of the node in a home. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
 export class AdminClient {
   readonly #home: string;
 
@@ -85,12 +85,12 @@ export class AdminClient {
     );
   }
 
-  /** Orders a death; the actor is replaced afterwards. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
+  /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
   async kill(actor: string, by: Fault): Promise<void> {
     await this.#give({ action: 'kill', actor, by }, ANSWER_TIMEOUT_MS);
   }
 
-  /** Resolves when the actor serves again. @throws ACTOR_UNKNOWN */
+  /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   async restart(actor: string): Promise<void> {
     await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
   }

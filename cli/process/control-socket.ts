@@ -8,13 +8,13 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../runti
 
 /** Unix socket paths have 108 bytes on Linux and 104 on macOS, with the final zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
-/** An order is a few dozen bytes. */
+/** A command is a few dozen bytes. */
 const MAX_ORDER_CHARACTERS = 1_024;
-/** The state of all actors of a node is a few thousand. */
+/** The status of all actors of a node takes a few thousand characters. */
 const MAX_ANSWER_CHARACTERS = 1_048_576;
-/** Time for a client to send its order, and to take the answer. */
+/** The time that a client has to send its command, and to read the response. */
 const CLIENT_TIMEOUT_MS = 5_000;
-/** People and scripts of one owner; more at once is a mistake in a loop. */
+/** All clients belong to one user. More connections than this indicate a runaway loop. */
 const MAX_CONNECTIONS = 32;
 
 const answerSchema = z.union([
@@ -24,22 +24,22 @@ const answerSchema = z.union([
 type Answer = z.infer<typeof answerSchema>;
 
 export interface ControlServer {
-  /** Where it is: the wanted path, or another one if that is too long for a socket. */
+  /** The actual path. It differs from the requested one if that is too long for a socket. */
   readonly path: string;
   close(): void;
 }
 
 export interface ControlServerOptions<Order> {
-  /** Path of the socket. What lies there is replaced: the caller holds the lock of the directory. */
+  /** The socket path. An existing file is replaced, because the caller holds the lock on the directory. */
   readonly wanted: string;
   readonly schema: z.ZodType<Order>;
-  /** Its result is the answer, its error too. */
+  /** Executes a command. Its result or error becomes the response. */
   readonly obey: (order: Order) => Promise<unknown>;
 }
 
 /**
- * Takes orders on a unix socket that only the owner can use: one line of JSON in, one out, for each connection.
- * Whatever is sent, the process goes on: what is no order is answered with ORDER_MALFORMED.
+ * Serves commands on a Unix socket that only the owner can use. Each connection carries one line of JSON in each
+ * direction. No input can crash the process: an invalid command gets ORDER_MALFORMED.
  */
 export async function serveControlSocket<Order>({
   wanted,
@@ -56,7 +56,7 @@ export async function serveControlSocket<Order>({
   server.maxConnections = MAX_CONNECTIONS;
   const { path, remove } = socketPlace(wanted);
   await listenForOwner(server, path);
-  // From here on an error is of one connection that could not be taken, and the next one may be.
+  // From now on, an error means that one connection could not be accepted. Later ones may succeed.
   server.on('error', () => undefined);
   const close = (): void => {
     server.close();
@@ -66,14 +66,16 @@ export async function serveControlSocket<Order>({
   return { path, close };
 }
 
-/** Makes the socket in a directory of the owner and moves it: it never exists with the rights of a default umask. */
+/**
+ * Creates the socket in a private directory and then moves it, so that it is never exposed with default permissions.
+ */
 function listenForOwner(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     const folder = mkdtempSync(freshFolder(path));
     const fresh = join(folder, 's');
     server.listen(fresh, resolve);
-    // It is bound before `listen` returns, or the error follows.
+    // The socket is bound before `listen` returns. Otherwise an error event follows.
     if (server.listening) {
       chmodSync(fresh, 0o600);
       renameSync(fresh, path);
@@ -82,7 +84,7 @@ function listenForOwner(server: Server, path: string): Promise<void> {
   });
 }
 
-/** Beginning of the name of the directory in which the socket is made; six characters follow. */
+/** The name prefix of the temporary directory in which the socket is created. Six characters are appended. */
 function freshFolder(path: string): string {
   return join(dirname(path), '.s-');
 }
@@ -96,7 +98,7 @@ function socketPlace(wanted: string): { path: string; remove: () => void } {
   return { path: join(folder, basename(wanted)), remove: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
-/** A directory of the owner alone, the same every time: those of killed processes do not pile up. */
+/** A private directory with a deterministic name, so that killed processes do not leave directories piling up. */
 function shortFolder(wanted: string): string {
   const name = createHash('sha256').update(wanted).digest('hex').slice(0, 16);
   const folder = join(tmpdir(), `potoroo-${name}`);
@@ -106,7 +108,7 @@ function shortFolder(wanted: string): string {
   throw new CodedError('FILE_UNUSABLE', `${folder} is not a private directory of this user. Remove it`, { folder });
 }
 
-/** @throws the code */
+/** @throws CodedError with the given code */
 function parseLine<T>(schema: z.ZodType<T>, line: string, code: string): T {
   try {
     return schema.parse(JSON.parse(line));
@@ -115,7 +117,7 @@ function parseLine<T>(schema: z.ZodType<T>, line: string, code: string): T {
   }
 }
 
-/** Never throws: a client that is gone gets no answer. */
+/** Never throws. A client that has disconnected gets no response. */
 async function answerOne(socket: Socket, obey: (line: string) => Promise<unknown>): Promise<void> {
   let answer: Answer;
   try {
@@ -130,7 +132,7 @@ async function answerOne(socket: Socket, obey: (line: string) => Promise<unknown
   socket.end(`${JSON.stringify(answer)}\n`);
 }
 
-/** The first line that comes. @throws ORDER_MALFORMED, ORDER_TIMEOUT, ORDER_UNANSWERED */
+/** Reads the first line. @throws ORDER_MALFORMED, ORDER_TIMEOUT, ORDER_UNANSWERED */
 function readLine(socket: Socket, maxCharacters: number, timeoutMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';
@@ -138,7 +140,7 @@ function readLine(socket: Socket, maxCharacters: number, timeoutMs: number): Pro
     const settle = (act: () => void): void => {
       clearTimeout(timer);
       socket.off('data', onData);
-      // Whatever follows is thrown away.
+      // Discard any further data.
       socket.resume();
       act();
     };
@@ -149,7 +151,7 @@ function readLine(socket: Socket, maxCharacters: number, timeoutMs: number): Pro
       if (end >= 0 && end <= maxCharacters) settle(() => resolve(text.slice(0, end)));
       else if (text.length > maxCharacters) fail('ORDER_MALFORMED', `more than ${maxCharacters} characters`);
     };
-    // Of the whole line, not of a silence: a client that dribbles is as good as none.
+    // The timeout covers the whole line, so a client cannot extend it by sending slowly.
     timer = setTimeout(() => fail('ORDER_TIMEOUT', `no response within ${timeoutMs} ms`), timeoutMs);
     socket.setEncoding('utf8');
     socket.on('data', onData);
@@ -159,14 +161,14 @@ function readLine(socket: Socket, maxCharacters: number, timeoutMs: number): Pro
 
 export interface ControlRequestOptions {
   readonly timeoutMs: number;
-  /** What is thrown where nobody listens. */
+  /** Creates the error to throw if no process is listening. */
   readonly absent: () => CodedError;
 }
 
 /**
- * Sends one order and waits for the answer.
- * @returns the result, unchecked
- * @throws ORDER_TIMEOUT, ORDER_UNANSWERED, the `absent` one, FILE_UNUSABLE, and whatever the order failed with
+ * Sends one command and waits for the response.
+ * @returns the result, not validated
+ * @throws ORDER_TIMEOUT, ORDER_UNANSWERED, FILE_UNUSABLE, the error from `absent`, or the command's own error
  */
 export async function sendControlRequest(
   path: string,
@@ -188,7 +190,7 @@ export async function sendControlRequest(
 function connected(path: string, { absent }: ControlRequestOptions): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect(path, () => resolve(socket));
-    // Stays for the errors of an open connection: `close` follows them.
+    // The listener stays attached for errors on the open connection, which are followed by `close`.
     socket.on('error', (error) => {
       const forbidden = hasCode(error, 'EACCES') || hasCode(error, 'EPERM');
       const message = `${path} belongs to another user. Run the command as the user that runs the process`;

@@ -8,8 +8,8 @@ import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/files
 import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
 
 /**
- * Takes the lock at `path` for this process; returns how to release it. A lock of a dead process is taken over.
- * @param what names what is locked, for the message
+ * Takes the lock at `path` for this process and returns the release function. The lock of a dead process is taken over.
+ * @param what the name of the locked resource, for the error message
  * @throws HOME_IN_USE
  */
 export function acquireLock(path: string, what: string): () => void {
@@ -51,8 +51,8 @@ export async function lockHome({ home, lock }: HomeLayout): Promise<() => void> 
 }
 
 /**
- * The process that signs with the record of a home; null if none does. One of another container is known by the lease of the home
- * alone.
+ * The process that signs with the safety record of a home, or null if there is none. A process in another container can
+ * be detected only through the home's lease.
  */
 export async function findRecordHolder(record: string, { lock }: HomeLayout): Promise<ProcessIdentity | null> {
   const pid = lockHolder(`${record}.lock`);
@@ -61,12 +61,12 @@ export async function findRecordHolder(record: string, { lock }: HomeLayout): Pr
   return holder === null || isInSight(holder) ? null : holder;
 }
 
-/** Name of the container or machine in which a process runs; null where that is this one. */
+/** The name of the container or machine in which a process runs, or null if it is the local one. */
 export function remoteHostName(holder: ProcessIdentity): string | null {
   return isInSight(holder) ? null : holder.host;
 }
 
-/** Describes a process in a message. @param host of `remoteHostName` */
+/** Describes a process for a message. @param host the result of `remoteHostName` */
 export function formatProcess(pid: number, host: string | null): string {
   return host === null ? `process ${pid}` : `process ${pid} of another container, machine or boot (${host})`;
 }

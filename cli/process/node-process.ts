@@ -13,11 +13,11 @@ import { tellParent } from './parent.ts';
 import { type Endpoints, removeRunFiles, writeNodeFile } from './run-files.ts';
 import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shutdown.ts';
 
-/** What this file needs of a running node. */
+/** The interface of a running node that the process needs. */
 export interface RunningNode<Config> extends AdminTarget {
-  /** Settles when the node cannot go on, with the reason. */
+  /** Resolves with the reason if the node fails. */
   readonly failed: Promise<CodedError>;
-  /** Follows what of a configuration can change while it runs, and opens the files of its log anew. */
+  /** Applies the settings that can change at run time, and reopens the log files. */
   reload(config: Config): Promise<void>;
   stop(): Promise<void>;
 }
@@ -26,15 +26,15 @@ interface NodeParts<Config> {
   readonly home: string;
   readonly version: string;
   readonly log: Logger;
-  /** Through which its threads show their log to people; undefined: they write JSON lines. */
+  /** Forwards the threads' log lines for display. If undefined, the threads write JSON lines themselves. */
   readonly relay: LogForwarder | undefined;
-  /** Settles when the node is not wanted any more. */
+  /** Resolves when a shutdown is requested. */
   readonly stopping: Promise<void>;
 }
-/** Rejects with SUPERVISOR_STOPPED if it was told to stop meanwhile. */
+/** Rejects with SUPERVISOR_STOPPED if a shutdown is requested during the start. */
 type NodeStarter<Config, Node> = (parts: NodeParts<Config>) => Promise<Node>;
 
-/** What one kind of node has of its own. */
+/** The parts that differ between kinds of node. */
 export interface NodeKind<Config, Node> {
   /** Reads the configuration of a home. */
   load(layout: HomeLayout): Config;
@@ -48,15 +48,15 @@ interface Logged {
 export interface ProcessOptions {
   readonly home: string;
   readonly version: string;
-  /** Instead of `log.format` of the configuration. */
+  /** Overrides `log.format` in the configuration. */
   readonly logFormat?: NodeConfig['log']['format'] | undefined;
 }
-/** Failures that leave a thread behind which cannot be ended. */
+/** Errors that leave behind a thread that cannot be terminated. */
 const STUCK = new Set(['THREAD_STUCK', 'NODE_STOP_TIMEOUT']);
 
 /**
- * Runs the node of a home as this process, which ends with it. The exit of a process waits for its threads, for ever
- * if one sits in a system call that does not return: then it kills itself.
+ * Runs the node of a home in this process, and exits when the node stops. A normal exit waits for all threads, so the
+ * process kills itself if one is stuck in a system call.
  */
 export async function runNodeProcess<Config extends Logged, Node extends RunningNode<Config>>(
   options: ProcessOptions,
@@ -71,7 +71,7 @@ export async function runNodeProcess<Config extends Logged, Node extends Running
   }
 }
 
-/** Runs the node of a home until it is told to stop or fails; resolves with the exit code. */
+/** Runs the node of a home until it is stopped or fails. Resolves with the exit code. */
 async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
   { home, version, logFormat }: ProcessOptions,
   kind: NodeKind<Config, Node>,
@@ -129,7 +129,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   await tellParent({ kind: 'ready' });
   const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();
-  // What it failed of is what counts; that it cannot stop either is no news.
+  // If the node has failed, report that failure and ignore any further error from stopping it.
   const stopped = node.stop().then(
     () => true,
     (error: unknown) => {
@@ -144,7 +144,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   return EXIT_OK;
 }
 
-/** Reads the configuration again, and has the node follow it as far as it can. */
+/** Returns a function that reloads the configuration and applies the settings that can change at run time. */
 function reloader<Config extends Logged>(
   load: () => Config,
   { log, config }: NodeParts<Config>,
@@ -169,7 +169,7 @@ function reloader<Config extends Logged>(
   };
 }
 
-/** Null if it was told to stop before it was up: what it waits for may never come. */
+/** Resolves with null if a shutdown is requested during the start, which might otherwise wait forever. */
 async function startUnlessStopped<Config, Node>(
   start: NodeStarter<Config, Node>,
   parts: NodeParts<Config>,
@@ -182,7 +182,7 @@ async function startUnlessStopped<Config, Node>(
   }
 }
 
-/** A node does its work without a socket for orders, too: undefined where none can be made. */
+/** Returns undefined if the admin socket cannot be created. The node works without it. */
 async function openAdmin(layout: HomeLayout, node: AdminTarget, log: Logger): Promise<ControlServer | undefined> {
   try {
     return await serveAdmin(layout.adminSocket, node);

@@ -1,13 +1,13 @@
 import type { ErrorRecord } from '../../runtime/errors.ts';
 
-/** What a node tells the process that started it. */
+/** A message from a node to its parent process. */
 export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };
-/** What that process may say. Closing the channel means the same. */
+/** The parent's request to shut down. Closing the IPC channel has the same effect. */
 export interface StopRequest {
   kind: 'stop';
 }
 
-/** Tells the parent, if there is one that still listens. */
+/** Notifies the parent process, if there is one and it is still connected. */
 export async function tellParent(notice: NodeNotice): Promise<void> {
   if (!process.connected || !process.send) return;
   await new Promise<void>((resolve) => process.send?.(notice, undefined, {}, () => resolve()));

@@ -9,7 +9,10 @@ import { programName } from '../terminal/terminal.ts';
 import type { NodeKind } from './node-process.ts';
 import { type Endpoints, readPublishedUrl } from './run-files.ts';
 
-/** A node of the Pocket network. @param start of actors/nodes/pocket.ts, whose libraries take a while to load */
+/**
+ * A Pocket Network node.
+ * @param start from actors/nodes/pocket.ts. It is passed in because its libraries are slow to load.
+ */
 export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {
   return {
     load: (layout) => withAddressFiles(loadConfig(layout.home), layout),
@@ -59,9 +62,9 @@ function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: Node
   };
 }
 
-/** A URL with which psql finds the node's tables without their schema being named. */
+/** A URL with which psql finds the node's tables without a schema prefix. */
 function psqlUrl(databaseUrl: string, schema: string): string {
-  // A user's own schema is on the search path as it is.
+  // A schema named after the user is already on the search path.
   if (URL.canParse(databaseUrl) && new URL(databaseUrl).username === schema) return databaseUrl;
   const separator = databaseUrl.includes('?') ? '&' : '?';
   return `${databaseUrl}${separator}options=-csearch_path%3D${schema}`;

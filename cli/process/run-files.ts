@@ -2,13 +2,13 @@ import { readFileSync, rmSync } from 'node:fs';
 import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 
-/** Where a running node can be reached. */
+/** The addresses of a running node. */
 export interface Endpoints {
   /** For programs, in run/node.json. */
   readonly file: Readonly<Record<string, string | null>>;
-  /** For a log. */
+  /** For the log. */
   readonly line: string;
-  /** For people at a terminal. */
+  /** For display in a terminal. */
   readonly text: readonly string[];
 }
 
@@ -18,12 +18,12 @@ export function writeNodeFile(layout: HomeLayout, { file }: Endpoints, adminSock
   writeFileAtomically(layout.nodeFile, `${JSON.stringify(node, null, 2)}\n`);
 }
 
-/** Files that are true only while a node runs. */
+/** Removes the files that are valid only while the node runs. */
 export function removeRunFiles({ nodeFile, rpcAddress, metricsAddress, adminSocket }: HomeLayout): void {
   for (const file of [nodeFile, rpcAddress, metricsAddress, adminSocket]) rmSync(file, { force: true });
 }
 
-/** What an actor has written down of where it listens; null where it does not. */
+/** Reads the URL that an actor has published. Returns null if the actor is not listening. */
 export function readPublishedUrl(file: string): string | null {
   try {
     return readFileSync(file, 'utf8').trim();

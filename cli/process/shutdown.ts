@@ -3,7 +3,7 @@ import { CodedError } from '../../runtime/errors.ts';
 import type { StopRequest } from './parent.ts';
 import { StopSignals } from './signals.ts';
 
-/** A stop that takes longer is cut off: whoever waits for us promised an end in five seconds. */
+/** A slower shutdown is aborted, because the callers that wait for this process promise an exit within five seconds. */
 const STOP_DEADLINE_MS = 3_500;
 
 export function stopTimeoutError(log: Logger): CodedError {
@@ -20,10 +20,10 @@ export function stopDeadline(): Promise<undefined> {
   return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS).unref());
 }
 
-/** Everything that may ask this process to stop. */
+/** Combines the sources of a shutdown request: signals, a message from the parent, and the parent's exit. */
 export class ShutdownTrigger {
   readonly requested: Promise<void>;
-  /** Settles when a wish was not granted in time. */
+  /** Resolves when the shutdown deadline has passed. */
   readonly overdue: Promise<undefined>;
   readonly #close: () => void;
 
@@ -34,7 +34,7 @@ export class ShutdownTrigger {
     });
     this.overdue = this.requested.then(stopDeadline);
     const signals = new StopSignals({ stop, force: killSelf });
-    // Under a parent, Ctrl-C in the terminal is for the parent: it stops its nodes in order.
+    // In a child process, leave Ctrl-C to the parent, which shuts its nodes down gracefully.
     const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);
     const detach = signals.attach(['SIGTERM']);
     const onMessage = (message: unknown): void => {
@@ -42,7 +42,7 @@ export class ShutdownTrigger {
     };
     process.on('message', onMessage);
     process.on('disconnect', stop);
-    // Started by a parent that is gone already.
+    // The parent has already exited.
     if (process.send && !process.connected) stop();
     this.#close = () => {
       detachInterrupt();

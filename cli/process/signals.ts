@@ -1,11 +1,11 @@
 import { EXIT_FAILED } from '../terminal/terminal.ts';
 
-/** With npm in between, one Ctrl-C arrives twice: from the terminal and from npm. Repeats this close are one. */
+/** Under npm, one Ctrl-C arrives twice: from the terminal and from npm. Repeats within this time count as one. */
 const REPEAT_MS = 1_000;
 
 /**
- * Turns signals into decisions: the first asks for a graceful stop, repeats within a second are the same
- * wish, and a later one means at once.
+ * Interprets stop signals. The first requests a graceful shutdown, repeats within a second are ignored, and a later one
+ * forces an immediate exit.
  */
 export class StopSignals {
   readonly #onStop: () => void;
@@ -29,7 +29,7 @@ export class StopSignals {
     }
   }
 
-  /** Listens to the process's signals; returns how to stop listening. */
+  /** Listens for the given signals. Returns a function that removes the listeners. */
   attach(signals: readonly NodeJS.Signals[]): () => void {
     const handler = (): void => this.receive();
     for (const signal of signals) process.on(signal, handler);
@@ -39,13 +39,13 @@ export class StopSignals {
   }
 }
 
-/** The wish of a person that a run ends. */
+/** A user's request to end a run. */
 export interface InterruptSignal {
   readonly interrupted: Promise<'interrupted'>;
   readonly detach: () => void;
 }
 
-/** Looks out for signals that ask this process to end; it ends at once where they are repeated. */
+/** Watches for signals that ask this process to stop. A repeated signal makes it exit immediately. */
 export function watchInterrupt(): InterruptSignal {
   let stop!: (how: 'interrupted') => void;
   const interrupted = new Promise<'interrupted'>((resolve) => {

@@ -6,14 +6,14 @@ import type { Fault } from '../supervision/child-spec.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
 
-/** A request that killed former lives of the actor: this one does not touch it. */
+/** A request that crashed earlier incarnations of the actor. This incarnation refuses it. */
 export interface Quarantined {
   readonly fingerprint: number;
-  /** When it is let through again, ms of the monotonic clock. */
+  /** When the quarantine expires, on the monotonic clock. */
   readonly untilMs: number;
 }
 
-/** What a thread is started with. */
+/** The start parameters of a thread. */
 export interface WorkerStart {
   readonly name: string;
   readonly incarnation: number;
@@ -21,27 +21,27 @@ export interface WorkerStart {
   readonly module: string;
   readonly config: unknown;
   readonly log: LogOptions;
-  /** Memory of its black box. */
+  /** The shared memory of its flight recorder. */
   readonly box: SharedArrayBuffer;
-  /** Names of everybody in the node: the box writes numbers. */
+  /** The names of all actors in the node. The flight recorder stores indices into this list. */
   readonly names: readonly string[];
   readonly quarantine: readonly Quarantined[];
-  /** How often its event loop says that it turns, ms. */
+  /** The heartbeat interval of its event loop. */
   readonly beatMs: number;
-  /** Absent where no traces are recorded. */
+  /** Absent if tracing is disabled. */
   readonly tracing?: TracingOptions | undefined;
 }
 
-/** Whom an actor wants to be connected to, by name. */
+/** The names of the peers that an actor must be connected to. */
 export interface DeclaredPeers {
   readonly uses: readonly string[];
   readonly listens: readonly string[];
   readonly observes: boolean;
 }
 
-/** What an actor says of itself once its module is loaded. */
+/** The declaration that an actor reports once its module is loaded. */
 export interface DeclaredActor extends DeclaredPeers {
-  /** Names of the messages that it may get, by kind and number; those of events by emitter. */
+  /** The names of the messages that it can receive, by kind and number. Events are keyed by emitter. */
   readonly vocabulary: {
     readonly tell: readonly string[];
     readonly ask: readonly string[];
@@ -49,7 +49,7 @@ export interface DeclaredActor extends DeclaredPeers {
   };
 }
 
-/** Reads the declaration off a definition. */
+/** Extracts the declared peers from a definition. */
 export function declaredPeers(definition: ActorDefinition<Protocol, unknown>): DeclaredPeers {
   return {
     uses: definition.uses.map((protocol) => protocol.name),
@@ -58,7 +58,7 @@ export function declaredPeers(definition: ActorDefinition<Protocol, unknown>): D
   };
 }
 
-/** Reads all that the supervisor needs off a definition. */
+/** Extracts everything that the supervisor needs from a definition. */
 export function declaredActor(definition: ActorDefinition<Protocol, unknown>): DeclaredActor {
   const { protocol, listens } = definition;
   return {
@@ -71,7 +71,7 @@ export function declaredActor(definition: ActorDefinition<Protocol, unknown>): D
   };
 }
 
-/** One end of a connection, as it is handed to a thread. */
+/** One end of a connection, in the form in which it is passed to a thread. */
 export interface PortBinding {
   readonly peer: string;
   readonly incarnation: number;
@@ -80,13 +80,16 @@ export interface PortBinding {
   readonly listener: boolean;
 }
 
-/** What a thread tells the supervisor without being asked. */
+/** An unsolicited message from a thread to the supervisor. */
 export type Notice =
-  /** The connection to a peer broke, though nobody here closed it. */
+  /** The connection to a peer broke, and this side did not close it. */
   | { readonly notice: 'portClosed'; readonly peer: string; readonly incarnation: number }
-  /** A line of its log, for the main thread to show. */
+  /** A log line for the main thread to display. */
   | { readonly notice: 'log'; readonly line: string }
-  /** A quarantined request came again, and was refused. `body` is msgpack, `text` for people; both cut to a limit. */
+  /**
+   * A quarantined request arrived again and was refused. `body` is msgpack and `text` is human-readable. Both are
+   * truncated to a limit.
+   */
   | {
       readonly notice: 'deadLetter';
       readonly fingerprint: number;
@@ -94,7 +97,7 @@ export type Notice =
       readonly text: string;
     };
 
-/** True for a notice; everything else on the port is comlink's. */
+/** True for a notice. All other messages on the port belong to comlink. */
 export function isNotice(message: unknown): message is Notice {
   return typeof message === 'object' && message !== null && 'notice' in message;
 }
@@ -102,17 +105,17 @@ export function isNotice(message: unknown): message is Notice {
 /** The outcome of a control call. Comlink would strip an error of its code, so errors travel as data. */
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ErrorRecord };
 
-/** What the supervisor can tell a thread to do, in the order of an actor's life. Served over comlink. */
+/** The commands that the supervisor sends to a thread over comlink, in lifecycle order. */
 export interface WorkerControl {
-  /** Imports the module and says whom it wants to be connected to. */
+  /** Imports the module and returns the actor's declaration. */
   load(): Promise<Outcome<DeclaredActor>>;
   start(): Promise<Outcome<void>>;
-  /** Resolves when the other end has answered. (Not `bind`: comlink gives that name a meaning of its own.) */
+  /** Resolves when the other end has responded. It is not named `bind`, because comlink reserves that name. */
   connect(binding: PortBinding): Promise<Outcome<void>>;
   ready(): Promise<Outcome<void>>;
-  /** Has the thread do something deadly after it has answered. */
+  /** Makes the thread crash after it has responded. */
   inject(fault: Exclude<Fault, 'terminate'>): Promise<Outcome<void>>;
-  /** Goes on with another level of its log, and opens its file anew. */
+  /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel): Promise<Outcome<void>>;
   stop(): Promise<Outcome<void>>;
 }

@@ -1,14 +1,14 @@
 import { CodedError } from '../errors.ts';
 import type { Fault } from '../supervision/child-spec.ts';
 
-/** Memory taken at a time, and how often: the limit of a gigabyte is reached within a second or two. */
+/** The size and interval of allocations. They reach a limit of 1 GB within two seconds. */
 const GULP_BYTES = 32 << 20;
 const GULP_MS = 20;
 
-/** Exit code of a thread that was told to exit: not 0, which would be an orderly end. */
+/** The exit code of the `exit` fault. Code 0 would count as a normal exit. */
 const EXIT_CODE = 7;
 
-/** Has this thread die in the given way, in a turn of the event loop of its own. It is the real thing. */
+/** Crashes this thread in the given way, in a separate event loop turn. The crash is real, not simulated. */
 export function injectFault(fault: Exclude<Fault, 'terminate'>): void {
   setImmediate(DEEDS[fault]);
 }

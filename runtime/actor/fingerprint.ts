@@ -1,23 +1,22 @@
 /**
- * Values looked at, bytes sampled at each end of a binary field (of a transaction: its first fields and its
- * signature), and characters at each end of a text: less than a µs for a vote, some µs for a block.
+ * Sampling limits: the number of values, the bytes at each end of a binary field (for a transaction, its first fields
+ * and its signature), and the characters at each end of a string. A vote takes under 1 µs and a block a few µs.
  */
 const MAX_VALUES = 24;
 const SAMPLE_BYTES = 8;
 const SAMPLE_CHARACTERS = 16;
-/** Of a list or record inside a message. */
+/** Applies to each list or record inside a message. */
 const MAX_DEPTH = 4;
 
-/** Multipliers of FNV-1a and of murmur's finaliser: two independent 32-bit walks make 52 bits. */
+/** The multipliers of FNV-1a and of MurmurHash's finalizer. Two independent 32-bit hashes yield 52 bits. */
 const FNV_PRIME = 0x01000193;
 const FNV_OFFSET = 0x811c9dc5;
 const MIX_PRIME = 0x85ebca6b;
 const HIGH_BITS = 20;
 
 /**
- * A short name for a message, equal for equal content whatever life of an actor computes it. It samples large
- * content: good enough to tell requests apart that are in hand, not for anything that an adversary gains by. The
- * result is a whole number below 2^52.
+ * A short hash of a message that is the same in every incarnation of an actor. Large content is only sampled, which is
+ * enough to distinguish requests in progress but does not resist an attacker. The result is an integer below 2^52.
  */
 export function fingerprint(op: number, type: number, body: unknown): number {
   const walk = new Walk();

@@ -2,14 +2,14 @@ import { getHeapStatistics } from 'node:v8';
 import type { Op } from '../messaging/wire.ts';
 
 /**
- * What a thread keeps in shared memory: the beat of its event loop, its figures, and the last messages it began
- * with. The supervisor reads it while the thread is blocked and after it is dead, when nobody can be asked.
+ * The data that a thread keeps in shared memory: its heartbeat, its statistics and the last messages that it started to
+ * handle. The supervisor can read it while the thread is blocked and after it has died.
  */
 
-/** Messages remembered: enough to see what led to a death, and one page of a report. */
+/** The number of messages kept. It is enough to show what led to a crash, and fits on one page of a report. */
 const SLOTS = 32;
 
-/** Positions in the head of the box, in numbers of 8 bytes. */
+/** Offsets in the header, in 8-byte numbers. */
 const HEAD = {
   beats: 0,
   beatMs: 1,
@@ -24,17 +24,17 @@ const HEAD = {
 };
 const HEAD_FIELDS = 10;
 
-/** Positions in a slot. */
+/** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
 const SLOT_FIELDS = 7;
 
-/** `running` is inside of its handler's synchronous part; there is at most one. */
+/** `running` means that the synchronous part of the handler is executing. At most one message is in this state. */
 const STATE = { done: 0, running: 1, waiting: 2 } as const;
 
-/** In place of the message that is to blame. */
+/** A special value of the field that identifies the blamed message. */
 const NOBODY = -1;
 
-/** Memory for one life of one thread. */
+/** Allocates the shared memory for one incarnation of a thread. */
 export function createRecorderMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(8 * (HEAD_FIELDS + SLOTS * SLOT_FIELDS));
 }
@@ -47,30 +47,30 @@ export interface BoxedMessage {
   readonly fingerprint: number;
 }
 
-/** How much a thread has to do, when it beats. */
+/** The load of a thread at the time of a heartbeat. */
 interface Pressure {
-  /** By how much the beat is late: so long did the event loop do something else, ms. */
+  /** How late the heartbeat is, which is how long the event loop was busy with other work. */
   readonly lateMs: number;
-  /** Messages that wait for their handlers. */
+  /** The number of messages waiting for their handlers. */
   readonly waiting: number;
 }
 
 const NO_PRESSURE: Pressure = { lateMs: 0, waiting: 0 };
 
-/** The thread's end. */
+/** The writing side, which the thread itself uses. */
 export class FlightRecorder {
   readonly #box: Float64Array;
   readonly #names: ReadonlyMap<string, number>;
   #begun = 0;
   #running = 0;
 
-  /** @param names every name that may send a message; the reader needs the same list */
+  /** @param names the names of all possible senders. The reader needs the same list. */
   constructor(memory: SharedArrayBuffer, names: readonly string[]) {
     this.#box = new Float64Array(memory);
     this.#names = new Map(names.map((name, index) => [name, index]));
   }
 
-  /** The event loop turned. @param cpuSeconds CPU time of the thread so far */
+  /** Records a heartbeat. @param cpuSeconds the thread's CPU time so far */
   beat(nowMs: number, cpuSeconds: number, { lateMs, waiting } = NO_PRESSURE): void {
     const heap = getHeapStatistics();
     const box = this.#box;
@@ -79,13 +79,13 @@ export class FlightRecorder {
     box[HEAD.heapLimit] = heap.heap_size_limit;
     box[HEAD.external] = heap.external_memory;
     box[HEAD.cpuSeconds] = cpuSeconds;
-    // Whoever looks less often than it beats sees a long delay, too: it fades, by half with each beat.
+    // The delay decays by half with each heartbeat, so a reader that polls less often still sees a long one.
     box[HEAD.delayMs] = Math.max(lateMs, box[HEAD.delayMs]! / 2);
     box[HEAD.waiting] = waiting;
     box[HEAD.beats]!++;
   }
 
-  /** Its handler is called next; returns the number under which it is known here. */
+  /** Call before the handler runs. Returns the message's entry number. */
   begin(message: BoxedMessage, nowMs: number): number {
     const sequence = ++this.#begun;
     const at = slotAt(sequence);
@@ -102,62 +102,62 @@ export class FlightRecorder {
     return sequence;
   }
 
-  /** The handler has returned and is not done. */
+  /** Records that the handler has returned a pending promise. */
   waits(sequence: number): void {
     this.#running = 0;
     this.#set(sequence, STATE.waiting);
   }
 
-  /** The handler is done. */
+  /** Records that the handler has finished. */
   ends(sequence: number): void {
     if (this.#running === sequence) this.#running = 0;
     this.#set(sequence, STATE.done);
   }
 
-  /** The actor ends by the fault of this message. */
+  /** Blames this message for the crash. */
   blame(sequence: number): void {
     this.#box[HEAD.blamed] = sequence;
   }
 
-  /** Whatever the actor ends by now is no message's fault: it was ordered. */
+  /** Marks the coming crash as requested, so that no message is blamed for it. */
   absolve(): void {
     this.blame(NOBODY);
   }
 
-  /** The actor ends by the fault of the message whose handler runs now, if one does. */
+  /** Blames the crash on the message whose handler is running, if there is one. */
   blameRunning(): void {
     if (this.#running !== 0) this.blame(this.#running);
   }
 
-  /** A slot may belong to a later message by now. */
+  /** The slot may have been reused for a later message. */
   #set(sequence: number, state: number): void {
     const at = slotAt(sequence);
     if (this.#box[at + SLOT.sequence] === sequence) this.#box[at + SLOT.state] = state;
   }
 }
 
-/** One remembered message, as it is read. */
+/** A recorded message, as the reader sees it. */
 export interface RecordedMessage extends BoxedMessage {
   readonly atMs: number;
   readonly inHand: boolean;
 }
 
-/** What a box says. */
+/** The statistics in a flight recorder. */
 export interface RecorderReading {
-  /** Turns of the event loop that were counted. */
+  /** The number of heartbeats so far. */
   readonly beats: number;
-  /** When the last one was, ms; 0 before the first. */
+  /** The time of the last heartbeat, or 0 before the first. */
   readonly beatMs: number;
   readonly heapBytes: number;
   readonly heapLimitBytes: number;
   readonly externalBytes: number;
   readonly cpuSeconds: number;
-  /** The longest of the last delays of the event loop, fading. */
+  /** The longest recent event loop delay. It decays over time. */
   readonly delayMs: number;
   readonly waiting: number;
 }
 
-/** The figures of a box. */
+/** Reads a thread's statistics from its shared memory. */
 export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
   const box = new Float64Array(memory);
   return {
@@ -184,9 +184,9 @@ export function readMessages(memory: SharedArrayBuffer, names: readonly string[]
 }
 
 /**
- * The message that a death is to be blamed on: the one that the thread itself named; where it could not
- * (`unforeseen`: stalled, out of memory, exited), the one whose handler was running. One that only waited may have had
- * no part in it, and to refuse it in the next life would do harm.
+ * The message to blame for a crash. Normally the thread has named it. If it could not (`unforeseen`: it stalled, ran
+ * out of memory or exited), it is the message whose handler was running. A message that was only waiting is never
+ * blamed, because it may be unrelated and refusing it after the restart would do harm.
  */
 export function readBlamed(
   memory: SharedArrayBuffer,

@@ -4,7 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
 
-/** What the runtime itself counts about one actor. Telemetry adds the label `actor`. */
+/** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
 export interface HostMetrics {
   /** Observes the time from sending to the start of handling, s. */
   hop(from: string, seconds: number): void;
@@ -60,13 +60,16 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
   };
 }
 
-/** Resolution of the event-loop sampling, ms. Each sample wakes the thread: at 20 ms that would be a third of the work of an idle node. */
+/**
+ * The sampling interval of the event loop delay. Each sample wakes the thread, so 20 ms would account for a third of an
+ * idle node's CPU time.
+ */
 const LAG_RESOLUTION_MS = 200;
 
-/** Linux counts CPU time in ticks of a hundredth of a second, whatever the kernel's own clock. */
+/** Linux reports CPU time in ticks of 10 ms, regardless of the kernel's tick rate. */
 const TICKS_PER_SECOND = 100;
 
-/** CPU time of the calling thread, s; 0 where the system does not tell. */
+/** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
 export function threadCpuSeconds(): number {
   try {
     const stat = readFileSync('/proc/thread-self/stat', 'utf8');
@@ -78,7 +81,7 @@ export function threadCpuSeconds(): number {
   }
 }
 
-/** Registers what one thread uses: CPU, event-loop lag, and memory of its own isolate. */
+/** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */
 export function threadMetrics(registry: Registry): void {
   const delay = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_MS });
   delay.enable();

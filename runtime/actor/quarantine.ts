@@ -3,16 +3,16 @@ import { CodedError } from '../errors.ts';
 import type { Notice, Quarantined } from './control.ts';
 import type { BoxedMessage } from './flight-recorder.ts';
 
-/** A block has 4 MB: what is larger is cut, and says so by its length. */
+/** A block can be 4 MB. A larger body is truncated, which its length reveals. */
 const MAX_BODY_BYTES = 8 << 20;
-/** For people: some pages. */
+/** The limit of the human-readable form: a few pages. */
 const MAX_TEXT_CHARACTERS = 64 << 10;
-/** Bytes of one field that people are shown. */
+/** The number of bytes of each field in the human-readable form. */
 const SHOWN_BYTES = 1_024;
 
 /**
- * Keeps requests that killed former lives of this actor from its handlers, and hands their content, which only a
- * living thread has, to the supervisor.
+ * Refuses requests that crashed earlier incarnations of this actor. It also sends their content to the supervisor,
+ * because only a live thread has it.
  */
 export class Quarantine {
   readonly #until = new Map<number, number>();
@@ -24,7 +24,7 @@ export class Quarantine {
     this.#notify = notify;
   }
 
-  /** The error that the request is refused with, or null: it may pass. */
+  /** Returns the error to refuse the request with, or null if it may be handled. */
   refusal({ fingerprint }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
     if (this.#until.size === 0) return null;
     const untilMs = this.#until.get(fingerprint);
@@ -40,7 +40,7 @@ export class Quarantine {
 }
 
 function packed(body: unknown): Uint8Array {
-  // Records would need their definitions to be read again.
+  // Records are disabled, because decoding them later would require their definitions.
   const bytes = new Packr({ useRecords: false, useBigIntExtension: true }).pack(body);
   return Uint8Array.from(bytes.subarray(0, MAX_BODY_BYTES));
 }
@@ -54,7 +54,7 @@ function readable(body: unknown): string {
   return text.slice(0, MAX_TEXT_CHARACTERS);
 }
 
-/** A Buffer turns itself into JSON before the replacer sees it. */
+/** A Buffer's `toJSON` runs before the replacer sees the value. */
 function isBytes(value: unknown): value is Uint8Array | { data: number[] } {
   return value instanceof Uint8Array || (value as { type?: unknown } | null)?.type === 'Buffer';
 }

@@ -1,22 +1,23 @@
 import type { Protocol } from '../messaging/protocol.ts';
 import type { Context } from './actor.ts';
 
-/** What an actor has opened: files, keys, a port. */
+/** The resources that an actor has opened, such as files, keys or a port. */
 interface Opened {
   stop(): Promise<void>;
 }
 
-/** The parts of a behaviour that open and close it. */
+/** The lifecycle hooks that open and close the resources. */
 export interface ResourceScope<T extends Opened> {
-  /** For handlers that need it. */
+  /** Gives handlers access to the resources. */
   opened(): Promise<T>;
   ready(): Promise<void>;
   stop(): Promise<void>;
 }
 
 /**
- * Opens an actor when it is ready. A node does not start if an actor cannot; one that the node can do without says so, and dies of it
- * afterwards instead: then its group tries again, rests, and the others go on.
+ * Opens an actor's resources in `ready`. A failure there normally prevents the node from starting. An optional actor
+ * instead reports that it is ready and crashes afterwards, so that its group retries and backs off while the other
+ * actors keep running.
  */
 export function openResources<T extends Opened, P extends Protocol, C>(
   context: Context<P, C>,
@@ -33,7 +34,7 @@ export function openResources<T extends Opened, P extends Protocol, C>(
     opened,
     async ready() {
       if (!canBeMissed) await opened();
-      // Once it is known to be ready.
+      // Crash only after the supervisor has seen the actor become ready.
       else cancel = context.clock.after(0, () => opened().catch((error: unknown) => context.fail(error)));
     },
     async stop() {

@@ -1,4 +1,4 @@
-/** A thread from inside: loads its actor and serves the supervisor's control calls. */
+/** The worker side of a thread. It loads the actor and serves the supervisor's control calls. */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -20,27 +20,27 @@ import { FlightRecorder } from './flight-recorder.ts';
 import { ActorHost } from './host.ts';
 import { threadCpuSeconds, threadMetrics } from './host-metrics.ts';
 
-/** CPU time is read from a file: every so many beats are enough. */
+/** CPU time is read from a file, so it is refreshed only once in this many heartbeats. */
 const BEATS_PER_CPU_READING = 4;
 
 interface Thread {
   readonly log: Logger;
   readonly box: FlightRecorder;
-  /** Once the module is loaded. */
+  /** Set once the module is loaded. */
   host: ActorHost | undefined;
 }
 
 type Load = (start: WorkerStart) => Promise<{ default: ActorDefinition<Protocol, unknown> }>;
 
-/** What an entry file gives. */
+/** The callbacks that an entry file provides. */
 interface Entry {
   readonly load: Load;
   readonly started: () => void;
 }
 
 /**
- * Serves the actor of this thread, once: what an entry file calls.
- * @param load imports the module of the actor's definition; called when the supervisor says so
+ * Runs the actor of this thread. An entry file calls it once.
+ * @param load imports the module with the actor's definition, when the supervisor requests it
  * @param started called once the actor is ready
  */
 export function serveActor(load: Load, started: () => void = () => undefined): void {
@@ -48,19 +48,19 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   nameThread(start.name);
   const log = logOf(start);
   const box = new FlightRecorder(start.box, start.names);
-  // The last words: the supervisor hears of the death, but only this thread knows the stack in full.
+  // The supervisor is notified of the crash, but only this thread has the full stack trace.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
   const thread: Thread = { log, box, host: undefined };
   keepBeating(thread, start.beatMs);
   expose(control(start, { load, started }, thread), nodeEndpoint(parentPort!));
 }
 
-/** So that `top -H`, `ps -L` and debuggers tell the actors apart. */
+/** Names the thread, so that `top -H`, `ps -L` and debuggers can tell the actors apart. */
 function nameThread(name: string): void {
   try {
     writeFileSync('/proc/thread-self/comm', name);
   } catch {
-    // Only Linux has it.
+    // This is available only on Linux.
   }
 }
 
@@ -118,7 +118,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
       }),
     inject: (fault) =>
       outcome(() => {
-        // What happens to be in hand has not killed anybody.
+        // Messages that happen to be in progress did not cause this crash.
         box.absolve();
         injectFault(fault);
       }),
@@ -127,7 +127,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
   };
 }
 
-/** Its code is loaded where traces are recorded. */
+/** The recorder's module is loaded only if tracing is enabled. */
 async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder | undefined> {
   if (tracing === undefined) return undefined;
   const { SpanRecorder } = await import('../tracing/recorder.ts');
@@ -149,7 +149,7 @@ function createHost(
     schedule: (task) => setImmediate(task),
     fail: (error) => {
       box.blameRunning();
-      // In a task of its own, so that it ends the thread whoever is on the stack.
+      // Throw in a separate task, so that no caller on the stack can catch the error.
       setImmediate(() => {
         throw withCode(error);
       });

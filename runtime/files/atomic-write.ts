@@ -1,10 +1,13 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 
-/** Writes a file that a reader sees complete or not at all, after a power failure, too: then it may be the one before. */
+/**
+ * Writes a file atomically: a reader never sees partial content. After a power failure, the file may have its previous
+ * content.
+ */
 export function writeFileAtomically(path: string, text: string | Uint8Array, mode = 0o644): void {
   const fresh = `${path}.${process.pid}.new`;
   try {
-    // Never through what lies there already: it could be a link, planted by a user who may write in the folder.
+    // Never write through an existing file. It could be a link planted by a user with write access to the directory.
     rmSync(fresh, { force: true });
     writeFileSync(fresh, text, { mode, flush: true, flag: 'wx' });
     renameSync(fresh, path);

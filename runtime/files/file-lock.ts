@@ -3,21 +3,22 @@ import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:
 import { hasCode } from '../errors.ts';
 import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
-/** What came of trying to take a lock. */
+/** The result of an attempt to take a lock. */
 export type LockAttempt =
   | { readonly taken: true; readonly release: () => void }
   | { readonly taken: false; readonly holder: number | null };
 
-/** The process that holds the lock, or null if nobody does whom this process can see. */
+/** The process that holds the lock, or null if no process visible to this one holds it. */
 export function lockHolder(path: string): number | null {
   const holder = parseIdentity(readLock(path));
   return holder !== undefined && isAlive(holder) ? holder.pid : null;
 }
 
 /**
- * Takes the lock at `path` for this process. A lock of a dead process is taken over, and so is one of this very
- * process: an actor's former life, which the supervisor ended before it started this one. A process of another container
- * or machine is taken for dead: what these may share is guarded by a lease (files/lease.ts) first.
+ * Takes the lock at `path` for this process. It takes over the lock of a dead process. It also takes over a lock of
+ * this same process, which belongs to an earlier incarnation of an actor that the supervisor has already terminated. A
+ * process in another container or on another machine counts as dead, so guard anything shared with those by a lease
+ * (lease.ts) first.
  */
 export function takeFileLock(path: string): LockAttempt {
   const text = JSON.stringify(identityOf(process.pid));
@@ -25,14 +26,14 @@ export function takeFileLock(path: string): LockAttempt {
   return { taken: false, holder: lockHolder(path) };
 }
 
-/** Writes a lock where there is none, or one that may be replaced; false if another one stays. */
+/** Creates the lock if it is absent or replaceable. Returns false if another holder keeps it. */
 export function placeLock(path: string, text: string, mayReplace: (text: string) => boolean): boolean {
-  // Not the process id: two containers have the same ones.
+  // The process id would not be unique, because two containers can use the same ids.
   const own = `${path}.${randomBytes(6).toString('hex')}`;
   writeFileSync(own, text, { mode: 0o600 });
   try {
-    // `link` fails if the lock exists and makes it appear complete: no reader sees half of it. The second
-    // attempt follows the removal of a stale one.
+    // `link` fails if the lock exists, and creates it atomically, so no reader sees partial content. The second attempt
+    // follows the removal of a stale lock.
     if (linked(own, path)) return true;
     removeStale(path, `${own}.stale`, mayReplace);
     return linked(own, path);
@@ -59,23 +60,23 @@ function removeStale(path: string, aside: string, mayReplace: (text: string) => 
     if (hasCode(error, 'ENOENT')) return;
     throw error;
   }
-  // Between our look and the rename another process may have taken the lock: then it is given back.
+  // Another process may have taken the lock between the check and the rename. In that case, restore it.
   if (!mayReplace(readLock(aside))) linked(aside, path);
   rmSync(aside, { force: true });
 }
 
-/** True unless a living process other than this one wrote it. */
+/** True unless another live process wrote the lock. */
 function isStale(text: string): boolean {
   const holder = parseIdentity(text);
   return holder === undefined || holder.pid === process.pid || !isAlive(holder);
 }
 
-/** Removes the lock if it still begins with what its holder wrote. */
+/** Removes the lock if it still starts with the text that its holder wrote. */
 export function removeLock(path: string, text: string): void {
   if (readLock(path).startsWith(text)) rmSync(path, { force: true });
 }
 
-/** What is in the lock file; empty where there is none. */
+/** The content of the lock file, or an empty string if there is none. */
 export function readLock(path: string): string {
   try {
     return readFileSync(path, 'utf8');

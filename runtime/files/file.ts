@@ -4,12 +4,12 @@ import { decodeText, type Source } from './text.ts';
 
 const CHUNK_BYTES = 65_536;
 
-/** A file that people write or move, and the most that it may have. */
+/** A file that users edit or copy, and its size limit. */
 export interface UserFile extends Source {
   readonly maxBytes: number;
 }
 
-/** The text of such a file. @throws CodedError with the code of the file; what the system says of a path passes */
+/** Reads the file as text. @throws CodedError with the file's error code. System errors about the path pass through. */
 export function readText(file: UserFile): string {
   const fd = openSync(file.name, 'r');
   try {
@@ -19,7 +19,7 @@ export function readText(file: UserFile): string {
   }
 }
 
-/** What `parse` makes of the text of such a file: what it throws with the code of the file names that. */
+/** Reads the file and applies `parse`. Errors that have the file's error code are extended with the file name. */
 export function readParsed<T>(file: UserFile, parse: (text: string) => T): T {
   const text = readText(file);
   try {
@@ -31,7 +31,10 @@ export function readParsed<T>(file: UserFile, parse: (text: string) => T): T {
   }
 }
 
-/** All that an open file has. Pipes do not tell their size: it is counted. @throws CodedError with the code of the file */
+/**
+ * Reads an open file to its end. Bytes are counted while reading, because pipes report no size.
+ * @throws CodedError with the file's error code
+ */
 export function readBytes(fd: number, { name, code, maxBytes }: UserFile): Buffer {
   const chunks: Buffer[] = [];
   for (let size = 0; ; ) {

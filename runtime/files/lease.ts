@@ -4,17 +4,17 @@ import { hasCode } from '../errors.ts';
 import { placeLock, readLock, removeLock } from './file-lock.ts';
 import { identityOf, isAlive, isInSight, type ProcessIdentity, parseIdentity } from './process-identity.ts';
 
-/** One write of 200 bytes; three that are missing are the wait after a power failure. */
+/** A renewal is one write of 200 bytes. After a power failure, the next process waits for three missed renewals. */
 const RENEWAL_MS = 2_500;
 const MISSED_RENEWALS = 3;
 const LOOKS_PER_RENEWAL = 10;
-/** The stamp has as many digits for ever: it is written in place. */
+/** The stamp has a fixed width, because it is overwritten in place. */
 const FIRST_STAMP = 1_000_000_000;
 
 export interface LeaseOptions {
-  /** Called before the wait for a holder that is out of sight: a few seconds. */
+  /** Called before waiting a few seconds for a holder that this process cannot see. */
   readonly onWait?: (holder: ProcessIdentity) => void;
-  /** Another process has taken over, because this one stood still: whatever the lease protects must not be touched again. */
+  /** Called if another process took over while this one was stalled. The protected resource must not be used again. */
   readonly onLost: () => void;
   readonly renewalMs?: number;
 }
@@ -23,8 +23,9 @@ export type LeaseAttempt =
   | { readonly taken: false; readonly holder: ProcessIdentity | undefined };
 
 /**
- * Takes a lock that holds across containers and machines which share a file system. Its holder renews a stamp in it. Whoever
- * cannot see whether the holder lives watches the stamp, and takes over once that has stood still; clocks are not compared.
+ * Takes a lock that works across containers and machines that share a file system. The holder keeps renewing a stamp in
+ * the lock file. A process that cannot see whether the holder is alive watches the stamp and takes over once it stops
+ * changing. Clocks are never compared.
  */
 export async function takeLease(path: string, options: LeaseOptions): Promise<LeaseAttempt> {
   const { onWait, onLost, renewalMs = RENEWAL_MS } = options;
@@ -35,7 +36,7 @@ export async function takeLease(path: string, options: LeaseOptions): Promise<Le
   const isAbandoned = isHidden && (await standsStill(path, found, renewalMs));
   const mayReplace = (text: string): boolean => (isAbandoned && text === found) || isOver(text);
 
-  // All but the last brace: by this the holder knows its lock, whatever the stamp.
+  // The holder recognizes its lock by this prefix (all but the closing brace), whatever the stamp is.
   const own = JSON.stringify(identityOf(process.pid)).slice(0, -1);
   let stamp = FIRST_STAMP;
   const stamped = (): string => `${own},"stamp":${stamp++}}`;
@@ -54,8 +55,8 @@ export async function takeLease(path: string, options: LeaseOptions): Promise<Le
 }
 
 /**
- * Who holds a lease; null if nobody does. Of a holder out of sight the stamp is watched: until it is renewed, or for as long as who wants
- * the lease would wait.
+ * Returns the holder of a lease, or null if there is none. If the holder is not visible, this watches the stamp until
+ * it is renewed, for at most as long as `takeLease` would wait.
  */
 export async function leaseHolder(path: string, renewalMs = RENEWAL_MS): Promise<ProcessIdentity | null> {
   const found = readLock(path);
@@ -65,7 +66,7 @@ export async function leaseHolder(path: string, renewalMs = RENEWAL_MS): Promise
   return (await standsStill(path, found, renewalMs)) ? null : (parseIdentity(readLock(path)) ?? null);
 }
 
-/** Looks are counted, not time: while this process is suspended, the holder may be, too. */
+/** Counts checks instead of elapsed time, because the holder may be suspended whenever this process is. */
 async function standsStill(path: string, text: string, renewalMs: number): Promise<boolean> {
   for (let look = 0; look < MISSED_RENEWALS * LOOKS_PER_RENEWAL; look++) {
     await sleep(renewalMs / LOOKS_PER_RENEWAL);
@@ -74,18 +75,18 @@ async function standsStill(path: string, text: string, renewalMs: number): Promi
   return true;
 }
 
-/** True if nobody holds it, or one who is seen to be dead. */
+/** True if the lease has no holder, or its holder is known to be dead. */
 function isOver(text: string): boolean {
   const holder = parseIdentity(text);
   return holder === undefined || (isInSight(holder) && !isAlive(holder));
 }
 
-/** False if the lock is another's. */
+/** Returns false if the lock belongs to another process. */
 function renewed(path: string, own: string, text: string): boolean {
   try {
     const fd = openSync(path, 'r+');
     try {
-      // What is read and written is one file: if another process replaces it meanwhile, its own is not touched.
+      // Read and write through one descriptor, so that a file with which another process replaces it is not modified.
       if (!readFileSync(fd, 'utf8').startsWith(own)) return false;
       writeSync(fd, text, 0);
       return true;
@@ -93,9 +94,9 @@ function renewed(path: string, own: string, text: string): boolean {
       closeSync(fd);
     }
   } catch (error) {
-    // Somebody has deleted it, or looks at it just now.
+    // The file was deleted, or another process is inspecting it right now.
     if (hasCode(error, 'ENOENT')) return replaced(path, own, text);
-    // The disk refuses for now. Who takes over meanwhile is seen next time.
+    // The disk is failing for now. The next renewal detects a takeover in the meantime.
     return true;
   }
 }

@@ -5,18 +5,18 @@ import { hasCode } from '../errors.ts';
 
 const PS_TIMEOUT_MS = 2_000;
 
-/** Which process, for good: an id alone is used again, after a reboot and in every container. */
+/** Identifies a process uniquely. A process id alone is reused after a reboot and in every container. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Start time in clock ticks since boot, or empty where the system does not tell it. */
+  /** The start time in clock ticks since boot, or empty if the system does not report it. */
   readonly started: string;
   /** Start date as `ps` prints it; only on macOS, which has no /proc. Version 0.1.0 expects `started` to be empty there. */
   readonly startDate?: string;
   /** Identity of the boot, or empty. */
   readonly boot: string;
-  /** Within which its id counts: each container has process ids of its own. */
+  /** The PID namespace. Each container has its own process ids. */
   readonly space: string;
-  /** For people: name of the machine or container. */
+  /** The name of the machine or container, for messages. */
   readonly host: string;
 }
 
@@ -32,18 +32,20 @@ export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // EPERM: it lives, and belongs to somebody else.
+    // EPERM means that the process exists and belongs to another user.
     if (!hasCode(error, 'EPERM')) return false;
   }
   return statOf(pid)?.state !== 'Z';
 }
 
-/** True if this process could see whether that one runs. Another container's, another machine's and another boot's it cannot. */
+/**
+ * True if this process can check whether the given one is running. It cannot for another container, machine or boot.
+ */
 export function isInSight({ boot, space }: ProcessIdentity): boolean {
   return boot === bootId() && space === ownSpace();
 }
 
-/** True if this very process still runs, not only one that has its id; false for one that is out of sight. */
+/** True if this exact process is still running, and not just one with the same id. False if it is not visible. */
 export function isAlive(process: ProcessIdentity): boolean {
   const { pid, started, startDate } = process;
   if (!isInSight(process) || started !== (statOf(pid)?.started ?? '') || !isRunning(pid)) return false;
@@ -64,11 +66,11 @@ export function readPsStatus(pid: number): { isZombie: boolean; startDate: strin
   return date.length === 0 ? undefined : { isZombie: state.startsWith('Z'), startDate: date.join(' ') };
 }
 
-/** Reads an identity from JSON text; undefined if it is none. */
+/** Parses an identity from JSON. Returns undefined if the text is not an identity. */
 export function parseIdentity(text: string): ProcessIdentity | undefined {
   try {
     const value = JSON.parse(text) as Partial<Record<keyof ProcessIdentity, unknown>> | null;
-    // Earlier versions wrote neither space nor host: they took every process for one of their own space.
+    // Earlier versions wrote neither `space` nor `host`, and assumed that every process was in their own namespace.
     const { pid, started, startDate, boot, space = ownSpace(), host = '' } = value ?? {};
     if (typeof pid !== 'number' || !Number.isInteger(pid) || pid < 1) return undefined;
     if (typeof started !== 'string' || typeof boot !== 'string') return undefined;
@@ -82,7 +84,7 @@ export function parseIdentity(text: string): ProcessIdentity | undefined {
 function statOf(pid: number): { state: string; started: string } | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the name in brackets and may hold anything; state is field 3, start time field 22.
+    // Field 2 is the name in parentheses and may contain anything. The state is field 3 and the start time is field 22.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return { state: fields[0] ?? '', started: fields[19] ?? '' };
   } catch {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { writeFileAtomically } from './atomic-write.ts';
 
 /**
- * A directory of JSON files of which the newest are kept. Names begin with their time, so that they sort by it.
- * Only the owner may read them: they may hold what clients sent.
+ * A directory that keeps only the newest JSON files. File names start with a timestamp, so they sort by time. Only the
+ * owner can read the files, because they may contain client data.
  */
 export class RetainedFiles {
   readonly #directory: string;
@@ -15,7 +15,7 @@ export class RetainedFiles {
     this.#limit = limit;
   }
 
-  /** Writes a file, whole, and removes the oldest ones beyond the limit. @throws what the file system says */
+  /** Writes a file atomically and removes the oldest files beyond the limit. @throws file system errors */
   write(name: string, content: unknown): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const text = JSON.stringify(content, (_key, value) => (typeof value === 'bigint' ? value.toString() : value), 2);
@@ -25,7 +25,7 @@ export class RetainedFiles {
   }
 }
 
-/** A time as it stands in a file name: sorts, and needs no quoting anywhere. */
+/** Formats a time for a file name. The result sorts chronologically and never needs quoting. */
 export function fileTime(timeMs: number): string {
   return new Date(timeMs).toISOString().replaceAll(':', '-');
 }

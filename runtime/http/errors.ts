@@ -1,4 +1,4 @@
-/** Errors of the HTTP client and server that relays use. */
+/** Error codes of the HTTP client and server that carry relays. */
 export const HTTP_ERRORS = {
   HTTP_UNREACHABLE: 'The connection to a server failed. The request was not sent.',
   HTTP_ADDRESS_BLOCKED:

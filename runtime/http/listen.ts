@@ -3,15 +3,15 @@ import type { Server } from 'node:http';
 import { CodedError } from '../errors.ts';
 import { writeFileAtomically } from '../files/atomic-write.ts';
 
-/** Where an actor wants to listen and which configuration says so. */
+/** The address that an actor listens on, and where it is configured. */
 export interface ListenAddress {
   readonly host: string;
   readonly port: number;
-  /** Section of the configuration that has both, e.g. `rpc`. */
+  /** The configuration section that has the host and port, such as `rpc`. */
   readonly section: string;
 }
 
-/** Turns what `listen` failed with into an error that names the configuration key to change. */
+/** Converts a `listen` failure into an error that names the configuration key to change. */
 export function listenError(error: unknown, place: ListenAddress): unknown {
   const code = (error as { code?: unknown } | null)?.code;
   const at = `${place.host}:${place.port}`;
@@ -30,19 +30,19 @@ export function listenError(error: unknown, place: ListenAddress): unknown {
   return error;
 }
 
-/** The URL under which a bound HTTP server answers; IPv6 addresses are bracketed. */
+/** The URL of a listening HTTP server. IPv6 addresses are bracketed. */
 export function httpUrl(host: string, port: number): string {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** Publishes the address for other processes; a reader sees the old file or the whole new one. */
+/** Publishes the address for other processes. The file is replaced atomically. */
 export function writeAddressFile(path: string, url: string): void {
   writeFileAtomically(path, `${url}\n`);
 }
 
 /**
- * The port of the address published before, 0 if there is none. An actor on a free port takes it again after a
- * restart, so that clients find it where it was.
+ * The previously published port, or 0 if there is none. An actor with an automatically chosen port reuses it after a
+ * restart, so that clients can keep using the same address.
  */
 export function publishedPort(path: string): number {
   try {
@@ -52,9 +52,9 @@ export function publishedPort(path: string): number {
   }
 }
 
-/** Where a server of node:http is to listen; port 0 takes a free one, that of last time if it can. */
+/** The listen address of a node:http server. Port 0 picks a free port, preferring the previous one. */
 export interface HttpAddress extends ListenAddress {
-  /** File that receives the URL; empty: none. */
+  /** The file to write the URL to. If it is empty, no file is written. */
   readonly address_file: string;
 }
 
@@ -72,7 +72,7 @@ export async function listenHttp(server: Server, place: HttpAddress): Promise<st
   return url;
 }
 
-/** A free port of a former life that was taken meanwhile is replaced by another free one. */
+/** If the port that an earlier incarnation picked is now taken, picks another free one. */
 async function listenOn(server: Server, { host, port, address_file }: HttpAddress): Promise<void> {
   const published = port === 0 ? publishedPort(address_file) : port;
   try {
@@ -86,7 +86,7 @@ async function listenOn(server: Server, { host, port, address_file }: HttpAddres
 function bind(server: Server, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    // Who may connect may do so at once.
+    // The backlog lets all permitted clients connect at the same time.
     server.listen({ port, host, backlog: server.maxConnections }, () => {
       server.off('error', reject);
       resolve();
@@ -94,7 +94,7 @@ function bind(server: Server, host: string, port: number): Promise<void> {
   });
 }
 
-/** Cuts open connections: nothing there is worth waiting for. */
+/** Closes open connections immediately, because none of them is worth waiting for. */
 export async function closeHttp(server: Server): Promise<void> {
   if (!server.listening) return;
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));

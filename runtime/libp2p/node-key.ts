@@ -18,8 +18,8 @@ const MAX_BYTES = 1_024;
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /**
- * The key that the peer id comes from: an ed25519 seed in hex. Made on the first start.
- * @param key of the configuration that names the file, for messages
+ * Loads the key from which the peer id is derived: an Ed25519 seed in hex. It is created on the first start.
+ * @param key the configuration key that names the file, for error messages
  * @throws NODE_KEY_INVALID, NODE_KEY_EXPOSED, NODE_KEY_UNREADABLE
  */
 export async function loadNodeKey(file: string, random: Random, key: string): Promise<PrivateKey> {
@@ -65,7 +65,7 @@ function derivePublicKey(seed: Uint8Array): Uint8Array {
   return Buffer.from(createPublicKey(key).export({ format: 'jwk' }).x!, 'base64url');
 }
 
-/** Written beside and renamed, so that a crash leaves no half of a key. */
+/** Writes a temporary file and renames it, so that a crash cannot leave a partial key. */
 async function createSeed(file: string, random: Random): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
   const fresh = `${file}.new`;

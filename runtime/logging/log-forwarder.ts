@@ -1,32 +1,32 @@
-/** Lines on their way to the main thread, of all threads: more than a node says in many seconds. */
+/** The limit of lines in transit from all threads to the main thread. A node takes many seconds to log this many. */
 const MAX_LINES = 10_000;
 
-/** Indices of the shared counts. */
+/** Indices of the shared counters. */
 const WAITING = 0;
 const LOST = 1;
 
 /**
- * The way of log lines to the main thread, which shows them to people: threads that vote format nothing for it, and do not wait
- * for a terminal. While the main thread does not keep up, lines are left out and counted.
+ * Forwards log lines to the main thread, which displays them. Threads that vote therefore neither format lines nor wait
+ * for a terminal. While the main thread cannot keep up, lines are dropped and counted.
  */
 export class LogForwarder {
   readonly counts = new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT);
   readonly #lines = new Int32Array(this.counts);
   readonly #show: (line: string, lost: number) => void;
 
-  /** @param show gets a line of JSON, and how many were left out before it */
+  /** @param show receives a JSON line and the number of lines dropped before it */
   constructor(show: (line: string, lost: number) => void) {
     this.#show = show;
   }
 
-  /** Takes a line that a thread has sent. */
+  /** Receives a line from a thread. */
   take(line: string): void {
     Atomics.sub(this.#lines, WAITING, 1);
     this.#show(line, Atomics.exchange(this.#lines, LOST, 0));
   }
 }
 
-/** The other end, on a thread: what its log writes to. */
+/** The sending side: the destination of a thread's logger. */
 export function forwardedLog(counts: SharedArrayBuffer, send: (line: string) => void): { write(line: string): void } {
   const lines = new Int32Array(counts);
   return {

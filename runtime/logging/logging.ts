@@ -5,22 +5,24 @@ export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
 export interface LogOptions {
   readonly level: LogLevel;
-  /** Absolute path of the file that all threads append to; absent: standard error. */
+  /** The absolute path of the file that all threads append to. Defaults to standard error. */
   readonly file?: string;
-  /** Where lines are counted on their way to the main thread, which shows them to people; absent: each thread writes its own. */
+  /**
+   * The shared counters of lines forwarded to the main thread for display. If absent, each thread writes its own lines.
+   */
   readonly relay?: SharedArrayBuffer;
 }
 
-/** Lines that are kept while they cannot be written, because the disk is full, bytes for each thread. */
+/** The bytes that each thread buffers while the log cannot be written because the disk is full. */
 const MAX_WAITING_BYTES = 1 << 20;
 
 type Destination = ReturnType<typeof pino.destination>;
-/** Of logs that write to a file. */
+/** The destinations of loggers that write to a file. */
 const files = new WeakMap<Logger, Destination>();
 
 /**
- * The log of one thread. Writes are synchronous: an asynchronous destination would lose the last words of a
- * thread that dies, and those are the ones that are read. Lines are appended whole, so threads share a file.
+ * Creates the logger of one thread. Writes are synchronous, because an asynchronous destination would lose the last
+ * lines of a crashing thread, which matter most. Lines are appended whole, so threads can share a file.
  */
 export function createLog(actor: string, { level, file }: LogOptions): Logger {
   const destination = openLog(file);
@@ -37,16 +39,16 @@ export function createLog(actor: string, { level, file }: LogOptions): Logger {
   return log;
 }
 
-/** Where lines are appended to: a file, or standard error. */
+/** Opens the log destination: a file, or standard error. */
 export function openLog(file: string | undefined): Destination {
   const place = { dest: file ?? 2, sync: true, append: true, mkdir: true, maxLength: MAX_WAITING_BYTES };
   const destination = pino.destination(place);
-  // A disk that is full costs lines of the log, not the thread that writes them.
+  // A full disk loses log lines but must not crash the thread.
   destination.on('error', () => undefined);
   return destination;
 }
 
-/** A log whose JSON lines go somewhere else than to a file. */
+/** Creates a logger that writes its JSON lines to a custom destination. */
 export function logTo(actor: string, level: LogLevel, destination: { write(line: string): void }): Logger {
   return pino(
     {
@@ -61,14 +63,14 @@ export function logTo(actor: string, level: LogLevel, destination: { write(line:
   );
 }
 
-/** Goes on with another level, and in the file that has its name now: whoever rotates logs has renamed the former one. */
+/** Sets the log level and reopens the file by name, because log rotation has renamed the previous one. */
 export function reopenLog(log: Logger, level: LogLevel): void {
   log.level = level;
   const file = files.get(log);
   if (file !== undefined) reopen(file, log);
 }
 
-/** Opens the file of a log by its name again. @param log is told if that fails */
+/** Reopens a log file by name. @param log receives the error if that fails */
 export function reopen(file: Destination, log: Logger): void {
   try {
     file.reopen();

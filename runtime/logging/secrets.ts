@@ -1,15 +1,17 @@
-/** What stands where a secret stood. */
+/** The placeholder for a secret. */
 const HIDDEN = '***';
-/** Parameters of a database URL that hold passwords themselves. */
+/** Database URL parameters that contain passwords. */
 const SECRET_PARAMETERS = ['password', 'sslpassword'];
 
-/** PostgreSQL takes URLs without a host, or with several, which are none to `URL`: one host stands in for them. */
+/**
+ * PostgreSQL accepts URLs with no host or several hosts, which `URL` rejects. A placeholder host is used to parse them.
+ */
 const LOGIN_HOSTS_REST = /^([a-z][a-z0-9+.-]*:\/\/[^/?#]*@)([^/?#@]*)((?:[/?#].*)?)$/i;
 const STAND_IN = 'host.invalid';
 
 /**
- * A URL, or any other text that a user wrote, as it may be shown, logged and written for others: a URL without its password,
- * which is still of use. Where it cannot be told what is the password, nothing is left but the scheme.
+ * Makes a URL, or any other user-supplied text, safe to display, log or store. A URL loses its password and remains
+ * usable. If the password cannot be identified, only the scheme is kept.
  */
 export function withoutPassword(text: string): string {
   if (!text.includes('@') && !/password/i.test(text)) return text;
@@ -17,7 +19,8 @@ export function withoutPassword(text: string): string {
   const standing = `${login}${STAND_IN}${rest}`;
   if (!URL.canParse(text) && URL.canParse(standing)) return withoutPassword(standing).replace(STAND_IN, () => hosts);
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  // An @ behind the host is one of a password with a /, ? or # in it: what was read as the host is its beginning.
+  // An @ after the host means that the password contains /, ? or #, so the parsed host is really the start of the
+  // password.
   if (url === undefined || `${url.pathname}${url.search}${url.hash}`.includes('@')) {
     return `${/^[a-z][a-z0-9+.-]*:\/\//i.exec(text)?.[0] ?? ''}${HIDDEN}`;
   }
@@ -30,8 +33,9 @@ export function withoutPassword(text: string): string {
 }
 
 /**
- * A value of a configuration as messages quote it.
- * @param isKnown false where nobody knows what it is: then it may be a password, and no text of it is shown
+ * Formats a configuration value for a message.
+ * @param isKnown false if the meaning of the value is unknown. It might then be a password, so none of its text is
+ * shown.
  */
 export function shownValue(value: unknown, isKnown: boolean): string {
   const shown = (inner: string): string => (isKnown && inner === value ? withoutPassword(inner) : HIDDEN);

@@ -1,10 +1,10 @@
 import type { MessagePort } from 'node:worker_threads';
 
-/** A way for frames between two actors, whatever carries them. */
+/** A transport for frames between two actors. */
 export interface Channel {
-  /** Gives a frame away; its buffer must not be touched afterwards. Silent if the other end is gone. */
+  /** Transfers a frame. Its buffer must not be used afterwards. Does nothing if the other end is gone. */
   post(frame: Uint8Array<ArrayBuffer>): void;
-  /** Sets who receives. Frames that came before are delivered first. */
+  /** Sets the receiver. Frames that arrived earlier are delivered first. */
   open(onFrame: (frame: Uint8Array) => void, onClose: () => void): void;
   close(): void;
 }

@@ -5,8 +5,8 @@ import { LANES, type Lane } from './protocol.ts';
 import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /**
- * What a sender may have on the way to one peer, by lane. Blocks travel in `consensus` and `sync`, transaction
- * batches in `bulk`: the bytes are a few of the largest of each, so a slow actor holds megabytes, not gigabytes.
+ * The limit of data in flight to one peer, by lane. Blocks use `consensus` and `sync`, and transaction batches use
+ * `bulk`. Each byte limit fits a few of the largest messages, so a slow actor holds megabytes, not gigabytes.
  */
 export const WINDOW: Readonly<Record<Lane, { messages: number; bytes: number }>> = {
   control: { messages: 256, bytes: 1 << 20 },
@@ -16,19 +16,24 @@ export const WINDOW: Readonly<Record<Lane, { messages: number; bytes: number }>>
 };
 
 /**
- * What may wait for the window on the sender's side, by lane; beyond that messages are refused. The bytes count in
- * windows: messages are small where many wait, and a thousand waiting blocks would be gigabytes.
+ * The limit of the sender's queue while the window is full, by lane. Further messages are refused. Bytes are limited
+ * too, as a multiple of the window: long queues normally hold small messages, but a thousand blocks would take
+ * gigabytes.
  */
 const WAITING_ROOM = 1024;
 const WAITING_WINDOWS = 4;
 
-/** Asks without an answer, per link: more means that the peer is stuck, and the asker should hear of it. */
+/**
+ * The limit of pending requests per link. More than this means that the peer is stuck, and the caller gets an error.
+ */
 const MAX_PENDING_ASKS = 4096;
 
-/** Credit is given back once this part of a window is used up: often enough that no sender stalls. */
+/** Credit is returned once this fraction of a window is used, which is often enough that no sender stalls. */
 const CREDIT_PART = 4;
 
-/** Bytes whose credit may stay unreturned while nothing else is said: a frame per small message would cost more. */
+/**
+ * The bytes of credit that may stay unreturned while the link is idle. A frame for each small message would cost more.
+ */
 const CREDIT_RESIDUE = 64 << 10;
 
 interface PendingAsk {
@@ -54,24 +59,24 @@ interface ReceiveLane {
   bytes: number;
 }
 
-/** What a link tells its owner. */
+/** The callbacks of a link's owner. */
 export interface LinkEvents {
   /** A tell, ask, event or observe arrived; `finished` must be called with its weight once it is handled or refused. */
   receive(envelope: WireEnvelope, weight: number): void;
-  /** Frames of the peer's present life arrive: the binding is acknowledged. */
+  /** A frame from the peer's current incarnation has arrived, which acknowledges the connection. */
   acknowledged(): void;
-  /** The link is at its end: this side closed it, or the port closed. */
+  /** The link has closed, either from this side or because the port closed. */
   closed(byUs: boolean): void;
-  /** A message was refused for want of room, or a frame of a former life was discarded. */
+  /** A message was refused because the queue was full, or a frame from an earlier incarnation was discarded. */
   dropped(lane: Lane, reason: 'waiting_room_full' | 'peer_down' | 'stale_frame'): void;
 }
 
 export interface LinkOptions {
   peer: string;
-  /** Lives of both ends. */
+  /** The incarnation numbers of both ends. */
   own: number;
   theirs: number;
-  /** Numbers of the peer's events that are handled here: it sends no others. */
+  /** The numbers of the peer's events that this side handles. The peer sends no others. */
   hears: number[];
   channel: Channel;
   codec: FrameCodec;
@@ -82,8 +87,9 @@ export interface LinkOptions {
 }
 
 /**
- * One end of the connection between two actors' present lives: packs what one turn says into one frame, keeps
- * to the peer's window, matches replies to asks. When either actor is replaced, a new link is made.
+ * One end of the connection between the current incarnations of two actors. It batches the messages of one event loop
+ * turn into a frame, respects the peer's window, and matches replies to requests. A new link is created when either
+ * actor restarts.
  */
 export class Link {
   readonly #options: LinkOptions;
@@ -95,7 +101,7 @@ export class Link {
   #flushing = false;
   #acknowledged = false;
   #closed = false;
-  /** What of our events the peer handles; null until it has said hello. */
+  /** The events of this actor that the peer handles. Null until its hello arrives. */
   #heard: ReadonlySet<number> | null = null;
 
   constructor(options: LinkOptions) {
@@ -116,17 +122,17 @@ export class Link {
     return !this.#closed && LANES.every((lane) => this.#send[lane].waiting.length === 0);
   }
 
-  /** False for an event of ours that the peer has no handler for. */
+  /** False if the peer has no handler for this event. */
   hears(event: number): boolean {
     return this.#heard?.has(event) ?? true;
   }
 
-  /** Sends a tell or event; false if it was dropped. */
+  /** Sends a one-way message or an event. Returns false if it was dropped. */
   tell(op: Op, type: number, lane: Lane, body: object, trace: string): boolean {
     return this.#enqueue(lane, this.#envelope(op, type, 0, trace, 0, body));
   }
 
-  /** Sends an ask; settles with the reply, the peer's error, or the link's own. */
+  /** Sends a request. Settles with the reply, the peer's error or a link error. */
   ask(op: Op, type: number, lane: Lane, body: object, options: { timeoutMs: number; trace: string }): Promise<unknown> {
     const { clock, peer } = this.#options;
     if (this.#closed) return Promise.reject(restarted(peer));
@@ -148,7 +154,7 @@ export class Link {
     });
   }
 
-  /** Answers an ask. Replies are as many as the asks, which are bounded, so they need no window. */
+  /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
   reply(id: number, body: object, trace: string): void {
     if (!this.#closed) this.#push(this.#envelope(OP.reply, 0, id, trace, 0, body));
   }
@@ -157,7 +163,7 @@ export class Link {
     if (!this.#closed) this.#push(this.#envelope(OP.error, 0, id, trace, 0, errorBody(error)));
   }
 
-  /** Ends the link: what is on its way is lost, and every open ask fails with ACTOR_RESTARTED. */
+  /** Closes the link. Messages in flight are lost, and every pending request fails with ACTOR_RESTARTED. */
   close(): void {
     this.#end(true);
   }
@@ -269,11 +275,11 @@ export class Link {
       else ask.reject(fromErrorRecord(envelope.body as ErrorRecord));
       return;
     }
-    // Weighed before its handler can change it: credit that differs from what was spent would be lost for good.
+    // Weigh the message before its handler can modify it. Any difference from the credit spent would leak permanently.
     this.#options.events.receive(envelope, estimateSize(envelope.body));
   }
 
-  /** Gives back the credit of one handled message: with the next frame, or by one of its own when it is due. */
+  /** Returns the credit of a handled message with the next frame, or in a separate frame once enough is due. */
   finished(lane: Lane, weight: number): void {
     const receive = this.#receive[lane];
     receive.handled++;
@@ -285,7 +291,7 @@ export class Link {
 
 function hasRoom(lane: Lane, send: SendLane, weight: number): boolean {
   const window = WINDOW[lane];
-  // A message larger than the window travels alone rather than never.
+  // A message larger than the window is sent alone. Otherwise it could never be sent.
   return send.messages < window.messages && (send.bytes <= CREDIT_RESIDUE || send.bytes + weight <= window.bytes);
 }
 

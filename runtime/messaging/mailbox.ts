@@ -1,18 +1,21 @@
 import { LANES, type Lane } from './protocol.ts';
 
-/** One message waiting for its handler. `run` never rejects; it does the handling and the answering. */
+/** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
 export interface MailboxEntry {
   readonly lane: Lane;
   run(): Promise<void> | undefined;
 }
 
-/** Messages handled before the thread looks at its ports and timers again: a few hundred µs of small handlers. */
+/**
+ * The number of messages handled before the thread yields to its ports and timers. Small handlers take a few hundred µs
+ * for this many.
+ */
 const TURN_MESSAGES = 64;
 
 /**
- * Serves the lanes of one actor: highest lane first, messages of a lane started in order, at most
- * `parallel[lane]` in hand. It holds no bound of its own: what may be in it is bounded by the windows that
- * links give to their senders (messaging/link.ts).
+ * Schedules the messages of one actor. The highest lane goes first, messages in a lane start in order, and at most
+ * `parallel[lane]` are in progress. The mailbox has no limit of its own, because the senders' windows bound its size
+ * (link.ts).
  */
 export class Mailbox {
   readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], consensus: [], sync: [], bulk: [] };
@@ -26,14 +29,14 @@ export class Mailbox {
     this.#schedule = schedule;
   }
 
-  /** Starts delivery; until then letters wait. */
+  /** Starts delivery. Messages are queued until then. */
   open(parallel: Partial<Record<Lane, number>>): void {
     this.#parallel = parallel;
     this.#open = true;
     this.#wake();
   }
 
-  /** Ends delivery for good and forgets what waits. */
+  /** Stops delivery permanently and discards queued messages. */
   close(): void {
     this.#open = false;
     for (const lane of LANES) this.#queues[lane].length = 0;

@@ -15,7 +15,7 @@ export interface MessageSpec<T> {
   readonly type?: T;
 }
 
-/** A request with a response. `timeout_ms` applies if the caller sets no deadline. */
+/** A request with a response. `timeoutMs` applies if the caller sets no deadline. */
 export interface RequestSpec<Q, A> {
   readonly lane: Lane;
   readonly timeoutMs: number;

@@ -1,22 +1,22 @@
 import type { DeclaredPeers } from '../actor/control.ts';
 
-/** An actor as far as connections are concerned. */
+/** The properties of an actor that determine its connections. */
 export interface Party {
   readonly name: string;
   readonly peers: DeclaredPeers;
 }
 
-/** True if the two are to be connected. */
+/** True if the two actors need a connection. */
 export function areLinked(a: Party, b: Party): boolean {
   return a.peers.observes || b.peers.observes || talksTo(a, b) || talksTo(b, a);
 }
 
-/** Names of those of the two whose protocol travels between them. */
+/** The names of the actors, out of these two, whose protocols are used on their link. */
 export function protocolsBetween(a: Party, b: Party): string[] {
   return [...(talksTo(b, a) ? [a.name] : []), ...(talksTo(a, b) ? [b.name] : [])];
 }
 
-/** True if the first talks to or hears the second. */
+/** True if the first actor sends to the second or listens to its events. */
 function talksTo(a: Party, b: Party): boolean {
   return a.peers.uses.includes(b.name) || a.peers.listens.includes(b.name);
 }

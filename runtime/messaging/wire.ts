@@ -3,41 +3,41 @@ import { CodedError, type ErrorRecord } from '../errors.ts';
 import type { Protocol } from './protocol.ts';
 
 /**
- * Frames between threads: msgpack with the record shapes of the protocols spoken on the link, fixed on both
- * ends when the link is bound. Bytes of a frame are never hashed, signed or stored.
+ * Frames between threads are msgpack, with the record shapes of the protocols used on the link. Both ends fix the
+ * shapes when the link is created. Frame bytes are never hashed, signed or stored.
  */
 
-/** What an envelope is. `observe` is the runtime's own ask, for what it keeps of a thread. */
+/** The kind of an envelope. `observe` is the runtime's own request for a thread's metrics or spans. */
 export const OP = { tell: 0, ask: 1, event: 2, reply: 3, error: 4, observe: 5 } as const;
 export type Op = (typeof OP)[keyof typeof OP];
 
-/** What `observe` asks for, in the place of a type. */
+/** The subject of an `observe` request. It takes the place of the message type. */
 export const OBSERVE = { metrics: 0, spans: 1 } as const;
 
-/** One message on the wire. Positional: a name per field would cost more than the fields. */
+/** One message on the wire. Fields are positional, because their names would be larger than their values. */
 export interface WireEnvelope {
   op: Op;
   /** Position in the protocol's tells, asks or events, or of OBSERVE; 0 for replies. */
   type: number;
-  /** Number of the ask, 0 for a tell or event. */
+  /** The request id, or 0 for a one-way message or an event. */
   id: number;
   trace: string;
   /** Process-wide monotonic clock at sending, µs. */
   sentUs: number;
-  /** When the asker gives up, ms of the clock; 0 for never. */
+  /** The deadline of the request on the monotonic clock, or 0 for none. */
   deadlineMs: number;
   /** Message, reply, or error record. */
   body: unknown;
 }
 
-/** What one turn of the event loop had to say to one peer. */
+/** The messages of one event loop turn for one peer. */
 export interface Frame {
-  /** Lives of sender and addressee; a frame of a former life of either is discarded. */
+  /** The incarnation numbers of sender and receiver. A frame is discarded if either is out of date. */
   from: number;
   to: number;
   /**
-   * In the first frame of a binding, which carries nothing else: the numbers of the addressee's events that its sender
-   * handles. Null in all others.
+   * The numbers of the receiver's events that the sender handles. Set only in the first frame of a connection, which
+   * carries nothing else. Null in all other frames.
    */
   hello: number[] | null;
   /** Messages the sender has finished with since its last frame, by lane, and their weight in bytes. */
@@ -75,17 +75,18 @@ export function linkRecords(protocols: readonly Protocol[]): string[][] {
 
 /** Encodes and decodes the frames of one link. */
 export interface FrameCodec {
-  /** A buffer of its own, free to be transferred. */
+  /** Returns a new buffer that can be transferred. */
   encode(frame: Frame): Uint8Array<ArrayBuffer>;
   /** @throws CodedError FRAME_MALFORMED. Binary fields are views into `bytes`. */
   decode(bytes: Uint8Array): Frame;
 }
 
-/** Builds the codec of a link that speaks these protocols. */
+/** Builds the codec of a link that uses these protocols. */
 export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   const structures = linkRecords(protocols);
   const packr = new Packr({
-    // Not `structures`: the ids of more than 32 shapes have a second byte, for which only loaded ones are prepared.
+    // The `structures` option is not enough: above 32 shapes, ids have a second byte, which works only for loaded
+    // shapes.
     getStructures: () => structures,
     // A shape that is not declared is written with its definition inside the frame instead of becoming a new
     // shared record, which the other end would not know.
@@ -95,7 +96,7 @@ export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   });
   return {
     encode(frame) {
-      // A copy of the buffer into which every frame is packed: so much less is there for the garbage collector.
+      // Every frame is packed into the same buffer and then copied out, which reduces garbage.
       return new Uint8Array(packr.pack(frame, RESET_BUFFER_MODE));
     },
     decode(bytes) {
@@ -108,7 +109,7 @@ export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   };
 }
 
-/** Shape of an error as it crosses a hop, with its keys in record order. */
+/** Converts an error for sending between threads, with its keys in record order. */
 export function errorBody(record: ErrorRecord): ErrorRecord {
   return { code: record.code, message: record.message, data: { ...record.data } };
 }
@@ -117,8 +118,8 @@ export function errorBody(record: ErrorRecord): ErrorRecord {
 const ENVELOPE_WEIGHT = 64;
 
 /**
- * What a message counts against the window, bytes: its binary payload found by looking at most three levels deep
- * (a list of records with binary fields), and a flat cost. Both ends compute it from the same content.
+ * The bytes that a message counts against the window: a flat cost plus its binary payload, searched to a depth of three
+ * levels (a list of records with binary fields). Both ends compute it from the same content.
  */
 export function estimateSize(body: unknown): number {
   return ENVELOPE_WEIGHT + payload(body, 3);

@@ -1,14 +1,17 @@
-/** A message that an actor had begun with, newest last. Bodies are not in it: they may hold anything. */
+/**
+ * A message that the actor had started to handle. The newest is listed last. Bodies are omitted, because they may
+ * contain anything.
+ */
 interface ReportedMessage {
   readonly at: string;
   readonly from: string;
   /** `tell send`, `ask commit`, `event committed`. */
   readonly message: string;
-  /** Still in hand when the actor died. */
+  /** True if it was still being handled when the actor died. */
   readonly inHand: boolean;
 }
 
-/** What is written to the directory of crash reports when an actor dies by itself. Version 1. */
+/** The format of a crash report file, version 1. */
 export interface CrashReport {
   readonly version: 1;
   readonly time: string;
@@ -20,10 +23,10 @@ export interface CrashReport {
     readonly message: string;
     readonly data: Readonly<Record<string, unknown>>;
   };
-  /** Empty where nobody saw one: an exit, no memory, a stalled thread. */
+  /** Empty if there was no stack trace: the thread exited, ran out of memory or stalled. */
   readonly stack: string;
   readonly lived_ms: number;
-  /** Since the event loop last turned, ms. */
+  /** The time since the last heartbeat. */
   readonly silent_ms: number;
   readonly cpu_s: number;
   readonly memory: {
@@ -32,9 +35,9 @@ export interface CrashReport {
     readonly external_bytes: number;
     readonly process_rss_bytes: number;
   };
-  /** The request that is to blame, if one is. */
+  /** The request that is blamed for the crash, if any. */
   readonly blamed: string | null;
   readonly messages: readonly ReportedMessage[];
-  /** What the supervisor did about it. */
+  /** The supervisor's response to the crash. */
   readonly decision: string;
 }

@@ -20,7 +20,7 @@ export class StartFailure extends Error {
   }
 }
 
-/** Runs one step of an actor's start. @throws Casualty */
+/** Runs one step of an actor's start. @throws StartFailure */
 export async function attributeFailure(life: Incarnation, step: () => Promise<void>): Promise<void> {
   try {
     await step();

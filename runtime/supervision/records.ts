@@ -43,7 +43,7 @@ export const deadLetterSchema: z.ZodType<DeadLetter> = z.object({
   text: z.string().nullable(),
 });
 
-/** What lies in one file of a directory of records. */
+/** The content of one file in a directory of records. */
 export interface StoredEntry<T> {
   /** File name without its extension. */
   readonly id: string;
@@ -68,7 +68,7 @@ export function readRecords<T extends Timed>(
     try {
       records.push(readRecord(directory, name, schema));
     } catch (error) {
-      // Removed meanwhile: only the newest are kept.
+      // The file was removed in the meantime, because only the newest are kept.
       if (hasCode(error, 'REPORT_UNREADABLE')) broken.push(error as CodedError);
       else if (!hasCode(error, 'REPORT_MISSING')) throw error;
     }
@@ -81,7 +81,7 @@ export function readRecords<T extends Timed>(
 export function readRecord<T>(directory: string, id: string, schema: z.ZodType<T>): StoredEntry<T> {
   const name = id.endsWith(EXTENSION) ? id.slice(0, -EXTENSION.length) : id;
   const path = join(directory, `${name}${EXTENSION}`);
-  // A name only: nothing outside of the directory.
+  // Accept only a file name, so that nothing outside the directory can be read.
   if (!/^[\w.:+-]+$/.test(name)) throw missing(directory, id);
   try {
     if (statSync(path).size > MAX_RECORD_BYTES) throw new Error(`it is larger than ${MAX_RECORD_BYTES} bytes`);
@@ -98,7 +98,7 @@ function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory).filter((name) => name.endsWith(EXTENSION));
   } catch (error) {
-    // Nothing has died yet.
+    // The directory does not exist before the first crash.
     if (hasCode(error, 'ENOENT')) return [];
     throw error;
   }

@@ -9,7 +9,9 @@ import { areLinked, type Party, protocolsBetween } from '../messaging/topology.t
 import { seededRandom } from '../random.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-/** An actor to be run, and the configuration it gets. It is known by its protocol's name, once per host. */
+/**
+ * An actor to run, with its configuration. It is identified by its protocol's name, which must be unique in the host.
+ */
 export interface HostedActor {
   readonly definition: ActorDefinition<Protocol, never>;
   readonly config: unknown;
@@ -43,9 +45,9 @@ export function bindPair(a: Running, b: Running, schedule: (task: () => void) =>
 }
 
 /**
- * Runs actors in this thread, in virtual time, over the same links and frames as between threads. One seed
- * gives one run: tasks happen in the order they were asked for, and no real clock or randomness is read.
- * For simulations and for tests of actors; it replaces nothing on its own (see `restart`).
+ * Runs actors in this thread, in virtual time, over the same links and frames as between threads. A seed determines the
+ * whole run: tasks run in the order in which they were scheduled, and no real clock or randomness is used. It is meant
+ * for simulations and actor tests, and never restarts an actor automatically (see `restart`).
  */
 export class SingleThreadHost {
   readonly clock: VirtualClock;
@@ -69,7 +71,7 @@ export class SingleThreadHost {
     await this.#bringUp(this.#members);
   }
 
-  /** Lets `durationMs` of virtual time pass. @throws what an actor failed with. */
+  /** Advances virtual time by `durationMs`. @throws the error of an actor that failed */
   async advance(durationMs: number): Promise<void> {
     const end = this.clock.now() + durationMs;
     await this.#drain();
@@ -81,7 +83,10 @@ export class SingleThreadHost {
     this.#rethrow();
   }
 
-  /** Ends an actor: for its peers it is a crash, its links close and its queue is lost. Its own `stop` is run, so that no timer of it lives on. */
+  /**
+   * Kills an actor. Its peers see a crash: its links close and its queue is lost. Its `stop` still runs, so that none
+   * of its timers survive.
+   */
   async kill(name: string): Promise<void> {
     const member = this.#member(name);
     const { host } = member;
@@ -90,7 +95,7 @@ export class SingleThreadHost {
     await this.#drain();
   }
 
-  /** Gives a killed actor its next life. */
+  /** Starts the next incarnation of a killed actor. */
   async restart(name: string): Promise<void> {
     await this.#bringUp([this.#member(name)]);
   }
@@ -161,7 +166,7 @@ export class SingleThreadHost {
     return watched;
   }
 
-  /** Runs all that can happen at this moment. */
+  /** Runs all tasks that are ready at the current time. */
   async #drain(): Promise<void> {
     do {
       for (const task of this.#tasks.splice(0)) task();

@@ -6,10 +6,10 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** Time that moves only when told. Timers due at the same moment run in the order they were set. */
+/** A clock that advances only on request. Timers due at the same moment run in the order in which they were set. */
 export class VirtualClock implements Clock {
   #nowMs: number;
-  /** How far the time of day was put forward. */
+  /** The offset applied to the wall clock. */
   #aheadMs = 0;
   #order = 0;
   readonly #timers = new Set<Timer>();
@@ -30,7 +30,7 @@ export class VirtualClock implements Clock {
     return this.#nowMs;
   }
 
-  /** Puts the time of day forward, or back by a negative number. Timers do not notice. */
+  /** Moves the wall clock forward, or back for a negative number. Timers are not affected. */
   adjust(byMs: number): void {
     this.#aheadMs += byMs;
   }

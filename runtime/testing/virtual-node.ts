@@ -14,18 +14,18 @@ import {
 } from '../supervision/thread.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-/** What one life of an actor does when it is asked to; by default all goes well and at once. */
+/** The scripted behaviour of one incarnation. By default, every step succeeds immediately. */
 export interface Script {
   readonly load?: Conduct;
   readonly bind?: Conduct;
   readonly start?: Conduct;
   readonly ready?: Conduct;
   readonly stop?: Conduct;
-  /** Time that its thread takes to end once it is told to, ms. */
+  /** How long its thread takes to exit after it is told to. */
   readonly endsMs?: number;
 }
 
-/** How a step ends: well, with an error, with the death of the thread, or not at all; after some time. */
+/** The outcome of a step, after a delay: success, an error, the death of the thread, or a hang. */
 export interface Conduct {
   readonly ends: 'well' | 'error' | 'death' | 'never';
   readonly afterMs?: number;
@@ -33,7 +33,7 @@ export interface Conduct {
 
 const WELL: Conduct = { ends: 'well' };
 
-/** Something that happened to a life: `start p2p`, `end consensus`. */
+/** A lifecycle event, such as `start p2p` or `end consensus`. */
 export interface Happening {
   readonly atMs: number;
   readonly what: 'spawn' | 'load' | 'start' | 'bind' | 'ready' | 'stop' | 'end';
@@ -111,12 +111,12 @@ class VirtualThread implements ActorThread {
     this.#end(verdict, false);
   }
 
-  /** Dies of an error, or in order. */
+  /** Ends the thread with an error, or normally. */
   fall(code: string, orderly = false): void {
     this.#end(new CodedError(code, 'as the test wants it'), orderly);
   }
 
-  /** Its event loop turns no more. */
+  /** Blocks its event loop. */
   hang(): void {
     this.#hangs = true;
   }
@@ -164,21 +164,21 @@ class VirtualThread implements ActorThread {
   }
 }
 
-/** A supervisor whose actors and whose time are virtual. */
+/** A supervisor with simulated actors and virtual time. */
 export class VirtualNode {
   readonly clock = new VirtualClock(1_000_000);
   readonly supervisor: Supervisor;
   readonly happenings: Happening[] = [];
-  /** Actors of which a life was begun while another one was alive: there must be none. */
+  /** Actors that had two incarnations alive at once. This must stay empty. */
   readonly doubles: string[] = [];
-  /** What the supervisor gave up with, if it did. */
+  /** The reason why the supervisor gave up, if it did. */
   failure: CodedError | null = null;
-  /** What the life of an actor does; set by tests. */
+  /** The behaviour of each incarnation. Tests set it. */
   script: (name: string, incarnation: number) => Script = () => ({});
   readonly #threads = new Map<string, VirtualThread[]>();
   readonly #uses: Readonly<Record<string, readonly string[]>>;
 
-  /** @param uses whom each actor asks, by name */
+  /** @param uses the actors that each actor calls, by name */
   constructor(groups: readonly GroupSpec[], uses: Readonly<Record<string, readonly string[]>> = {}, seed = 1n) {
     this.#uses = uses;
     const threads: ThreadFactory = (start) => this.#spawn(start);
@@ -206,7 +206,7 @@ export class VirtualNode {
     this.happenings.push({ atMs: this.clock.monotonicMs(), what, name, incarnation });
   }
 
-  /** Names in the order in which this happened to them. */
+  /** The names of the actors that had this event, in order. */
   order(what: Happening['what'], since = 0): string[] {
     return this.happenings
       .slice(since)
@@ -214,12 +214,12 @@ export class VirtualNode {
       .map(({ name }) => name);
   }
 
-  /** The present life of an actor, if one is alive. */
+  /** The current incarnation of an actor, if one is alive. */
   thread(name: string): VirtualThread | undefined {
     return this.living(name)[0];
   }
 
-  /** All lives of an actor that are alive: never more than one. */
+  /** All live incarnations of an actor. There must never be more than one. */
   living(name: string): VirtualThread[] {
     return (this.#threads.get(name) ?? []).filter(({ isAlive }) => isAlive);
   }
@@ -232,7 +232,7 @@ export class VirtualNode {
     return this.supervisor.status().find((one) => one.name === name)?.incarnation ?? 0;
   }
 
-  /** Lets virtual time pass, and all that happens in it. */
+  /** Advances virtual time and runs everything that becomes due. */
   async advance(durationMs: number): Promise<void> {
     const endMs = this.clock.monotonicMs() + durationMs;
     await settle();
@@ -243,7 +243,9 @@ export class VirtualNode {
     this.clock.moveTo(endMs);
   }
 
-  /** Lets time pass until the promise settles. @throws what it rejects with, or if it does not within an hour */
+  /**
+   * Advances time until the promise settles. @throws its rejection, or an error if it is still pending after an hour
+   */
   async settled<T>(promise: Promise<T>): Promise<T> {
     let done = false;
     const watched = promise.finally(() => {
@@ -266,12 +268,12 @@ export class VirtualNode {
   }
 }
 
-/** A macrotask of the real loop lets every promise that is ready run its reactions; twice, for those of a port. */
+/** A real macrotask lets all settled promises run their callbacks. A second one covers those triggered by a port. */
 async function settle(): Promise<void> {
   for (let i = 0; i < 2; i++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A child of which all is usual that is not given. */
+/** A child specification with defaults for everything that is not given. */
 export function virtualChild(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
   return {
     name,
@@ -286,7 +288,7 @@ export function virtualChild(name: string, options: Partial<ChildSpec> = {}): Ch
   };
 }
 
-/** A group of which all is usual that is not given. */
+/** A group specification with defaults for everything that is not given. */
 export function virtualGroup(children: readonly ChildSpec[], options: Partial<GroupSpec> = {}): GroupSpec {
   return {
     name: 'all',

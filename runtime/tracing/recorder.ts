@@ -1,32 +1,32 @@
 import type { Clock } from '../clock.ts';
 import { parentIn, type Recorded, type Span, type SpanFacts, type TracingOptions, traceOf } from './span.ts';
 
-/** Spans that wait to be collected, once a second; beyond, new ones are dropped and counted. */
+/** The limit of spans waiting for collection, which happens once a second. Further spans are dropped and counted. */
 const MAX_WAITING = 8_192;
-/** Digits of a trace that decide whether it is recorded: the same on all nodes. */
+/** The digits of a trace id that decide whether it is sampled. All nodes use the same ones. */
 const DECIDING_DIGITS = 8;
 
 /** A message that is being handled. */
 export interface OpenSpan {
-  /** What messages carry that are sent on behalf of it. */
+  /** The trace context for messages that its handler sends. */
   readonly context: string;
   end(error: string): void;
 }
 
-/** Records the spans of one thread. Loaded where traces are on, and nowhere else. */
+/** Records the spans of one thread. This module is loaded only if tracing is enabled. */
 export class SpanRecorder {
   readonly #actor: string;
   readonly #clock: Clock;
   readonly #options: TracingOptions;
-  /** Traces below are recorded. */
+  /** Traces below this threshold are sampled. */
   readonly #limit: number;
-  /** Ids of this life of this thread begin with it. */
+  /** The prefix of the span ids of this incarnation. */
   readonly #prefix: string;
   #count = 0;
   #spans: Span[] = [];
   #dropped = 0;
 
-  /** @param prefix eight hex digits that no other life of a thread has */
+  /** @param prefix eight hex digits that are unique to this incarnation of the thread */
   constructor(actor: string, clock: Clock, prefix: string, options: TracingOptions) {
     this.#actor = actor;
     this.#clock = clock;
@@ -35,7 +35,7 @@ export class SpanRecorder {
     this.#limit = options.sample * 16 ** DECIDING_DIGITS;
   }
 
-  /** The handler of a message is called next. @param sentUs when it was sent, µs of the monotonic clock */
+  /** Call before a message's handler runs. @param sentUs when the message was sent, on the monotonic clock */
   begin(context: string, name: string, sentUs: number): OpenSpan | undefined {
     const trace = traceOf(context);
     if (!this.#isRecorded(trace)) return undefined;
@@ -55,7 +55,7 @@ export class SpanRecorder {
     this.#keep({ trace, id, parent, name, start_us: startUs, error: '', about });
   }
 
-  /** Hands over what was recorded since the last call, and how many there was no room for. */
+  /** Returns the spans recorded since the last call, and the number that were dropped. */
   take(): Recorded {
     const recorded = { spans: this.#spans, dropped: this.#dropped };
     this.#spans = [];
@@ -67,7 +67,7 @@ export class SpanRecorder {
     return trace !== '' && Number.parseInt(trace.slice(0, DECIDING_DIGITS), 16) < this.#limit;
   }
 
-  /** What belongs together in this process hangs on one span, whose id every thread can tell. */
+  /** All spans of a trace in this process share one root span, whose id every thread can compute. */
   #root(trace: string): string {
     return this.#options.process + trace.slice(-DECIDING_DIGITS);
   }

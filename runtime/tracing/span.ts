@@ -1,10 +1,12 @@
-/** What all threads of a process must agree on to record traces. */
+/** The tracing settings that all threads of a process share. */
 export interface TracingOptions {
-  /** Part of the traces that are recorded, above 0, to 1. */
+  /** The fraction of traces that are sampled, in (0, 1]. */
   readonly sample: number;
-  /** Eight hex digits that tell this process from others. */
+  /** Eight hex digits that identify this process. */
   readonly process: string;
-  /** Time since the epoch at the zero of the monotonic clock, µs: finer than the clock of the day. */
+  /**
+   * The time since the epoch at which the monotonic clock was zero, in µs. This is more precise than the wall clock.
+   */
   readonly epochUs: number;
 }
 
@@ -12,50 +14,50 @@ export interface TracingOptions {
 export interface Span {
   /** 32 hex digits. */
   readonly trace: string;
-  /** 16 hex digits, as that of its parent; that one is empty at the root. */
+  /** 16 hex digits, like the parent's id. The parent's id is empty for a root span. */
   readonly id: string;
   readonly parent: string;
   readonly actor: string;
-  /** Of a message, its name. */
+  /** For a message, this is the message name. */
   readonly name: string;
   /** µs since the epoch. */
   readonly start_us: number;
   readonly end_us: number;
-  /** Code of the error that it ended with, else empty. */
+  /** The error code if it failed, otherwise empty. */
   readonly error: string;
   readonly about: SpanFacts;
 }
 
-/** What a thread, or all of them, recorded in a while. */
+/** The spans that one thread, or all threads, recorded in an interval. */
 export interface Recorded {
   readonly spans: Span[];
-  /** Those that there was no room for. */
+  /** The number of spans dropped because the buffer was full. */
   readonly dropped: number;
 }
 
 export type SpanFacts = Readonly<Record<string, string | number>>;
 
-/** What an actor may note besides its messages, where traces are recorded. */
+/** Lets an actor record spans in addition to those of its messages, if tracing is enabled. */
 export interface Tracer {
   /**
-   * Notes work that has just ended.
-   * @param trace 32 hex digits; one that is not recorded costs a comparison
-   * @param isRoot true for what all other work of this trace in this process is part of
+   * Records work that has just ended.
+   * @param trace 32 hex digits. A trace that is not sampled costs only one comparison.
+   * @param isRoot true for the span that is the parent of all other work of this trace in this process
    */
   note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanFacts }): void;
-  /** What was recorded since the last call, in every thread. Only for an actor that declares `observes`. */
+  /** Collects the spans of all threads since the last call. Available only to an actor that declares `observes`. */
   collect(): Promise<Recorded>;
 }
 
-/** Digits of a trace in the context that messages carry; a dash and the span that they are part of may follow. */
+/** The length of the trace id in a message's context. A dash and the id of the parent span may follow it. */
 const TRACE_DIGITS = 32;
 
-/** The trace of a context, without the span: the same on all nodes. */
+/** The trace id of a context, without the span id. It is the same on all nodes. */
 export function traceOf(context: string): string {
   return context.slice(0, TRACE_DIGITS);
 }
 
-/** The span that a context names, else empty. */
+/** The span id in a context, or an empty string. */
 export function parentIn(context: string): string {
   return context.slice(TRACE_DIGITS + 1);
 }

@@ -98,17 +98,17 @@ export const rpcConfigSchema = z.strictObject({
 
 export type RpcConfig = z.infer<typeof rpcConfigSchema>;
 
-/** What the actor is started with. */
+/** The start parameters of the actor. */
 export interface RpcStart {
   readonly rpc: RpcConfig;
   /** The database that persistence writes. */
   readonly database: { readonly url: string; readonly schema: string };
-  /** Version of this software, answered by /v1/version. */
+  /** The software version, served at /v1/version. */
   readonly version: string;
-  /** Text of the genesis file, answered by /v1/genesis. */
+  /** The text of the genesis file, served at /v1/genesis. */
   readonly genesis: string;
   /** Maximum size of the validator set on this network. */
   readonly validatorLimit: number;
-  /** Directory of crash reports, answered by /v1/node/crashes. */
+  /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
 }

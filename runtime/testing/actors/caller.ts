@@ -4,14 +4,14 @@ import { toErrorRecord } from '../../errors.ts';
 import { callerProtocol, echoProtocol } from './protocols.ts';
 
 interface CallerConfig {
-  /** The life in which it makes `echo` die while it gets ready itself, and waits for it then if it is `patient`. */
+  /** The incarnation that crashes `echo` while becoming ready itself. With `patient`, it then waits for `echo`. */
   readonly assassinIn?: number;
   readonly patient?: boolean;
-  /** Never gets ready. */
+  /** Never becomes ready. */
   readonly late?: boolean;
 }
 
-/** Talks to `echo` on behalf of a test and reports what came of it. */
+/** Sends requests to `echo` on behalf of a test and reports the results. */
 export default defineActor<typeof callerProtocol, CallerConfig>({
   protocol: callerProtocol,
   uses: [echoProtocol, mainProtocol],

@@ -3,7 +3,7 @@ import { defineActor } from '../../actor/actor.ts';
 import { CodedError } from '../../errors.ts';
 import { echoProtocol } from './protocols.ts';
 
-/** A kernel that does one thing: `unreachable`. */
+/** A WebAssembly kernel whose only instruction is `unreachable`. */
 function trap(): void {
   const kernel = Uint8Array.from([
     0, 97, 115, 109, 1, 0, 0, 0, 1, 4, 1, 96, 0, 0, 3, 2, 1, 0, 7, 5, 1, 1, 102, 0, 0, 10, 5, 1, 3, 0, 0, 11,
@@ -12,7 +12,7 @@ function trap(): void {
   (exports as { f: () => void }).f();
 }
 
-/** Answers what it is asked, and dies when it is told to. */
+/** Echoes requests, and crashes on demand. */
 export default defineActor<typeof echoProtocol, object>({
   protocol: echoProtocol,
   uses: [],
@@ -34,7 +34,7 @@ export default defineActor<typeof echoProtocol, object>({
         notes: () => ({ texts, bytes }),
         misbehave({ how }) {
           if (how === 'throw') throw new CodedError('ECHO_REFUSED', 'as asked', { how });
-          // A request that kills twice is not let in a third time: what follows makes it another one.
+          // A request that causes two crashes is quarantined. A suffix makes it count as a different request.
           if (how.startsWith('die')) context.fail(new CodedError('ECHO_DIED', 'as asked'));
           if (how === 'exit') process.exit(7);
           if (how === 'leave') process.exit(0);

@@ -1,6 +1,6 @@
 import { defineProtocol, message, question } from '../../messaging/protocol.ts';
 
-/** Two small actors that tests of the runtime run: one that does odd things on demand, one that talks to it. */
+/** Two small actors for the runtime's tests: one that misbehaves on demand, and one that calls it. */
 export const echoProtocol = defineProtocol('echo', {
   tell: { note: message<{ text: string; data: Uint8Array }>('bulk', ['text', 'data']) },
   ask: {
@@ -11,9 +11,9 @@ export const echoProtocol = defineProtocol('echo', {
       ['text', 'amount', 'incarnation'],
     ),
     /**
-     * `throw` fails the ask; `die…` throws outside of it; `exit` and `leave` end the thread with code 7 and 0; `trap`
-     * breaks off a kernel; `heap` and `buffers` take memory; `hang` blocks the thread, `syscall` beyond the reach of a termination; `sleep` answers
-     * after 300 ms.
+     * `throw` fails the request, and `die…` throws outside of it. `exit` and `leave` end the thread with code 7 and 0.
+     * `trap` traps in a kernel. `heap` and `buffers` consume memory. `hang` blocks the thread, and `syscall` blocks it
+     * so that it cannot be terminated. `sleep` responds after 300 ms.
      */
     misbehave: question<{ how: string }, { how: string }>('bulk', 2_000, ['how'], ['how']),
     notes: question<object, { texts: string[]; bytes: number }>('control', 2_000, [], ['texts', 'bytes']),
@@ -34,7 +34,7 @@ export const callerProtocol = defineProtocol('caller', {
       ['messages', 'bytes'],
       ['sent'],
     ),
-    /** Leaves a note for the next life; answers the one of the last, and who is up. */
+    /** Stores a note for the next incarnation. Returns the previous note and the actors that are up. */
     remember: question<{ note: string }, { note: string; peers: string }>(
       'control',
       5_000,

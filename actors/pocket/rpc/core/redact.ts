@@ -6,16 +6,16 @@ const HIDDEN = '***';
 const SHOWN_DIGITS = 8;
 
 const URL_LIKE = /\b(?!file:)[a-z][a-z0-9+.-]*:\/\/[^\s"'`<>]+/gi;
-/** Services are often called with a key in the path or the query: letters mixed with digits. */
+/** URLs of services often have an API key in the path or query. It is recognized as a mix of letters and digits. */
 const KEY_IN_URL = /(?<=[/=])(?=[a-z_-]*\d)(?=[\d_-]*[a-z])[\w-]{16,}/gi;
 const CREDENTIALS = /\b(bearer|basic)\s+[\w.~+/-]{8,}=*/gi;
 /** `password=…`, `"secret": "…"`, `token …`, in any spelling. */
 const NAMED =
   /((?:pass(?:word|phrase|wd)?|secret|token|seed|private[ _-]?key|api[ _-]?key)["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)/gi;
 const SECRET_NAME = /pass|secret|token|seed|private|api_?key/i;
-/** As long as a private key, or longer; hashes are cut as well, because nobody can tell them apart. */
+/** Hex at least as long as a private key. Hashes are truncated too, because they look the same. */
 const LONG_HEX = /\b(?:0x)?[0-9a-f]{64,}\b/gi;
-/** 32 bytes in base 64 or 58, or more; paths, which every stack has, are as long, and come first to be left alone. */
+/** At least 32 bytes in base64 or base58. The paths in stack traces are as long, so they are matched first and kept. */
 const LONG_TEXT = /(?<![\w+/=-])((?:file:\/\/)?\/(?:[a-z]+|Users)\/[^\s:)]+)|[A-Za-z0-9+/_-]{43,}={0,2}/g;
 
 /** Removes possible passwords and keys from an error text. */

@@ -17,7 +17,7 @@ import type {
 /** Names of the steps as V1 prints them, by number. */
 const STEPS = ['UNKNOWN', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'] as const;
 
-/** An indexed transaction as the database gives it. */
+/** An indexed transaction as read from the database. */
 export interface IndexedTransaction {
   readonly height: bigint;
   readonly index: number;
@@ -141,8 +141,8 @@ function stepName(step: number): string {
 }
 
 /**
- * A transaction's contents.
- * @param fees uPOKT by the name of the parameter, at its height
+ * Renders the contents of a transaction.
+ * @param fees the fees at its height in uPOKT, by parameter name
  */
 export function renderTransaction(
   bytes: Uint8Array,

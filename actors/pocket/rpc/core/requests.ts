@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 
-/** Transactions in one batch: with the largest allowed body that is about 4 KB each. */
+/** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
 const MAX_BATCH = 1_000;
 /** Items on a page, as in V1. */
 const MAX_PER_PAGE = 1_000;
@@ -45,8 +45,8 @@ export const queryHeight = (what: string) =>
     .meta({ type: 'integer', format: 'int64', minimum: 0, description: what });
 
 /**
- * The list is checked by hand and left at the first fault: a schema of items would collect one report per item,
- * and a body of 8 MB can hold millions.
+ * The list is validated manually, stopping at the first error. An item schema would collect one issue per item, and a
+ * body of 8 MB can hold millions.
  */
 const hexList = z
   .custom<string[]>((value) => Array.isArray(value) && value.length >= 1 && value.length <= MAX_BATCH, {
@@ -158,7 +158,7 @@ export const pageRequest = z.strictObject({
   per_page: perPage,
   sort: z.literal('asc').default('asc').describe('The mempool is always listed in admission order.'),
 });
-/** Histories have one order. */
+/** Histories support only one sort order. */
 const latestFirst = z
   .literal('desc', 'must be desc: only newest first is supported')
   .default('desc')

@@ -313,7 +313,7 @@ const actor = z.strictObject({
     .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
 });
 export const actorResponse = actor.describe('A staked actor.');
-/** @param plural as the earlier implementation names the list */
+/** @param plural the name of the list in V1 */
 export const actorsResponse = (plural: string) =>
   z
     .strictObject({ [plural]: z.array(actor), [`total_${plural}`]: z.int(), ...paged })

@@ -24,7 +24,7 @@ import { registerQueryRoutes } from './routes/query-routes.ts';
 import { registerRelayRoutes } from './routes/relay-routes.ts';
 import { createServer, type ServerParts } from './server.ts';
 
-/** All that the routes need. */
+/** The dependencies of the routes. */
 export interface ApiParts extends ServerParts {
   /** Text of the genesis file. */
   readonly genesis: string;

@@ -79,11 +79,11 @@ function silent(limitMs: number): CodedError {
   return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limitMs} ms: retry later`);
 }
 
-/** SQLSTATE of the statement timeout, and of a transaction timeout that the server has besides. */
+/** The SQLSTATEs of the statement timeout and of a transaction timeout that the server may also have. */
 const TIMEOUTS = ['57014', '25P04'];
 /**
- * SQLSTATE classes and driver codes that mean "not now": connection trouble (08), no room (53), shutdown and
- * start-up (57), tables that persistence has not installed yet (42P01, 42883, 3F000, 3D000).
+ * SQLSTATE classes and driver codes of transient failures: connection errors (08), insufficient resources (53),
+ * shutdown and startup (57), and tables that persistence has not created yet (42P01, 42883, 3F000, 3D000).
  */
 const AWAY = /^(08...|53...|57...|42P01|42883|3F000|3D000|E[A-Z]+|EAI_AGAIN|CONNECTION_.*)$/;
 

@@ -66,7 +66,7 @@ export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown
     .send({ code, message: message.slice(0, MESSAGE_LENGTH) });
 }
 
-/** True if what is left of a refused body is of a known size that costs little to read and throw away. */
+/** True if the rest of a rejected body has a known size and is cheap to read and discard. */
 function isWorthDraining({ headers }: FastifyRequest, { max_buffered_bytes }: RpcConfig): boolean {
   const declared = Number(headers['content-length']);
   return declared <= max_buffered_bytes;

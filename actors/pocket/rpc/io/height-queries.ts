@@ -6,7 +6,7 @@ import type { Database } from './database.ts';
 /** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
 const TIP_PATIENCE_MS = 2_000;
 
-/** Lowest heights of which the state and the whole block are in the database, and the last one. */
+/** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
   readonly state_from: bigint;
   readonly blocks_from: bigint;
@@ -43,9 +43,9 @@ export function heightQueries(database: Database) {
       if (at < earliest) throw beforeBeginning(at, earliest);
       return at;
     };
-  /** The height whose state a request means; 0 is the tip. @throws BLOCK_NOT_FOUND */
+  /** Resolves the height of a state query. 0 means the tip. @throws BLOCK_NOT_FOUND */
   const resolve = resolveFrom('state_from');
-  /** The height of the block that a request means; 0 is the tip. @throws BLOCK_NOT_FOUND */
+  /** Resolves the height of a block query. 0 means the tip. @throws BLOCK_NOT_FOUND */
   const resolveBlock = resolveFrom('blocks_from');
 
   return {
@@ -65,7 +65,7 @@ export function heightQueries(database: Database) {
       return row ?? { height: present(null), timestamp_ms: 0n };
     },
 
-    /** The last blocks, newest first: how quickly the chain moves. */
+    /** The latest blocks, newest first, for computing the block rate. */
     async pace(blocks: number): Promise<PaceBlock[]> {
       const rows = await database.query(
         'pace',

@@ -77,7 +77,7 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       return rows.map(toIndexedTransaction);
     },
 
-    /** How many of them there are, at most MAX_HISTORY. */
+    /** The number of such transactions, capped at MAX_HISTORY. */
     async transactionCount(address: string | null): Promise<number> {
       const [row] = await database.query(
         'latest_txs_count',

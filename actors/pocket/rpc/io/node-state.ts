@@ -14,7 +14,7 @@ import type { Queries } from './queries.ts';
 
 /** Probes and load balancers request health many times per second. They share one result for this long. */
 const HEALTH_CACHE_MS = 250;
-/** The round may change many times a second; this is as fresh as a client can use. */
+/** The round can change many times per second, but clients have no use for fresher data than this. */
 const STATE_CACHE_MS = 50;
 /** An actor that does not respond to a probe within this time is unhealthy. */
 export const HEALTH_TIMEOUT_MS = 1_000;

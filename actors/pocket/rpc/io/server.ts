@@ -41,9 +41,9 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
     requestTimeout: config.request_timeout_ms,
     maxRequestsPerSocket: REQUESTS_PER_SOCKET,
     forceCloseConnections: 'idle',
-    // Answered by the hook below, in our own error shape.
+    // The hook below responds instead, in the API's error format.
     return503OnClosing: false,
-    // `wget --spider` and uptime monitors ask by HEAD.
+    // `wget --spider` and uptime monitors use HEAD.
     exposeHeadRoutes: true,
     http: {
       maxHeaderSize: HEADER_BYTES,
@@ -72,7 +72,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
   countRequests(app, parts);
   const { cors_origins: origins } = config;
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins });
-  // After CORS: a page of another origin can only read a refusal that has those headers.
+  // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, parts);
   await registerOpenApi(app, parts.version);
   return app;
@@ -93,7 +93,7 @@ export async function listen(app: FastifyInstance, { config, log }: ServerParts)
   log.info({ url }, 'HTTP API listening');
 }
 
-/** A free port that was taken meanwhile is replaced by another free one; a configured port is not. */
+/** If an automatically chosen port is now taken, picks another free one. A configured port is never replaced. */
 async function listenOn(app: FastifyInstance, config: RpcConfig, port: number): Promise<void> {
   const place = { host: config.host, backlog: config.max_connections };
   try {
@@ -124,7 +124,7 @@ declare module 'fastify' {
 function countRequests(app: FastifyInstance, { metrics }: ServerParts): void {
   app.addHook('onRequest', async (request, reply) => {
     const route = request.routeOptions.url ?? 'unknown';
-    // `close` comes for answered and for aborted requests alike.
+    // `close` is emitted for both completed and aborted requests.
     reply.raw.once('close', () => metrics.requests.inc({ route, status: String(reply.raw.statusCode) }));
     if (request.routeOptions.config.isLasting) return;
     const done = metrics.duration.startTimer({ route });
@@ -144,7 +144,7 @@ function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
   app.addHook('preClose', async () => {
     stopping = true;
   });
-  // A connection kept alive would hold up the stop until the drain time is over.
+  // A keep-alive connection would delay shutdown until the drain timeout.
   app.addHook('onSend', async (_request, reply) => {
     if (stopping) reply.header('connection', 'close');
   });
@@ -156,7 +156,7 @@ function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
   });
 }
 
-/** Bytes that the body may take: what the client declares, else the most that the route accepts. */
+/** The bytes to reserve for the body: the declared length, or else the limit of the route. */
 function bodyCost(request: FastifyRequest): number {
   const limit = request.routeOptions.bodyLimit ?? SMALL_BODY_BYTES;
   const declared = Number(request.headers['content-length'] ?? limit);

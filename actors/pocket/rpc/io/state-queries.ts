@@ -11,7 +11,7 @@ export interface PoolRecord {
   readonly amount: string;
 }
 
-/** A staked actor as the database gives it; lists as JSON. */
+/** A staked actor as read from the database. Lists are JSON. */
 interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways'> {
   chains: string;
   output_address: string;
@@ -82,7 +82,7 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
     },
 
-    /** Validators that may decide the height after this one, by address. */
+    /** The validators that are eligible for the next height, sorted by address. */
     async active(height: bigint): Promise<ValidatorStake[]> {
       const rows = await database.query(
         'active',

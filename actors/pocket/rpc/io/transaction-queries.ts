@@ -5,7 +5,7 @@ import type { HashesResponse } from '../core/responses.ts';
 import type { Database, Sql } from './database.ts';
 import { unknownHeight } from './height-queries.ts';
 
-/** Transactions after which a tx_hashes answer ends: about 3.5 MB of JSON. */
+/** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
 
 export interface TransactionRow {
@@ -58,7 +58,7 @@ export function transactionQueries(database: Database) {
       return toIndexedTransaction(row);
     },
 
-    /** Hashes of a range of heights, cut before the answer grows beyond MAX_HASHES; the first height always fits. */
+    /** The hashes of a range of heights, truncated at MAX_HASHES. The first height is always included. */
     async hashes(from: bigint, to: bigint): Promise<HashesResponse> {
       const rows = await database.query(
         'tx_hashes',

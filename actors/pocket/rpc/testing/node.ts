@@ -14,7 +14,7 @@ import { type RpcConfig, type RpcStart, rpcConfigSchema } from '../config.ts';
 import definition from '../index.ts';
 import type { RpcProtocol } from '../protocol.ts';
 
-/** What the tests answer in place of the actors that rpc uses. */
+/** The stub responses of the actors that rpc calls. */
 export interface Peers {
   utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
@@ -30,7 +30,7 @@ type Asks<P extends Protocol> = {
 /** A database that refuses connections at once: port 1 of this machine. */
 const NO_DATABASE = 'postgresql://nobody@127.0.0.1:1/none';
 
-/** Served as it is, whatever is in it. */
+/** Served unchanged, whatever its content. */
 export const GENESIS = '{\n  "chain_id": "tést"\n}\n';
 
 export interface TestNode {
@@ -50,7 +50,7 @@ export interface Answer {
   readonly body: any;
 }
 
-/** A well node of which nothing was asked yet. */
+/** A healthy node that has received no requests yet. */
 export function healthyPeers(): Peers {
   const self = {
     peerId: 'me',
@@ -162,7 +162,7 @@ export async function startNode(
   };
 }
 
-/** Sends a request and reads the whole answer. */
+/** Sends a request and reads the whole response. */
 export async function call(url: string, init: RequestInit): Promise<Answer> {
   const response = await fetch(url, init);
   const text = await response.text();

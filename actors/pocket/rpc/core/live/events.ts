@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { actorStats } from '../node-responses.ts';
 import { consensusStateResponse, healthResponse, hex, integer } from '../responses.ts';
 
-/** What can be subscribed to. */
+/** The events that clients can subscribe to. */
 export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;
 export type EventName = (typeof EVENTS)[number];
 

@@ -10,7 +10,7 @@ const CLOSE_OTHER = 1011;
 /** Pings are ignored above this many unsent bytes. Otherwise a client that never reads could fill the buffer with pongs. */
 const MAX_WAITING_BYTES = 128 * 1024;
 
-/** A line that event sources skip. */
+/** A comment line, which an EventSource ignores. */
 const SIGN_OF_LIFE = Buffer.from(':\n\n');
 
 /** Writes frames directly to the socket, because the library would encode them again for each client. They are never fragmented or compressed. */
@@ -38,7 +38,7 @@ export function createWebSocketConnection(client: WebSocket, socket: Socket): Co
   };
 }
 
-/** @param response whose head is sent */
+/** @param response a response whose headers have been sent */
 export function createEventStreamConnection(response: ServerResponse, socket: Socket): Connection {
   return {
     transport: 'sse',

@@ -25,8 +25,9 @@ export function lastEventHeight({ headers }: IncomingMessage): bigint | null {
 }
 
 /**
- * Sends the head of an event stream on a hijacked reply.
- * @param resumeAfter height to resume after if the client is disconnected before its first block; null: it knows already
+ * Sends the headers of an event stream on a hijacked reply.
+ * @param resumeAfter the height to resume after if the client is disconnected before its first block, or null if the
+ * client already has one
  */
 export function startEventStream(reply: FastifyReply, resumeAfter: bigint | null): void {
   for (const [name, value] of Object.entries(reply.getHeaders())) {

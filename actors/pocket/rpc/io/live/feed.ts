@@ -14,7 +14,7 @@ interface Kept {
   bytes: number;
 }
 
-/** Runs a query when it may. */
+/** Schedules a query. */
 type Pace = <T>(query: () => Promise<T>) => Promise<T>;
 
 /** Loads committed heights for subscribers. Those that need a height at about the same time share one read. */
@@ -29,7 +29,7 @@ export class Feed {
     this.#queries = queries;
   }
 
-  /** @param tip the latest height @throws BLOCK_NOT_FOUND, and what else the database says */
+  /** @param tip the latest height @throws BLOCK_NOT_FOUND and other database errors */
   at(height: bigint, tip: bigint): Promise<HeightEvents> {
     const known = this.#kept.get(height);
     if (known !== undefined) return known.events;
@@ -47,7 +47,7 @@ export class Feed {
     return kept.events;
   }
 
-  /** Nobody listens. */
+  /** Called when there are no subscribers. */
   clear(): void {
     this.#kept.clear();
   }

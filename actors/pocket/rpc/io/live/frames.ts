@@ -1,12 +1,12 @@
 import { toJson } from '../../core/json.ts';
 import type { LiveEvent } from '../../core/live/events.ts';
 
-/** How events travel: as frames of a WebSocket, or as server-sent events. */
+/** The transport of events: WebSocket frames or server-sent events. */
 export type Transport = 'ws' | 'sse';
 
-/** First byte of a WebSocket frame that is a whole text. */
+/** The first byte of an unfragmented WebSocket text frame. */
 const WHOLE_TEXT = 0x81;
-/** Lengths from here on have two bytes of their own, those that need more have eight. */
+/** Lengths from this value up are encoded in two extra bytes, or in eight if two are not enough. */
 const SHORT = 126;
 const MEDIUM = 127;
 

@@ -56,7 +56,7 @@ export class Hub {
     this.#feed = new Feed(parts.clock, parts.queries);
   }
 
-  /** Serves a client until it leaves or is cut off. @param next first height that it gets */
+  /** Serves a client until either side disconnects. @param next the first height to send */
   async subscribe(wish: Subscription, outlet: Connection, next: bigint): Promise<void> {
     // The client disconnected during the handshake.
     if (outlet.socket.destroyed) return;

@@ -12,7 +12,7 @@ const PATIENCE_MS = 10_000;
 /** Time for a disconnected client to read the `end` event. */
 const FAREWELL_MS = 10_000;
 
-/** The way to one client. */
+/** The connection to one client. */
 export interface Connection {
   readonly transport: Transport;
   readonly socket: Socket;
@@ -30,9 +30,9 @@ interface SubscriberParts {
   readonly clock: Clock;
   /** Maximum unsent bytes. */
   readonly maxWaitingBytes: number;
-  /** First height that it gets. */
+  /** The first height to send. */
   readonly next: bigint;
-  /** Called once, with the code of the end. */
+  /** Called once, with the code of the reason why the subscription ended. */
   readonly ended: (code: string) => void;
 }
 

@@ -7,7 +7,7 @@ import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
-/** The types of staked actors, as the earlier implementation names their routes. */
+/** The types of staked actors, named as in the routes of V1. */
 const KINDS = [
   { type: 'application', one: 'app', many: 'apps' },
   { type: 'servicer', one: 'servicer', many: 'servicers' },

@@ -18,13 +18,13 @@ interface ClientParts {
   readonly maxSubmits: number;
   readonly maxBodyBytes: number;
   readonly clock: Clock;
-  /** Where traces are recorded. */
+  /** Present only if tracing is enabled. */
   readonly tracer: Tracer | undefined;
 }
 
 const FAILURES = { 400: errorResponse, 413: errorResponse, 415: errorResponse, 503: errorResponse, 504: errorResponse };
 
-/** Routes that submit transactions. An answer with code 0 comes after the transaction is durable. */
+/** Routes that submit transactions. A response with code 0 is sent only after the transaction is durable. */
 export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): void {
   const gate = new Limiter(parts.maxSubmits, 'rpc.max_concurrent_submits');
 

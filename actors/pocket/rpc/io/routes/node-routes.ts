@@ -66,7 +66,7 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
         summary: 'Get the software version.',
         response: { 200: { description: 'Version.', content: { 'text/plain': { schema: { type: 'string' } } } } },
       },
-      // The one answer that is not JSON.
+      // This response is not JSON.
       serializerCompiler: () => String,
     },
     (_request, reply) => reply.type('text/plain; charset=utf-8').serializer(String).send(parts.version),

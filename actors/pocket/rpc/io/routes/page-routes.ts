@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { BUILT } from '../../../../../runtime/built.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 
-/** What scripts/page.mjs writes: each file as it is, and compressed as `.gz`. */
+/** The output of scripts/page.mjs. Each file also has a compressed `.gz` copy. */
 const FOLDER = new URL('page/', BUILT);
 
 const TYPES: Readonly<Record<string, string>> = {
