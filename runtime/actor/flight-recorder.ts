@@ -31,7 +31,7 @@ const SLOT_FIELDS = 7;
 /** `running` means that the synchronous part of the handler is executing. At most one message is in this state. */
 const STATE = { done: 0, running: 1, waiting: 2 } as const;
 
-/** A special value of the field that identifies the blamed message. */
+/** Stored in place of the blamed message if no message may be blamed. */
 const NOBODY = -1;
 
 /** Allocates the shared memory for one incarnation of a thread. */

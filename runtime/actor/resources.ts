@@ -34,7 +34,7 @@ export function openResources<T extends Opened, P extends Protocol, C>(
     opened,
     async ready() {
       if (!canBeMissed) await opened();
-      // Crash only after the supervisor has seen the actor become ready.
+      // Open only after the actor has reported that it is ready.
       else cancel = context.clock.after(0, () => opened().catch((error: unknown) => context.fail(error)));
     },
     async stop() {
