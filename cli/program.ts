@@ -65,7 +65,7 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
 /** Every command that has `--json` also gets `--field`. */
 function addFieldOptions(command: Command): void {
   if (command.options.some(({ long }) => long === '--json')) {
-    const description = 'print only this field of the JSON output; nested: a.b.0';
+    const description = 'print only this field of the JSON output; use a.b.0 for a nested field';
     command.addOption(new Option('--field <name>', description).implies({ json: true }));
   }
   command.commands.forEach(addFieldOptions);

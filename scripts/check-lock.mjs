@@ -12,7 +12,7 @@ const faults = FILES.flatMap((file) => {
   if (entries.length === 0) return [`${file}: has no packages`];
   return entries.flatMap(([path, { integrity, resolved }]) => [
     ...(integrity === undefined ? [`${file}: ${path} has no integrity`] : []),
-    ...(resolved === undefined ? [] : [`${file}: ${path} has an address, ${resolved}`]),
+    ...(resolved === undefined ? [] : [`${file}: ${path} has a resolved URL: ${resolved}`]),
   ]);
 });
 for (const fault of faults) console.error(fault);

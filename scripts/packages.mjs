@@ -41,7 +41,7 @@ export async function bundlePackages(root, dist) {
     outdir: folder,
     outExtension: { '.js': '.mjs' },
     chunkNames: 'chunks/[hash]',
-    // The same files that Node takes.
+    // Resolve the same files as Node does.
     conditions: [],
     plugins: [
       writtenEntries((module) => {

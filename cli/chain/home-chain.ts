@@ -82,7 +82,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
   }
 }
 
-/** @param url of a server that runs; null: the embedded one runs for as long as it is needed */
+/** @param url the URL of a running server, or null to run the embedded server for as long as it is needed */
 async function withServer<T>(
   url: string | null,
   parts: { home: string; programs: string; log: Logger },

@@ -195,7 +195,7 @@ export function withHeight(command: Command): Command {
   return command.option('--height <height>', 'query the state after this block (default: the latest)');
 }
 
-/** @param text of the option; without it 0, the latest. @throws USAGE */
+/** @param text the option's value. If absent, the result is 0, which means the latest height. @throws USAGE */
 export function parseHeightArgument(text = '0'): number {
   if (!/^\d{1,15}$/.test(text)) throw usageError('the height must be a whole number; 0 means the latest');
   return Number(text);

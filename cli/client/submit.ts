@@ -60,7 +60,7 @@ interface Made {
  * Signs and submits a message, then prints its hash, state and fee.
  * @param wanted the key, as for openKey
  * @param make builds the message for the key
- * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and those of keys and nodes
+ * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors
  */
 export async function submitMessage(
   wanted: string,

@@ -49,7 +49,7 @@ export interface LoadOptions {
 
 /** Optional overrides of the transaction source and of the limit on uncommitted transactions. */
 export interface LoadSupply {
-  /** @param height latest committed height that is known */
+  /** @param height the latest known committed height */
   readonly source?: { next(height: bigint): SignedTransaction };
   /** The number of uncommitted transactions that `max` maintains. */
   readonly open?: number;

@@ -30,7 +30,7 @@ export class TransactionSource {
     this.#window = window > 2n * WINDOW_MARGIN_BLOCKS ? window - WINDOW_MARGIN_BLOCKS : (window + 1n) / 2n;
   }
 
-  /** @param height latest committed height that is known */
+  /** @param height the latest known committed height */
   next(height: bigint): SignedTransaction {
     const index = this.#count++;
     const from = this.#accounts[index % this.#accounts.length]!;

@@ -15,7 +15,7 @@ export class TextLog {
     this.#blocks = new BlockLines((text, line) => this.#write(`${formatPrefix(line, paint)}${text}\n`));
   }
 
-  /** @param lost lines that were left out before this one: see LogForwarder */
+  /** @param lost the number of lines dropped before this one; see LogForwarder */
   take(json: string, lost = 0): void {
     if (lost > 0) this.#write(`… ${lost} lines omitted: too many to display\n`);
     const line = JSON.parse(json) as LogLine;

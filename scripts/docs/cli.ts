@@ -4,10 +4,10 @@ import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
 import { GENERATED } from './modules.ts';
 
-/** Columns of the help texts: fixed, because the terminal of whoever generates must not show. */
+/** The help width is fixed, so that the output does not depend on the terminal. */
 const COLUMNS = 100;
 
-/** The help of every command; null while there is no command line. */
+/** Generates the help of every command. Returns null if the CLI is not built. */
 export async function cliReference(built: string): Promise<string | null> {
   const path = join(built, 'cli', 'program.js');
   if (!existsSync(path)) return null;
@@ -25,7 +25,7 @@ function commands(command: Command, parent: string): { title: string; help: stri
   return [{ title, help: helpOf(command) }, ...command.commands.flatMap((one) => commands(one, title))];
 }
 
-/** All of the help, also what `addHelpText` adds: that is only written, not returned. */
+/** Captures the full help. Text from `addHelpText` is only written, never returned. */
 function helpOf(command: Command): string {
   let text = '';
   const writeOut = (part: string): void => {

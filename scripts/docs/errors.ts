@@ -1,6 +1,6 @@
 import { findModules, GENERATED, markdownTable } from './modules.ts';
 
-/** Every error code, by the module that declares it in an exported *_ERRORS. */
+/** Lists every error code, grouped by the module that exports it in a *_ERRORS constant. */
 export async function errorsReference(built: string): Promise<string> {
   const sections: string[] = [];
   for (const { folder, exports } of await findModules(built, /errors\.js$/)) {

@@ -10,8 +10,8 @@ import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
 
 /**
- * Writes docs/reference and the dashboards from the code: `npm run docs`. With --check nothing is written and a difference
- * ends with exit 1, so that they cannot fall behind.
+ * Generates docs/reference and the dashboards from the code (`npm run docs`). With --check it writes nothing and exits
+ * with 1 if any file is out of date.
  */
 
 const BUILT = join(dirname(fileURLToPath(import.meta.url)), '../..');
@@ -19,7 +19,7 @@ const ROOT = join(BUILT, '..');
 
 type Generator = (built: string) => string | null | Promise<string | null>;
 
-/** What is generated, by its place in the repository. */
+/** The generated files, by path in the repository. */
 const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/rpc.openapi.json': openapiReference,
   'docs/reference/errors.md': errorsReference,
@@ -47,10 +47,10 @@ async function main(check: boolean): Promise<number> {
     writeFileSync(path, text);
   }
   if (stale.length > 0) {
-    console.error(check ? `not up to date: ${stale.join(', ')}: npm run docs` : `written: ${stale.join(', ')}`);
+    console.error(check ? `out of date: ${stale.join(', ')}. Run npm run docs` : `written: ${stale.join(', ')}`);
   }
   return check && stale.length > 0 ? 1 : 0;
 }
 
-// Some modules start samplers when they are loaded or asked for their metrics: the exit is explicit.
+// Exit explicitly, because some modules start samplers when they are loaded or their metrics are read.
 process.exit(await main(process.argv.includes('--check')));

@@ -1,14 +1,14 @@
 import { Registry } from 'prom-client';
 import { findModules, GENERATED, markdownTable } from './modules.ts';
 
-/** Metrics of a module: an exported function or class `…Metrics(registry, …)` makes them. */
+/** An exported function or class `…Metrics(registry, …)` that creates a module's metrics. */
 type Factory = (registry: Registry, rest: unknown) => unknown;
 type FactoryClass = new (registry: Registry, rest: unknown) => unknown;
 
-/** Stands for whatever a factory wants besides the registry; it is only used when a metric is read. */
+/** A placeholder for a factory's other arguments, which are used only when a metric is read. */
 const ANYTHING: unknown = new Proxy(() => 0, { get: () => () => 0 });
 
-/** Every metric, by the module that makes it. */
+/** Lists every metric, grouped by the module that creates it. */
 export async function metricsReference(built: string): Promise<string> {
   const sections: string[] = [];
   for (const { folder, exports } of await findModules(built, /metrics\.js$/)) {
@@ -33,7 +33,7 @@ Names and labels are stable.
 ${sections.join('\n')}`;
 }
 
-/** What prom-client keeps of a metric's definition. */
+/** A metric's definition, as prom-client stores it. */
 interface Described {
   readonly name: string;
   readonly help: string;

@@ -4,12 +4,12 @@ import { pathToFileURL } from 'node:url';
 
 /** A compiled module of the node and what it exports. */
 export interface FoundModule {
-  /** Folder relative to the root, e.g. `actors/pocket/rpc`. */
+  /** The directory relative to the root, such as `actors/pocket/rpc`. */
   readonly folder: string;
   readonly exports: Readonly<Record<string, unknown>>;
 }
 
-/** Folders of the product's code. */
+/** The directories of the product's code. */
 const SOURCES = ['runtime', 'wasm', 'config', 'actors', 'cli', 'bench'];
 
 /** Imports every module whose file name matches, in the order of their paths. */
@@ -31,17 +31,17 @@ function filesUnder(folder: string): string[] {
       .map((file) => join(folder, file).replaceAll('\\', '/'))
       .filter((file) => file.endsWith('.js') && !file.endsWith('.test.js'));
   } catch {
-    // Not every source folder has to be built.
+    // A source directory may not have been built.
     return [];
   }
 }
 
-/** Text of a Markdown table; cells are escaped. */
+/** Formats a Markdown table, escaping its cells. */
 export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) =>
     `| ${cells.map((cell) => cell.replaceAll('|', '\\|').replaceAll('\n', ' ')).join(' | ')} |`;
   return [line(head), `|${head.map(() => '---|').join('')}`, ...rows.map(line)].join('\n');
 }
 
-/** Heads every generated page. */
+/** The first line of every generated page. */
 export const GENERATED = '<!-- Generated from the code by `npm run docs`. Do not edit. -->\n';

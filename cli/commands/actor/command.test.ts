@@ -118,7 +118,7 @@ describe('potoroo actor, on a running node', () => {
     const lines = stdout.trimEnd().split('\n');
     assert.match(
       lines[0]!,
-      /^actor +group +state +restarts +uptime +last death +recovery +silent +CPU +heap +external$/,
+      /^actor +group +state +restarts +uptime +last crash +recovery +silent +CPU +heap +external$/,
     );
     assert.match(lines[1]!, /^persistence +core +running +0 +65\.0 s +- +- +4 ms +1\.3 s +34 MB +1\.2 MB$/);
     const [first] = JSON.parse((await actor('list', '--home', home, '--json')).stdout);
@@ -133,7 +133,7 @@ describe('potoroo actor, on a running node', () => {
     const expected = [
       'core',
       '├─ persistence: running',
-      '│  └─ utility is replaced with it',
+      '│  └─ utility restarts with it',
       '└─ utility: running',
       'edge',
       '└─ rpc: running',
@@ -150,7 +150,7 @@ describe('potoroo actor, on a running node', () => {
     const told = await actor('kill', 'rpc', '--wait', '--home', home);
     assert.match(
       told.stdout,
-      /died by terminate \(ACTOR_EXITED: exit code 7\)\nincarnation 3 is running .* 42 ms after its death\n/,
+      /was killed by terminate \(ACTOR_EXITED: exit code 7\)\nincarnation 3 is running .* 42 ms after the crash\n/,
     );
     assert.deepEqual(node.orders.splice(0), ['kill rpc loop', 'kill rpc terminate']);
   });
@@ -158,7 +158,7 @@ describe('potoroo actor, on a running node', () => {
   it('does not wait for what does not come back', async () => {
     const { code, stderr } = await actor('kill', 'utility', '--by', 'exit', '--wait', '--home', home);
     assert.equal(code, 1);
-    assert.match(stderr, /^error ACTOR_NOT_RECOVERED: utility is ended in incarnation 1, last death ACTOR_EXITED/);
+    assert.match(stderr, /^error ACTOR_NOT_RECOVERED: utility is ended in incarnation 1, last crash ACTOR_EXITED/);
     node.orders.length = 0;
   });
 

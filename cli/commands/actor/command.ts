@@ -99,8 +99,8 @@ async function kill(name: string, flags: KillFlags): Promise<void> {
       code: lastDeath?.code ?? null,
     });
   } else {
-    print(`${name} died by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
-    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after its death`;
+    print(`${name} was killed by ${flags.by}${lastDeath === null ? '' : ` (${lastDeath.code}: ${lastDeath.message})`}`);
+    const since = recovery_ms === null ? '' : `, ${formatDuration(recovery_ms)} after the crash`;
     print(`incarnation ${incarnation} is running ${formatDuration(afterMs)} after the command${since}`);
   }
 }

@@ -7,14 +7,14 @@ const COLUMNS = [
   'state',
   'restarts',
   'uptime',
-  'last death',
+  'last crash',
   'recovery',
   'silent',
   'CPU',
   'heap',
   'external',
 ];
-const WORDS = ['actor', 'group', 'state', 'last death'].map((name) => COLUMNS.indexOf(name));
+const WORDS = ['actor', 'group', 'state', 'last crash'].map((name) => COLUMNS.indexOf(name));
 
 /** A table of actors, one line each. */
 export function formatActorList(actors: readonly ActorStatus[]): string[] {
@@ -53,7 +53,7 @@ function branch(actor: ActorStatus, isLast: boolean): string[] {
   return [
     `${isLast ? '└─' : '├─'} ${actor.name}: ${actor.phase}${restarts}`,
     ...actor.dependents.map(
-      (name, index) => `${below}${index === actor.dependents.length - 1 ? '└─' : '├─'} ${name} is replaced with it`,
+      (name, index) => `${below}${index === actor.dependents.length - 1 ? '└─' : '├─'} ${name} restarts with it`,
     ),
   ];
 }

@@ -25,7 +25,7 @@ export async function waitUntilRunning(
     const actor = findActor(await admin.status(), name);
     if (actor.up && actor.incarnation > options.after) return actor;
     if (actor.phase !== 'ended' && performance.now() < end) continue;
-    const death = actor.lastDeath === null ? '' : `, last death ${actor.lastDeath.code}: ${actor.lastDeath.message}`;
+    const death = actor.lastDeath === null ? '' : `, last crash ${actor.lastDeath.code}: ${actor.lastDeath.message}`;
     throw new CodedError(
       'ACTOR_NOT_RECOVERED',
       `${name} is ${actor.phase} in incarnation ${actor.incarnation}${death}: see \`potoroo actor report ${name}\``,

@@ -31,8 +31,8 @@ const MAX_STOP_MS = 6_000;
 const NODE_SHARE = 0.2;
 
 /**
- * What chaos does, one act after the other. The first acts hit every kind of actor, at least ten actors in all, and
- * use every fault of the mode; they come in random order, and what follows is random altogether.
+ * Plans the sequence of chaos actions. The coverage phase comes first, in random order: it kills every kind of actor, at
+ * least ten actors in total, and uses every fault of the mode. All later actions are random.
  * @param seed a non-negative integer: the same seed, mode and number of nodes give the same plan
  */
 export function createChaosPlan(mode: ChaosMode, nodes: number, seed: number): ChaosPlan {

@@ -43,9 +43,10 @@ export function localnetCommand(): Command {
     .option('--seconds <n>', 'stop and verify the chain after this many seconds', wholeNumber(1, 1e6))
     .option('--load <tps>', 'send this many transactions per second, or "max"', loadRate)
     .addOption(
-      new Option('--chaos <targets>', 'kill these targets one at a time, and run until each has been killed').choices(
-        CHAOS_MODES,
-      ),
+      new Option(
+        '--chaos <targets>',
+        'kill actors, nodes or both, one at a time, and run until every kind of fault is covered',
+      ).choices(CHAOS_MODES),
     )
     .option(
       '--seed <n>',

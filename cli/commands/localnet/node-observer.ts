@@ -111,7 +111,7 @@ export class NodeObserver {
     return rssMb;
   }
 
-  /** @param pid whose count it is; another process than that may have answered if it is not the present one */
+  /** @param pid the process that was queried. If it is no longer the current one, another process may have responded */
   #countRestarts(count: number, pid: number | null): void {
     if (pid !== this.#node.status.pid) return;
     if (this.#pid !== pid) {

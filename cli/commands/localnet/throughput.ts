@@ -12,7 +12,7 @@ export class ThroughputMeter {
     this.#clients = urls.map((url) => new NodeClient(url, { timeoutMs: 3_000, connections: 1 }));
   }
 
-  /** @param heights of the nodes, in the order of the URLs */
+  /** @param heights the nodes' heights, in the order of the URLs */
   async measure(heights: readonly (number | null)[]): Promise<number> {
     const height = Math.max(-1, ...heights.map((one) => one ?? -1));
     const client = this.#clients[heights.indexOf(height)];

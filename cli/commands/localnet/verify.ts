@@ -18,7 +18,7 @@ export interface ChainVerification {
 }
 
 /**
- * Compares all nodes, height by height from genesis on, and looks for the accepted transactions.
+ * Compares all nodes at every height from genesis, and checks that they contain the accepted transactions.
  * @param from intervals are measured above this height
  * @param to the last height
  */

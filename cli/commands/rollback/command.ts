@@ -58,7 +58,7 @@ Examples:
           print(`height       ${height}, after ${removedBlocks} blocks were removed`);
           print(`block        ${blockHash}`);
           print(`state        ${stateHash}, matches the header`);
-          print(`waiting      ${journaled} transactions of the removed blocks`);
+          print(`waiting      ${journaled} transactions from the removed blocks`);
         }
       });
     });

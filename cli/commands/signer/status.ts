@@ -31,7 +31,11 @@ export interface RecordStatus {
   readonly copied: 'machine' | 'file' | null;
 }
 
-/** Looks at the record, which may be in use; null where there is none. @param user who signs with it @throws SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO */
+/**
+ * Inspects the safety record, which may be in use. Returns null if there is none.
+ * @param user the process that is signing with it
+ * @throws SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO
+ */
 export function recordStatus(
   file: string,
   owner: RecordOwner,

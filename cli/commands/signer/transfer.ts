@@ -43,9 +43,9 @@ export function readExport(name: string, owner: RecordOwner): ExportedRecord {
 }
 
 /**
- * Adds what an export knows to the record, or makes the record of it; nothing is lowered. The record is bound to this
- * machine and file.
- * @param soleSigner the operator answers for there being no other signer: takes a copy, and ends staleness
+ * Merges an export into the safety record, or creates the record from it. The signed position never decreases. The record
+ * is bound to this machine and file.
+ * @param soleSigner the operator confirms that there is no other signer, so a copied or stale record is accepted
  * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
  */
 export function importRecord(

@@ -4,7 +4,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { resolveHome } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
 
-/** The validator key of a home. @param home undefined: the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
+/** The validator key of a home. @param home undefined for the default home. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
 export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {
   const { remote, key_file } = loadConfig(resolveHome({ home }).home).signer;
   if (remote === '') return readKeyInfo(key_file);

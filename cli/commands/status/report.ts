@@ -141,6 +141,6 @@ function processText({ pid, host, uptime_s, memory_bytes, restarts, last_death }
     last_death === null
       ? ''
       : `, the last ${formatDuration(last_death.ago_s * 1_000)} ago: ${last_death.actor} (${last_death.code})`;
-  const where = host === null ? '' : ` of another container or machine (${host})`;
-  return `${pid}${where}${up}${memory}; ${restarts === 0 ? 'no' : restarts} ${restarts === 1 ? 'restart' : 'restarts'} of actors${last}`;
+  const where = host === null ? '' : ` in another container or on another machine (${host})`;
+  return `${pid}${where}${up}${memory}; ${restarts === 0 ? 'no' : restarts} actor ${restarts === 1 ? 'restart' : 'restarts'}${last}`;
 }

@@ -37,13 +37,16 @@ test('a well validator is told in four lines', () => {
   assert.deepEqual(lines({}), [
     'state    voting at height 812; the last block is 1.0 s old',
     'peers    3',
-    'process  4711, up for 2.0 h, 302 MB; no restarts of actors',
+    'process  4711, up for 2.0 h, 302 MB; no actor restarts',
     'problem  none',
   ]);
 });
 
 test('a node of another container is told as such', () => {
-  assert.match(lines({ host: 'box-7' })[2]!, /^process {2}4711 of another container or machine \(box-7\), up for/);
+  assert.match(
+    lines({ host: 'box-7' })[2]!,
+    /^process {2}4711 in another container or on another machine \(box-7\), up for/,
+  );
 });
 
 test('what is wrong is told with what to do', () => {
@@ -52,7 +55,7 @@ test('what is wrong is told with what to do', () => {
   assert.deepEqual(lines({ ...sick('persistence: 53100: its disk is full'), actors }), [
     'state    stalled at height 812; the last block is 1.0 s old',
     'peers    3',
-    'process  4711, up for 2.0 h, 302 MB; 2 restarts of actors, the last 5.0 s ago: rpc (ACTOR_STALLED)',
+    'process  4711, up for 2.0 h, 302 MB; 2 actor restarts, the last 5.0 s ago: rpc (ACTOR_STALLED)',
     'problem  persistence: 53100: its disk is full',
     'to do    free space on the database disk; the node resumes automatically (docs/operate/troubleshooting.md#the-disk-is-full)',
   ]);

@@ -4,8 +4,8 @@ const SILENCE_MS = 5_000;
 /**
  * Yields the events of a subscription. Ends when the node stops, goes silent or refuses the subscription, as older
  * versions and nodes with restricted events do.
- * @param url of its HTTP API
- * @param events names, by commas
+ * @param url the URL of the node's HTTP API
+ * @param events comma-separated event names
  */
 export async function* subscribeToEvents(url: string, events: string): AsyncGenerator<unknown> {
   const leaving = new AbortController();

@@ -19,7 +19,7 @@ export function formatTrace(spans: readonly Span[]): string[] {
 }
 
 function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {
-  // The link to another trace is of use to programs only.
+  // The `in` field links to another span and is useful only to programs.
   const { waited_us, in: _, ...facts } = about;
   const told = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`);
   return [

@@ -1,7 +1,7 @@
-/** One question to Prometheus. `$node` in it stands for the nodes that are looked at. */
+/** A Prometheus query. `$node` stands for the selected nodes. */
 interface Query {
   readonly expr: string;
-  /** Names a line: labels in double braces. */
+  /** The name of a series, with labels in double braces. */
   readonly legend: string;
 }
 
@@ -9,7 +9,7 @@ export interface Panel {
   readonly title: string;
   /** What to look for. */
   readonly help: string;
-  /** As Grafana names it: s, bytes, percentunit, reqps, short. */
+  /** A Grafana unit: s, bytes, percentunit, reqps or short. */
   readonly unit: string;
   readonly queries: readonly Query[];
 }
@@ -30,12 +30,12 @@ export function panel(title: string, unit: string, help: string, ...queries: [ex
   return { title, unit, help, queries: queries.map(([expr, legend]) => ({ expr, legend })) };
 }
 
-/** What a histogram says of the slowest in a hundred, by these labels. */
+/** The 99th percentile of a histogram, grouped by these labels. */
 export function p99(metric: string, ...by: string[]): string {
   return `histogram_quantile(0.99, sum by (${['le', 'instance', ...by].join(', ')}) (rate(${metric}_bucket{instance=~"$node"}[$__rate_interval])))`;
 }
 
-/** How much a counter grows each second, by these labels. */
+/** The per-second rate of a counter, grouped by these labels. */
 export function rate(metric: string, ...by: string[]): string {
   return `sum by (${['instance', ...by].join(', ')}) (rate(${metric}{instance=~"$node"}[$__rate_interval]))`;
 }
@@ -44,7 +44,7 @@ export function gauge(metric: string): string {
   return `${metric}{instance=~"$node"}`;
 }
 
-/** The file that Grafana imports. @param uid stable: links lead to it */
+/** The file that Grafana imports. @param uid must stay stable, because links refer to it */
 export function grafanaJson(uid: string, { title, rows }: Dashboard): string {
   const panels: object[] = [];
   let y = 0;
