@@ -7,7 +7,7 @@ export interface BlockLine extends LogLine {
   readonly txs: number;
   readonly proposer: string;
   /** Time since the block was proposed, by the proposer's clock. */
-  readonly ageMs: number;
+  readonly age_ms: number;
 }
 
 /** Blocks that arrive faster than this are summarised. */
@@ -55,7 +55,7 @@ export class BlockLines {
     const transactions = `${txs} ${txs === 1 ? 'transaction' : 'transactions'}`;
     const blocks = from === last.height ? `block ${from}` : `blocks ${from} to ${last.height}`;
     const by = from === last.height ? `  by ${abbreviate(last.proposer)}` : '';
-    this.#say(`${blocks}  ${transactions}${by}  ${ageText(last.ageMs)}`, last);
+    this.#say(`${blocks}  ${transactions}${by}  ${ageText(last.age_ms)}`, last);
   }
 }
 
