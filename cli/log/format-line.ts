@@ -36,8 +36,9 @@ const SENTENCES: Readonly<Record<string, (line: LogLine) => string>> = {
   // The thread also logs this itself, with the stack.
   'actor died': ({ child, code, reason, decision }) =>
     child === undefined ? 'exited with an error' : `${child} died (${code}: ${reason}): ${decision}`,
-  'actor was ended': ({ child, code, reason, decision }) => `${child} was terminated (${code}: ${reason}): ${decision}`,
-  'actor serves again': ({ child, recovery_ms }) => `${child} is running again after ${recovery_ms} ms`,
+  'actor was terminated': ({ child, code, reason, decision }) =>
+    `${child} was terminated (${code}: ${reason}): ${decision}`,
+  'actor is running again': ({ child, recovery_ms }) => `${child} is running again after ${recovery_ms} ms`,
   'authenticated peers changed': ({ validators, others }) =>
     `connected to ${validators} validators and ${others} other nodes`,
 };

@@ -119,7 +119,9 @@ export class ActorHost {
       const { clock } = this.#environment;
       const cancel = afterAwake(clock, BIND_DEADLINE_MS, () =>
         reject(
-          new CodedError('BIND_TIMEOUT', `${binding.peer} did not answer a new connection`, { peer: binding.peer }),
+          new CodedError('BIND_TIMEOUT', `${binding.peer} did not acknowledge a new connection`, {
+            peer: binding.peer,
+          }),
         ),
       );
       const link = this.#link(binding, () => {

@@ -144,7 +144,7 @@ export class Link {
       const cancel = clock.after(options.timeoutMs, () => {
         this.#asks.delete(id);
         reject(
-          new CodedError('DEADLINE_EXCEEDED', `${peer} did not answer within ${options.timeoutMs} ms`, {
+          new CodedError('DEADLINE_EXCEEDED', `${peer} did not respond within ${options.timeoutMs} ms`, {
             peer,
             timeout_ms: options.timeoutMs,
           }),

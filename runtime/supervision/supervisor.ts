@@ -183,9 +183,13 @@ export class Supervisor {
   #child(name: string): Child {
     const child = this.#children.find(({ spec }) => spec.name === name);
     if (child) return child;
-    throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: there are ${this.#names.slice(1).join(', ')}`, {
-      name,
-    });
+    throw new CodedError(
+      'ACTOR_UNKNOWN',
+      `there is no actor ${name}: the node has ${this.#names.slice(1).join(', ')}`,
+      {
+        name,
+      },
+    );
   }
 
   /** Stops starting and restarting actors. */
@@ -306,7 +310,7 @@ export class Supervisor {
     markRunning(child, this.#options.clock.monotonicMs());
     const { recoveryMs, incarnation, spec } = child;
     if (recoveryMs !== null) this.#metrics.recovery.observe({ actor: spec.name }, recoveryMs / 1_000);
-    this.#options.log.info({ child: spec.name, incarnation, recovery_ms: recoveryMs }, 'actor serves again');
+    this.#options.log.info({ child: spec.name, incarnation, recovery_ms: recoveryMs }, 'actor is running again');
     this.#main.emitChanges(this.#children);
   }
 
@@ -424,7 +428,7 @@ export class Supervisor {
     const { report } = child.lastDeath;
     const facts = { child: child.spec.name, code, reason: message, report, decision: decision.words };
     if (death.selfInflicted) log.error(facts, 'actor died');
-    else log.warn(facts, 'actor was ended');
+    else log.warn(facts, 'actor was terminated');
     this.#carryOut(child, decision, code);
     this.#main.emitChanges(this.#children);
   }
