@@ -38,7 +38,7 @@ import {
 } from './relays.ts';
 
 /** 100 million POKT, more than any test spends. */
-const BALANCEUPOKT = 100_000_000_000_000n;
+const BALANCE_UPOKT = 100_000_000_000_000n;
 /**
  * Overrides of the default parameters. Chaos, tests and users stop nodes for minutes, so downtime is tolerated. Waiting
  * periods are short, so that unstaking and relays can be tried without waiting for hours.
@@ -259,7 +259,7 @@ async function writeGenesis(
     genesis_time: new Date().toISOString(),
     chain_id: networkId,
     ...staked,
-    accounts: [...addresses.map((address) => ({ address, amount: BALANCEUPOKT.toString() })), ...accounts],
+    accounts: [...addresses.map((address) => ({ address, amount: BALANCE_UPOKT.toString() })), ...accounts],
     validators: validators.map(({ publicKey }, index) =>
       genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
     ),

@@ -71,11 +71,14 @@ export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan):
 function existing(layout: LocalnetLayout, plan: NetworkPlan): ByronLocalnetStatus {
   const status = readStatus(layout);
   const { protocolConsts, blockVersionData } = JSON.parse(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
-  const is = { nodes: status.nodes.length, k: protocolConsts.k, slot_ms: Number(blockVersionData.slotDuration) };
-  for (const [what, value] of Object.entries(is)) {
-    const wanted = plan[what as keyof NetworkPlan];
+  const settings = [
+    ['nodes', status.nodes.length, plan.nodes],
+    ['k', protocolConsts.k, plan.k],
+    ['slot-ms', Number(blockVersionData.slotDuration), plan.slotMs],
+  ];
+  for (const [option, value, wanted] of settings) {
     if (wanted === undefined || wanted === value) continue;
-    const message = `the network in ${layout.directory} has ${what.replace('_', '-')} ${value}, not ${wanted}: use another --dir to create a new network`;
+    const message = `the network in ${layout.directory} has ${option} ${value}, not ${wanted}: use another --dir to create a new network`;
     throw new CodedError('LOCALNET_MISMATCH', message, { directory: layout.directory });
   }
   return status;
