@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { bundledPackages } from './bundled-packages.mjs';
 import { findCommit } from './commit.mjs';
 import { licences } from './licences.mjs';
-import { newest_ms } from './newest.mjs';
+import { newestMs } from './newest.mjs';
 import { sbom } from './sbom.mjs';
 import { SOURCES } from './sources.mjs';
 
@@ -87,9 +87,9 @@ function recordedCommit() {
   return existsSync(COMMIT) ? readFileSync(COMMIT, 'utf8') : undefined;
 }
 
-const changed_ms = Math.max(...SOURCES.map((source) => newest_ms(join(root, source))));
+const changedMs = Math.max(...SOURCES.map((source) => newestMs(join(root, source))));
 const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUILD);
-const stale = parts.filter((part) => newest_ms(BUILT[part]) < changed_ms);
+const stale = parts.filter((part) => newestMs(BUILT[part]) < changedMs);
 if (stale.length > 0 && !existsSync(join(root, 'node_modules/esbuild'))) {
   const hasEarlierBuild = stale.every((part) => existsSync(BUILT[part]));
   console.error(hasEarlierBuild ? KEEPING_EARLIER_BUILD : CANNOT_BUILD);

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { generateField } from '../wasm/assembly/ed25519/generate.mjs';
-import { newest_ms } from './newest.mjs';
+import { newestMs } from './newest.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const output = join(root, 'wasm', 'build');
@@ -41,8 +41,8 @@ export async function buildKernels() {
   mkdirSync(output, { recursive: true });
   generateField();
   const sources = [join(root, 'wasm', 'assembly'), join(root, 'asconfig.json'), fileURLToPath(import.meta.url)];
-  const changed_ms = Math.max(...sources.map(newest_ms));
-  const stale = files.filter((file) => newest_ms(join(output, fileOf(file))) < changed_ms);
+  const changedMs = Math.max(...sources.map(newestMs));
+  const stale = files.filter((file) => newestMs(join(output, fileOf(file))) < changedMs);
   for (const file of stale) await compile(file);
 }
 

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 const MADE = ['node_modules', 'build', 'results'];
 
 /** The modification time of a file, or of the newest file in a directory. 0 if the path does not exist. */
-export function newest_ms(path) {
+export function newestMs(path) {
   if (!existsSync(path)) return 0;
   const status = statSync(path);
   if (!status.isDirectory()) return status.mtimeMs;
   let newest = status.mtimeMs;
   for (const entry of readdirSync(path)) {
-    if (!MADE.includes(entry)) newest = Math.max(newest, newest_ms(join(path, entry)));
+    if (!MADE.includes(entry)) newest = Math.max(newest, newestMs(join(path, entry)));
   }
   return newest;
 }

@@ -25,7 +25,7 @@ const PURE = /\/(core|chain)\//;
 const SHARED_PROCESSES = 4;
 
 /** The slowest file takes five minutes on a busy machine. A file that reaches this limit is hanging. */
-const TIMEOUT_ms = 900_000;
+const TIMEOUT_MS = 900_000;
 
 /**
  * Node 20 spends 0.15 s on these certificates at every start, and the tests start 600 processes. Only npm needs
@@ -48,7 +48,7 @@ async function run(files, concurrency) {
     '--test',
     '--test-reporter=spec',
     `--test-concurrency=${concurrency}`,
-    `--test-timeout=${TIMEOUT_ms}`,
+    `--test-timeout=${TIMEOUT_MS}`,
     // Source maps would add half a minute to a full run, so only filtered runs use them.
     ...(filters.length > 0 ? ['--enable-source-maps'] : []),
     ...files,

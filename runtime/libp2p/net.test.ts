@@ -62,7 +62,7 @@ describe('back-off', () => {
 
 describe('rates', () => {
   it('let no key have more than its burst and its share of time', () => {
-    const takes = fc.array(fc.record({ wait_ms: fc.nat(500), amount: fc.integer({ min: 1, max: 5 }) }), {
+    const takes = fc.array(fc.record({ waitMs: fc.nat(500), amount: fc.integer({ min: 1, max: 5 }) }), {
       maxLength: 100,
     });
     fc.assert(
@@ -70,8 +70,8 @@ describe('rates', () => {
         const limiter = new RateLimiter({ perSecond: 10, burst: 20 }, 4);
         let now = 0;
         let taken = 0;
-        for (const { wait_ms, amount } of list) {
-          now += wait_ms;
+        for (const { waitMs, amount } of list) {
+          now += waitMs;
           if (limiter.take('peer', amount, now)) taken += amount;
           assert.ok(taken <= 20 + now / 100 + 1e-6);
         }

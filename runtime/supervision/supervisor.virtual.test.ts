@@ -222,7 +222,7 @@ for (const ends of ['error', 'death', 'never'] as const) {
 
     test(`a replacement whose ${step} ends with ${ends} is replaced in turn, with its dependents`, async () => {
       const node = new VirtualNode([virtualGroup(four({ b: { dependents: ['c'] } }))]);
-      node.script = scripts({ 'b 2': { [step]: { ends, after_ms: 200 } } });
+      node.script = scripts({ 'b 2': { [step]: { ends, afterMs: 200 } } });
       await started(node);
       node.thread('b')!.fall('TEST');
       await node.advance(30_000);
@@ -361,16 +361,16 @@ test('an ordered restart takes the dependents along and resolves when all serve'
 
 type Act =
   | { readonly act: 'fall' | 'leave' | 'hang' | 'kill' | 'restart'; readonly name: string }
-  | { readonly act: 'wait'; readonly duration_ms: number };
+  | { readonly act: 'wait'; readonly durationMs: number };
 
 const name = fc.constantFrom(...NAMES);
 const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({ act: fc.constantFrom('fall', 'leave', 'hang', 'kill', 'restart') as fc.Arbitrary<'fall'>, name }),
-  fc.record({ act: fc.constant('wait' as const), duration_ms: fc.nat(3_000) }),
+  fc.record({ act: fc.constant('wait' as const), durationMs: fc.nat(3_000) }),
 );
 const conduct: fc.Arbitrary<Conduct> = fc.record({
   ends: fc.constantFrom('well', 'well', 'well', 'well', 'error', 'death', 'never'),
-  after_ms: fc.nat(800),
+  afterMs: fc.nat(800),
 });
 const script: fc.Arbitrary<Script> = fc.record({
   load: conduct,
@@ -378,7 +378,7 @@ const script: fc.Arbitrary<Script> = fc.record({
   bind: conduct,
   ready: conduct,
   stop: conduct,
-  ends_ms: fc.constantFrom(0, 0, 0, 300, 2_000),
+  endsMs: fc.constantFrom(0, 0, 0, 300, 2_000),
 });
 
 /** Who asks whom: connections are made between these. */
@@ -433,7 +433,7 @@ test('whatever happens: one life at a time, dependents never older, and in the e
 });
 
 async function perform(node: VirtualNode, one: Act): Promise<void> {
-  if (one.act === 'wait') return node.advance(one.duration_ms);
+  if (one.act === 'wait') return node.advance(one.durationMs);
   const thread = node.thread(one.name);
   if (one.act === 'fall') thread?.fall('TEST');
   else if (one.act === 'leave') thread?.fall('TEST', true);

@@ -13,7 +13,7 @@ export interface SimulationArgs {
   readonly faults: readonly Fault[];
   readonly rules: BrokenRulesName | null;
   /** How long faults go on, in ms of virtual time; null: drawn from the seed. */
-  readonly faults_ms: number | null;
+  readonly faultsMs: number | null;
   /** Threads. */
   readonly jobs: number;
   readonly json: boolean;
@@ -46,7 +46,7 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     nodes: values.nodes === undefined ? [4, rules === null ? 4 : 10] : range('--nodes', values.nodes, [1, MOST_NODES]),
     faults: values.faults === undefined ? usualFaults(rules) : faultsNamed(values.faults),
     rules,
-    faults_ms: values.time === undefined ? null : range('--time', values.time, [0, MOST_TIME_MS])[0],
+    faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MOST_TIME_MS])[0],
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MOST_JOBS])[0],
     json: values.json,
   };
@@ -119,7 +119,7 @@ function rulesNamed(name: string): BrokenRulesName {
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
   const { nodes, faults, rules } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
-  const faultsMs = order.faults_ms ?? (real ? REAL_FAULTS_MS : undefined);
+  const faultsMs = order.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
   return { seed, nodes, faults, rules, real, ...(faultsMs !== undefined && { faultsMs }) };
 }
 

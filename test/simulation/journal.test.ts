@@ -201,7 +201,7 @@ test('an input that ends the core ends it once: the journal that has it is not r
   const sequence = lengthOf(first.path);
   const number = first.node.state!.nextNumber;
   const poison = {
-    now_ms: world.nowMs,
+    nowMs: world.nowMs,
     number,
     input: { kind: 'message', message: null },
   } as unknown as JournaledInput;

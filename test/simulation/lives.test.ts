@@ -255,7 +255,7 @@ const action = fc.oneof(
   }),
   // The quorum that makes it lead.
   fc.record({ kind: fc.constant('elect' as const) }),
-  fc.record({ kind: fc.constant('wait' as const), duration_ms: fc.constantFrom(1, 600, 4_000) }),
+  fc.record({ kind: fc.constant('wait' as const), durationMs: fc.constantFrom(1, 600, 4_000) }),
   fc.record({
     kind: fc.constant('die' as const),
     dead: fc.constantFrom(['signer'], ['consensus'], ['signer', 'consensus'], ['consensus', 'signer']),
@@ -271,7 +271,7 @@ async function perform(validator: HostedValidator, one: typeof action extends fc
     case 'elect':
       return validator.hear(...others.map(({ address }) => entered(address, 3)));
     case 'wait':
-      return validator.host.advance(one.duration_ms);
+      return validator.host.advance(one.durationMs);
     case 'die':
       return validator.replace(
         one.dead,

@@ -187,12 +187,12 @@ describe('the batcher', () => {
 
 describe('duplicate connections', () => {
   it('are resolved alike by both ends', () => {
-    const dial = fc.record({ byA: fc.boolean(), gap_ms: fc.integer({ min: 1, max: 30_000 }) });
+    const dial = fc.record({ byA: fc.boolean(), gapMs: fc.integer({ min: 1, max: 30_000 }) });
     fc.assert(
       fc.property(fc.array(dial, { minLength: 1, maxLength: 5 }), fc.boolean(), (dials, aIsSmaller) => {
         const [a, b] = aIsSmaller ? ['p1', 'p2'] : ['p2', 'p1'];
         let now = 0;
-        const times = dials.map(({ gap_ms }) => (now += gap_ms));
+        const times = dials.map(({ gapMs }) => (now += gapMs));
         const view = (outbound: (byA: boolean) => boolean): KnownConnection[] =>
           dials.map(({ byA }, n) => ({ id: `c${n}`, outbound: outbound(byA), openedMs: times[n]! }));
         const ofA = chooseConnection(

@@ -51,12 +51,12 @@ export interface Forgery {
 export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery = {}, down = 0): Peer<SignerProtocol> {
   const publicKey = publicKeyOf(seed);
   let failures = down;
-  const certify = ({ peerId, expiresMs }: { peerId: string; expiresMs: number }): Uint8Array => {
+  const certify = ({ peerId, expires_ms }: { peerId: string; expires_ms: number }): Uint8Array => {
     const { lifetimeMs } = forgery;
     const unsigned = {
       networkId: forgery.networkId ?? networkId,
       peerId: forgery.peerId ?? peerId,
-      expiresMs: lifetimeMs === undefined ? expiresMs : Date.now() + lifetimeMs,
+      expiresMs: lifetimeMs === undefined ? expires_ms : Date.now() + lifetimeMs,
       publicKey,
     };
     return encodeCertificate({ ...unsigned, signature: sign(seed, certificateSignBytes(unsigned)) });
@@ -67,8 +67,8 @@ export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery
     ask: async (type: string, body: object) => {
       if (failures-- > 0) throw new CodedError('ACTOR_RESTARTED', 'the signer is down');
       if (type === 'identity') return { publicKey, address: addressOf(publicKey) };
-      const wanted = body as { peerId: string; expiresMs: number };
-      return { certificate: certify(wanted), expires_ms: wanted.expiresMs };
+      const wanted = body as { peerId: string; expires_ms: number };
+      return { certificate: certify(wanted), expires_ms: wanted.expires_ms };
     },
   } as Peer<SignerProtocol>;
 }

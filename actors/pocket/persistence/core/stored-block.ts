@@ -16,7 +16,7 @@ export interface BlockRow {
   readonly commit_qc: Uint8Array | null;
   /** Null, like the size, if only the header is stored. */
   readonly transactions: number | null;
-  readonly sizeBytes: number | null;
+  readonly size_bytes: number | null;
 }
 
 /** A row of the `tx` table. The execution result is omitted, because it cannot be checked here. */
@@ -66,7 +66,7 @@ export function* findBlockFaults(
   if (row.transactions === null) return;
   const bytes = row.header.length + body.reduce((sum, one) => sum + one.bytes.length, 0);
   const isWhole =
-    row.transactions === body.length && row.sizeBytes === bytes && body.every(({ index }, at) => index === at);
+    row.transactions === body.length && row.size_bytes === bytes && body.every(({ index }, at) => index === at);
   if (!isWhole || !equalBytes(bodyRoot(body.map((one) => one.bytes)), header.bodyRoot)) {
     yield `the transactions do not match the header (expected ${row.transactions}, found ${body.length})`;
   }

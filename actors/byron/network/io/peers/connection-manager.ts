@@ -196,10 +196,10 @@ export class ConnectionManager {
   #ended(connection: Connection, peer: PeerAddress, reason: Error): void {
     this.#connections.delete(connection);
     const wasThere = this.#sessions.delete(idOf(peer));
-    const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { restMs?: number } };
+    const { code = 'INTERNAL_ERROR', data } = reason as { code?: string; data?: { rest_ms?: number } };
     this.#shared.metrics.ended.inc({ with: 'node', reason: code });
     const { clock, random } = this.#shared;
-    this.#governor.onDisconnected(peer, clock.monotonicMs(), random.fraction(), data?.restMs);
+    this.#governor.onDisconnected(peer, clock.monotonicMs(), random.fraction(), data?.rest_ms);
     if (this.#isStopped) return;
     const level = FAULTS.has(code) ? 'warn' : wasThere ? 'info' : 'debug';
     this.#log[level]({ peer: formatAddress(peer), code, reason: reason.message }, 'peer connection closed');

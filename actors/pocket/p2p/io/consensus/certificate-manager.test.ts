@@ -12,11 +12,11 @@ const TTL_MS = 3_600_000;
 
 test('a certificate that ends early because the clock is put forward is soon replaced', async () => {
   const clock = new VirtualClock();
-  const ask = (kind: string, body: { expiresMs?: number }) =>
+  const ask = (kind: string, body: { expires_ms?: number }) =>
     Promise.resolve(
       kind === 'identity'
         ? { address: new Uint8Array(20) }
-        : { certificate: Uint8Array.of(1), expiresMs: body.expiresMs },
+        : { certificate: Uint8Array.of(1), expires_ms: body.expires_ms },
     );
   const signer = { ask } as unknown as Peer<SignerProtocol>;
   let renewals = 0;
