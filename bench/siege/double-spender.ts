@@ -7,7 +7,7 @@ import { signTransaction } from '../../actors/pocket/chain/transactions/transact
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 
-const FEEUPOKT = 10_000n;
+const FEE_UPOKT = 10_000n;
 const BATCH = 500;
 const PAUSE_MS = 50;
 const WINDOW_BLOCKS = 100n;
@@ -65,7 +65,7 @@ export class DoubleSpender {
     const [from, to] = this.#seeds;
     const address = toHex(addressOf(publicKeyOf(from)));
     const { balance } = await one.requestJson('/v1/query/balance', { address }, balanceSchema);
-    const share = balance / BigInt(BATCH) - FEEUPOKT;
+    const share = balance / BigInt(BATCH) - FEE_UPOKT;
     if (share <= 0n) {
       this.#seeds = [to, from];
       return;
@@ -75,7 +75,7 @@ export class DoubleSpender {
     if (proposer !== this.#besieged) return;
     const pay = (amount: bigint) => this.#payment(amount, height + WINDOW_BLOCKS);
     const many = Array.from({ length: BATCH }, () => pay(share));
-    const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEEUPOKT)])]);
+    const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEE_UPOKT)])]);
     this.accepted += taken + all;
   }
 

@@ -26,7 +26,7 @@ const random = seededRandom(1n);
 const SUBMIT = '/v1/client/broadcast_tx_sync';
 const SUBMIT_BATCH = '/v1/client/broadcast_txs_sync';
 const TX_WINDOW_BLOCKS = 1_000n;
-const SENDFEEUPOKT = 10_000;
+const SEND_FEE_UPOKT = 10_000;
 
 let directory: string;
 let node: OneNode;
@@ -186,7 +186,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* cost 30003\.$/);
     await node.commits(2);
     const { balance } = (await node.post('/v1/query/balance', { address: toHex(addressOf(publicKeyOf(poor))) })).body;
-    assert.equal(balance, 25_000 - 2 * (SENDFEEUPOKT + 1));
+    assert.equal(balance, 25_000 - 2 * (SEND_FEE_UPOKT + 1));
     await refused(batch[3]!, 41, 'INSUFFICIENT_FUNDS');
   });
 });

@@ -13,10 +13,10 @@ export const SERVICE = '0021';
 /** Development accounts of every Ethereum node that has some. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
 const SERVICERS = 2;
-const APPLICATIONSTAKEUPOKT = '1500000000000';
-const SERVICERSTAKEUPOKT = '15000000000';
+const APPLICATION_STAKE_UPOKT = '1500000000000';
+const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
-const SERVICERMONEYUPOKT = '15100000000';
+const SERVICER_MONEY_UPOKT = '15100000000';
 /** Blocks of a session. A block a second: whoever is killed has time to come back for its claims and proofs. */
 export const SESSION = 20;
 const GENESIS = {
@@ -140,9 +140,9 @@ function stakingIn(network: LocalNetwork) {
         ...[home, { servicer: { port, node_url: nodeUrl, services } }, homeLayout(home).servicerKeys],
       );
       const { address: output } = await createKey(join(home, 'output'), { unencrypted: true });
-      await submit('account', 'send', payers[index]!, address, SERVICERMONEYUPOKT);
+      await submit('account', 'send', payers[index]!, address, SERVICER_MONEY_UPOKT);
       const url = `http://127.0.0.1:${port}`;
-      await submit('servicer', 'stake', path, SERVICERSTAKEUPOKT, SERVICE, url, '--output', output);
+      await submit('servicer', 'stake', path, SERVICER_STAKE_UPOKT, SERVICE, url, '--output', output);
       return { home, address, output };
     },
     async application(home: string, port: number): Promise<void> {
@@ -150,7 +150,7 @@ function stakingIn(network: LocalNetwork) {
       const application = /([0-9a-f]{40})/.exec(payer)![1]!;
       const gateway = { port, node_url: nodeUrl, applications: [{ address: application }] };
       const { address } = await homeWith(home, { gateway }, homeLayout(home).gatewayKeys);
-      await submit('application', 'stake', payer, APPLICATIONSTAKEUPOKT, SERVICE);
+      await submit('application', 'stake', payer, APPLICATION_STAKE_UPOKT, SERVICE);
       await submit('application', 'delegate', payer, address);
     },
   };

@@ -133,7 +133,7 @@ export class Relayer {
       const own = keys.map(({ address }) => address).join(', ');
       throw new CodedError(
         'GATEWAY_NO_SESSION',
-        `Application ${application} had not delegated to this gateway (${own}) when the session began. Run \`potoroo application delegate\` and wait for the next session.`,
+        `Application ${application} had not delegated to this gateway (${own}) when the session began. A delegation takes effect in the next session. If there is none yet, run \`potoroo application delegate\`.`,
       );
     }
     const others = session.servicers.filter(({ output_addr }) => !tried.has(toHex(output_addr)));

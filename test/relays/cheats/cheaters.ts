@@ -15,9 +15,9 @@ import type { LocalNetwork } from '../../support/local-network.ts';
 
 const SERVICE = '0002';
 const OTHER_SERVICE = '0003';
-const APPLICATIONSTAKEUPOKT = 10_000_000_000_000n;
+const APPLICATION_STAKE_UPOKT = 10_000_000_000_000n;
 /** Whoever cheats can pay the fines of a thousand sessions. */
-const SERVICERSTAKEUPOKT = 1_000_000_000_000n;
+const SERVICER_STAKE_UPOKT = 1_000_000_000_000n;
 /** Blocks until the stakes are in one. */
 const STAKING_BLOCKS = 20n;
 
@@ -75,9 +75,9 @@ export class Cheaters {
       const refusal = await this.#submit({ type: 'utility.MessageStake', actorType, ...common }, key, soon);
       if (refusal !== null) throw new Error(`a stake was refused with ${refusal.code}, ${refusal.message}`);
     };
-    await stake(this.#application, ACTOR_APP, SERVICE, APPLICATIONSTAKEUPOKT);
-    await stake(this.#stranger, ACTOR_SERVICER, OTHER_SERVICE, SERVICERSTAKEUPOKT);
-    for (const key of this.outputs.keys()) await stake(key, ACTOR_SERVICER, SERVICE, SERVICERSTAKEUPOKT);
+    await stake(this.#application, ACTOR_APP, SERVICE, APPLICATION_STAKE_UPOKT);
+    await stake(this.#stranger, ACTOR_SERVICER, OTHER_SERVICE, SERVICER_STAKE_UPOKT);
+    for (const key of this.outputs.keys()) await stake(key, ACTOR_SERVICER, SERVICE, SERVICER_STAKE_UPOKT);
   }
 
   /** Plays the session of that height until its claims are settled. Resolves with what the honest servicer has to get, uPOKT. */
