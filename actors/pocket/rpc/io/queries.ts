@@ -13,6 +13,7 @@ export function createQueries(database: Database) {
   const heights = heightQueries(database);
   return {
     ...heights,
+    // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...blockQueries(database, heights),
     ...transactionQueries(database),
     ...stateQueries(database, heights),
