@@ -17,7 +17,7 @@ function directoryFor(context: TestContext): string {
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
 const PUBLIC_KEY = '03a107bff3ce10be1d70dd18e74bc09967e4d6309ba50d5f1ddc8664125531b8';
 
-test('an encrypted key comes back with its password and no other', async (context) => {
+test('an encrypted key decrypts only with its password', async (context) => {
   const directory = directoryFor(context);
   const created = await createKey(directory, { password: 'Ångström', name: 'validator', seed });
   assert.equal(created.publicKey, PUBLIC_KEY);
@@ -32,7 +32,7 @@ test('an encrypted key comes back with its password and no other', async (contex
   await assert.rejects(loadKey(created.path), { code: 'KEY_PASSWORD_MISSING' });
 });
 
-test('a password is the first line of a file that nobody else may read', async (context) => {
+test('a password is the first line of a file that other users cannot read', async (context) => {
   const file = `${directoryFor(context)}-password`;
   for (const text of ['two words', 'two words\n', 'two words\r\nand more']) {
     writeFileSync(file, text, { mode: 0o600 });
@@ -65,7 +65,7 @@ test('a password is the same however its file was saved', () => {
   });
 });
 
-test('a key of 0.1.0 opens with the file that it was made with', async (context) => {
+test('a key from 0.1.0 opens with the password file that it was created with', async (context) => {
   // That version took the first line as it stood.
   const file = Buffer.from('\ufeffsecret \r\n');
   const { path } = await createKey(directoryFor(context), { password: '\ufeffsecret ', seed });
@@ -73,7 +73,7 @@ test('a key of 0.1.0 opens with the file that it was made with', async (context)
   await assert.rejects(loadKey(path, 'secret'), { code: 'KEY_PASSWORD_WRONG' });
 });
 
-test('a key file is read as editors save it', async (context) => {
+test('a key file is accepted in the forms that text editors save', async (context) => {
   const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const capitals = text.replace(/"[0-9a-f]{40,}"/g, (hex) => hex.toUpperCase().replace('"', '"0x'));
@@ -84,7 +84,7 @@ test('a key file is read as editors save it', async (context) => {
   }
 });
 
-test('an unencrypted key says so', async (context) => {
+test('an unencrypted key is marked as unencrypted', async (context) => {
   const created = await createKey(directoryFor(context), { unencrypted: true });
   assert.equal(created.encrypted, false);
   assert.equal(created.name, created.address);
@@ -93,7 +93,7 @@ test('an unencrypted key says so', async (context) => {
   assert.equal(loaded.address, created.address);
 });
 
-test('nothing is written over, and no key is kept twice', async (context) => {
+test('existing keys are never overwritten, and no key is stored twice', async (context) => {
   const directory = directoryFor(context);
   const first = await createKey(directory, { unencrypted: true, name: 'a', seed });
   const before = readFileSync(first.path, 'utf8');
@@ -102,7 +102,7 @@ test('nothing is written over, and no key is kept twice', async (context) => {
   assert.equal(readFileSync(first.path, 'utf8'), before);
 });
 
-test('names and passwords that cannot be', async (context) => {
+test('invalid names and passwords are rejected', async (context) => {
   const directory = directoryFor(context);
   for (const name of ['', '../x', 'a/b', '.hidden', 'x'.repeat(65)]) {
     await assert.rejects(createKey(directory, { unencrypted: true, name }), { code: 'KEY_NAME_INVALID' });
@@ -112,7 +112,7 @@ test('names and passwords that cannot be', async (context) => {
   assert.deepEqual(await listKeys(directory), { keys: [], broken: [] });
 });
 
-test('listing needs no password and names what is broken', async (context) => {
+test('listing needs no password and reports broken key files', async (context) => {
   const directory = directoryFor(context);
   assert.deepEqual(await listKeys(directory), { keys: [], broken: [] });
   const second = await createKey(directory, { unencrypted: true, name: 'second' });
@@ -127,7 +127,7 @@ test('listing needs no password and names what is broken', async (context) => {
   );
 });
 
-test('a file that others may read, or that is missing, is refused', async (context) => {
+test('a file that is missing or readable by other users is rejected', async (context) => {
   const { path } = await createKey(directoryFor(context), { unencrypted: true });
   for (const mode of [0o640, 0o604, 0o620]) {
     chmodSync(path, mode);
@@ -138,7 +138,7 @@ test('a file that others may read, or that is missing, is refused', async (conte
   await assert.rejects(loadKey(`${path}.none`), { code: 'KEY_FILE_MISSING' });
 });
 
-test('a changed file is refused with a code, and an error never shows the seed', async (context) => {
+test('a modified file is rejected with an error code, and no error reveals the seed', async (context) => {
   const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const secret = Buffer.from(seed).toString('hex');
@@ -163,7 +163,7 @@ test('a changed file is refused with a code, and an error never shows the seed',
   );
 });
 
-test('a changed file is named with what is wrong in it', async (context) => {
+test('the error for a modified file names the file and the problem', async (context) => {
   const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const cases: [string, RegExp][] = [
@@ -180,7 +180,7 @@ test('a changed file is named with what is wrong in it', async (context) => {
   }
 });
 
-test('the clear part of an encrypted file cannot be exchanged', async (context) => {
+test('the plaintext part of an encrypted file cannot be replaced', async (context) => {
   const { path, address } = await createKey(directoryFor(context), { password: 'p', seed });
   writeFileSync(path, readFileSync(path, 'utf8').replace(address, 'f'.repeat(40)));
   await assert.rejects(loadKey(path, 'p'), { code: 'KEY_PASSWORD_WRONG' });

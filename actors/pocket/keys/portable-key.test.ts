@@ -32,7 +32,7 @@ test('keys of earlier clients are read', async () => {
     assert.deepEqual(await readPortableKey(text, 'a', []), seed);
 });
 
-test('a key is written as it is read', async () => {
+test('a key is exported in the format that is imported', async () => {
   assert.equal(portableKey(seed, 'raw'), `${RAW}\n`);
   const text = portableKey(seed, 'json', PASSWORD);
   assert.deepEqual(Object.keys(JSON.parse(text)), Object.keys(JSON.parse(SECOND_GENERATION)));
@@ -42,7 +42,7 @@ test('a key is written as it is read', async () => {
   assert.deepEqual(await readPortableKey(await encodeKeyFile(seed, { unencrypted: true }), 'a', []), seed);
 });
 
-test('what is no key is refused without a word of it', async () => {
+test('an invalid key is rejected without echoing any of its content', async () => {
   const cases: [string, RegExp][] = [
     ['', /neither JSON nor a 64-byte private key/],
     // A public key has 32 bytes, too: taken for a seed, it would be a key that nobody knows.
@@ -64,7 +64,7 @@ test('what is no key is refused without a word of it', async () => {
   }
 });
 
-test('children are those of SLIP-0010', () => {
+test('child keys match SLIP-0010', () => {
   // Test vector 1 for ed25519 of the specification.
   const master = Uint8Array.from({ length: 16 }, (_, i) => i);
   assert.equal(toHex(derive(master, [])), '2b4be7f19ee27bbf30c667b642d5f4aa69fd169872f8fc3059c08ebae2eb19e7');

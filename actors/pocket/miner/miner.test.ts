@@ -78,7 +78,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   return earning;
 }
 
-test('a claim waits for relays that are under way', async () => {
+test('a claim waits for in-flight relays', async () => {
   node.height = CLAIMED - 1;
   const sent = node.submitted.length;
   let asked = 0;
@@ -99,19 +99,19 @@ test('a claim waits for relays that are under way', async () => {
   assert.equal(readEarnings(config.logs).sessions[0]!.relays, 6);
 });
 
-test('a claim that was paid while nobody looked is in the earnings', async () => {
+test('a claim that was paid while the miner was not watching is counted in the earnings', async () => {
   const { state, relays, upokt, reason } = await settledAway('paid', { inBlock: true, threshold: UNDRAWN });
   assert.deepEqual([state, relays, reason], ['paid', 3, '']);
   assert.ok(BigInt(upokt) > 0n);
 });
 
-test('a claim that came into no block is lost', async () => {
+test('a claim that was never included in a block is lost', async () => {
   const { state, reason } = await settledAway('lost', { inBlock: false, threshold: UNDRAWN });
   assert.equal(state, 'lost');
   assert.match(reason, /^the claim was not committed before its window closed/);
 });
 
-test('a claim whose proof was drawn while nobody looked is lost', async () => {
+test('a claim that was selected for proof while the miner was not watching is lost', async () => {
   const { state, reason } = await settledAway('unproved', { inBlock: true, threshold: '1' });
   assert.equal(state, 'lost');
   assert.match(reason, /^the proof was not committed before its window closed/);

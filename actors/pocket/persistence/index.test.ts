@@ -59,7 +59,7 @@ describe('persistence', () => {
     await server.stop();
   });
 
-  it('reads no more of the transactions for a block as they get more, though it planned when they were few', async () => {
+  it('does not read more transaction rows per block as the table grows, although queries were planned when it was small', async () => {
     const actor = await startFresh();
     const sql = connect(server.url, `test_${schemas}`);
     const [blocks, payments] = [30, Array.from({ length: 10 }, (_, index) => pay(index + 1, 5n))];
@@ -84,7 +84,7 @@ describe('persistence', () => {
     }
   });
 
-  it('begins with the genesis state as block 0', async () => {
+  it('starts with the genesis state as block 0', async () => {
     const actor = await startFresh();
     const tip = await actor.ask.tip({});
     assert.equal(tip.height, 0n);
@@ -102,7 +102,7 @@ describe('persistence', () => {
     assert.equal(decodeBlock(block as Uint8Array).header.height, 0n);
   });
 
-  it('has nothing at heights that no database can hold', async () => {
+  it('finds nothing at heights beyond the range of the database', async () => {
     const actor = await startFresh();
     for (const from of [2n ** 63n - 1n, 2n ** 63n, 2n ** 64n - 1n]) {
       assert.deepEqual((await actor.ask.blocks({ from, count: 10, maxBytes: 1_000 })).blocks, []);
@@ -110,7 +110,7 @@ describe('persistence', () => {
     }
   });
 
-  it('fills in a draft, and gives the same hash for the complete header', async () => {
+  it('completes a draft header, and returns the same hash for the complete header', async () => {
     const actor = await startFresh();
     const proposed = draft(await actor.ask.tip({}), { payments: [pay(2, 5n)] });
     const { header, blockHash: hash } = await actor.ask.stage(proposed);
@@ -178,7 +178,7 @@ describe('persistence', () => {
     assert.equal((await actor.ask.blocks({ from: 3n, count: 10, maxBytes: 1 })).blocks.length, 0);
   });
 
-  it('reads and executes while it commits; decided blocks that are not committed end with its life', async () => {
+  it('serves reads and executes during a commit; decided but uncommitted blocks do not survive a restart', async () => {
     const actor = await startFresh();
     const accounts = [1, 2, 3, 77].map((index) => address(index));
     const amounts = new Map(accounts.slice(0, 3).map((one) => [toHex(one), 1_000_000n]));
@@ -296,7 +296,7 @@ describe('persistence', () => {
     assert.match(await restarted.metrics.metrics(), /potoroo_persistence_journal_transactions 4/);
   });
 
-  it('refuses another genesis, and says nothing is well with rows that were changed', async () => {
+  it('rejects a different genesis, and reports modified rows as corruption', async () => {
     const actor = await startFresh();
     await advance(actor, { payments: [pay(2, 4n)] });
     await actor.stop();
@@ -310,7 +310,7 @@ describe('persistence', () => {
     });
   });
 
-  it('shows balances at two heights to psql', async () => {
+  it('exposes balances at two heights to psql', async () => {
     const actor = await startFresh();
     const at1 = await advance(actor, { payments: [pay(2, 11n)] });
     await advance(actor, { payments: [{ ...pay(2, 22n), code: 41 }] });
@@ -337,7 +337,7 @@ describe('persistence', () => {
     await sql.end();
   });
 
-  it('forgets the least used block when too many are staged, and refuses great depth', async () => {
+  it('evicts the least used block when too many are staged, and rejects a branch that is too deep', async () => {
     const actor = await startFresh();
     const tip = await actor.ask.tip({});
     const hashes: Uint8Array[] = [];
@@ -357,7 +357,7 @@ describe('persistence', () => {
     await assert.rejects(actor.ask.stage(draft(parent)), coded('STAGING_FULL'));
   });
 
-  it('commits what it was asked to although the server is killed in between', async () => {
+  it('completes a requested commit even if the server is killed during it', async () => {
     const actor = await startFresh({ timeoutMs: 15_000 });
     await advance(actor, { payments: [pay(1, 1n)] });
     for (let round = 0; round < 3; round++) {

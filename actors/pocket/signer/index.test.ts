@@ -62,7 +62,7 @@ async function hosted(
   return { host, peer: peer! };
 }
 
-test('an encrypted key is opened with the password of a file, at each start', async () => {
+test('an encrypted key is decrypted with the password file at each start', async () => {
   const { seed } = validators[1]!;
   const key = await createKey(join(home, 'encrypted'), { password: 'secret', name: 'validator', seed });
   const passwordFile = join(home, 'password');
@@ -76,7 +76,7 @@ test('an encrypted key is opened with the password of a file, at each start', as
   await host.stop();
 });
 
-test('a QC that is none is refused and changes nothing; a real one is signed for', async () => {
+test('an invalid QC is rejected and changes nothing; a request with a valid QC is signed', async () => {
   const { host, peer } = await hosted('qcs');
   const sign = async (justify: Uint8Array) => {
     const answer = peer.ask('sign', { ...vote, justify });
@@ -125,7 +125,7 @@ async function votedAt(host: SingleThreadHost, peer: Peer<SignerProtocol>, heigh
   await answered(host, peer.ask('sign', { ...prepareVote, height, justify: commitQc(height - 1n, { own: false }) }));
 }
 
-test('a vote of its key that the record does not hold silences the signer, through restarts, until accepted', async () => {
+test('a vote by its key that is missing from the record halts signing, across restarts, until accepted', async () => {
   const { host, peer } = await hosted('stale');
   const witness = (qc: Uint8Array) => answered(host, peer.ask('witness', { qc }));
   const prepareVote = { ...vote, step: STEP_PREPARE, justify: commitQc(4n, { own: false }) };
@@ -151,7 +151,7 @@ test('a vote of its key that the record does not hold silences the signer, throu
   await host.stop();
 });
 
-test('a commit vote of its key for another block than the recorded one is noticed in the same view', async () => {
+test('a commit vote by its key for a block other than the recorded one is detected in the same view', async () => {
   const { host, peer } = await hosted('twin');
   await votedAt(host, peer, 5n);
   const justify = encodeQc(testQc(validators.slice(0, 3), { ...prepare, step: STEP_PRECOMMIT }));
@@ -162,7 +162,7 @@ test('a commit vote of its key for another block than the recorded one is notice
   await host.stop();
 });
 
-test('a message of its key that the record does not hold silences the signer, whoever remembers it', async () => {
+test('a message by its key that is missing from the record halts signing, whichever node reports it', async () => {
   const { host, peer } = await hosted('recognized');
   await votedAt(host, peer, 5n);
   const recognize = (message: SignRequest, seed = validators[0]!.seed) => {
@@ -187,7 +187,7 @@ test('a message of its key that the record does not hold silences the signer, wh
   await host.stop();
 });
 
-test('a new record that is shown a chain leaves out the height that may be in progress', async () => {
+test('a new record on an existing chain skips the height that may be in progress', async () => {
   const { host, peer } = await hosted('fresh');
   const witness = (qc: Uint8Array) => answered(host, peer.ask('witness', { qc }));
   const prepareVote = { ...vote, step: STEP_PREPARE, justify: commitQc(41n, { own: false }) };
@@ -207,7 +207,7 @@ function entered(peer: Peer<SignerProtocol>, height: bigint, justify: Uint8Array
   return { shown, signed: peer.ask('sign', { ...place, justify }) };
 }
 
-test('a record that was put back is found out before it signs above a vote that it lacks: requests overtake what is shown', async () => {
+test('a restored old record is detected before signing above a vote that it lacks, even if requests overtake observations', async () => {
   const { host, peer } = await hosted('put-back');
   await votedAt(host, peer, 5n);
   const { shown, signed } = entered(peer, 9n, commitQc(8n, { own: true }));
@@ -216,7 +216,7 @@ test('a record that was put back is found out before it signs above a vote that 
   await host.stop();
 });
 
-test('a record that was lost is found out before it signs: the height after the tip is left out', async () => {
+test('a lost record is detected before signing: the height after the tip is skipped', async () => {
   const { host, peer } = await hosted('lost');
   const { shown, signed } = entered(peer, 41n, commitQc(40n, { own: false }));
   await assert.rejects(answered(host, signed), { code: 'SIGN_BELOW_FLOOR' });
@@ -225,7 +225,7 @@ test('a record that was lost is found out before it signs: the height after the 
   await host.stop();
 });
 
-test('certificates of a new set of validators are taken once the header is shown that made it, after restarts, too', async () => {
+test('certificates of a new validator set are accepted once the header that created it is seen, also after restarts', async () => {
   const { host, peer } = await hosted('voters');
   await votedAt(host, peer, 5n);
   const newcomers = testValidators(7).slice(0, 6);

@@ -61,7 +61,7 @@ test('from submission to commit', async () => {
   await w.host.stop();
 });
 
-test('every refusal has its code and changes nothing', async () => {
+test('every rejection has its error code and changes nothing', async () => {
   const w = await world();
   const good = send(alice, carol.address, 7n, 'a');
   const cases: [number, Uint8Array][] = [
@@ -85,7 +85,7 @@ test('every refusal has its code and changes nothing', async () => {
   await w.host.stop();
 });
 
-test('a wrong signature is refused, in admission and in a block', async () => {
+test('an invalid signature is rejected at admission and in a block', async () => {
   const w = await world();
   const good = send(alice, carol.address, 7n, 'a');
   const at = Buffer.from(good).indexOf(decodeTransaction(good).signature);
@@ -107,7 +107,7 @@ test('a wrong signature is refused, in admission and in a block', async () => {
   await w.host.stop();
 });
 
-test('another node executes the block to the same hash; a changed one is refused with the reason', async () => {
+test('another node executes the block to the same hash; a modified block is rejected with the reason', async () => {
   const a = await world();
   const b = await world();
   await a.submit(send(alice, carol.address, 7n, 'a'), send(bob, bob.address, 7n, 'a'));
@@ -137,7 +137,7 @@ test('another node executes the block to the same hash; a changed one is refused
   await b.host.stop();
 });
 
-test('who is paused or leaving proposes nothing, and nothing of his is executed', async () => {
+test('a paused or unstaking validator does not propose, and its blocks are not executed', async () => {
   const genesis = genesisText([leader, bob], []);
   const a = await world({}, genesis);
   const { block } = await a.propose(bob.address);
@@ -156,7 +156,7 @@ test('who is paused or leaving proposes nothing, and nothing of his is executed'
   await a.host.stop();
 });
 
-test('what was accepted survives the death of the actor, and travels again', async () => {
+test('accepted transactions survive an actor crash and are rebroadcast', async () => {
   const w = await world();
   const accepted = [0, 1, 2].map((n) => send(alice, carol.address, 1n, `${n}`));
   assert.deepEqual(await w.submit(...accepted), [0, 0, 0]);
@@ -170,7 +170,7 @@ test('what was accepted survives the death of the actor, and travels again', asy
   await w.host.stop();
 });
 
-test('what was accepted and cannot be paid for at the moment survives the death of the actor too', async () => {
+test('accepted transactions that are currently unfunded also survive an actor crash', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 490_000n, 'a');
   assert.deepEqual(await w.submit(tx), [0]);
@@ -188,7 +188,7 @@ test('what was accepted and cannot be paid for at the moment survives the death 
   await w.host.stop();
 });
 
-test('payments that an account cannot make any more keep nobody else out of the blocks', async () => {
+test('transfers that an account can no longer fund do not keep other senders out of blocks', async () => {
   const w = await world({ max_proposed_transactions: 10 });
   const stuck = Array.from({ length: 20 }, (_, n) => send(alice, carol.address, 39_000n, `${n}`));
   assert.deepEqual(new Set(await w.submit(...stuck)), new Set([0]));
@@ -209,7 +209,7 @@ test('payments that an account cannot make any more keep nobody else out of the 
   await w.host.stop();
 });
 
-test('of a transaction that was signed twice one is kept, durable, and nothing of it stays in the journal', async () => {
+test('for a transaction signed twice, one copy is kept durably and nothing is left behind in the journal', async () => {
   const [w, other] = [await world(), await world()];
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
@@ -227,7 +227,7 @@ test('of a transaction that was signed twice one is kept, durable, and nothing o
   await w.host.stop();
 });
 
-test('what leaves the mempool while it is being journaled leaves the journal, too', async () => {
+test('a transaction that leaves the mempool while being journaled also leaves the journal', async () => {
   const [w, empty] = [await world(), await world()];
   const { block } = await empty.propose(leader.address);
   const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
@@ -249,7 +249,7 @@ test('what leaves the mempool while it is being journaled leaves the journal, to
   await w.host.stop();
 });
 
-test('a journal with both of a transaction that was signed twice keeps one', async () => {
+test('a journal with both copies of a transaction that was signed twice keeps one', async () => {
   const w = await world();
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
@@ -262,7 +262,7 @@ test('a journal with both of a transaction that was signed twice keeps one', asy
   await w.host.stop();
 });
 
-test('consensus hears that what was only gossiped died with the actor', async () => {
+test('consensus is notified that gossip-only transactions were lost in an actor crash', async () => {
   const w = await world();
   w.emitGossip([send(alice, carol.address, 1n, 'a')]);
   await w.host.advance(100);
@@ -274,7 +274,7 @@ test('consensus hears that what was only gossiped died with the actor', async ()
   await w.host.stop();
 });
 
-test('a journal write that fails is no acceptance, and the next try is durable', async () => {
+test('a transaction is not accepted if its journal write fails, and the retry is durable', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 1n, 'a');
   w.store.failing.add('journal');
@@ -287,7 +287,7 @@ test('a journal write that fails is no acceptance, and the next try is durable',
   await w.host.stop();
 });
 
-test('of a peer that is no validator only what is admitted is passed on, and it answers for what is none', async () => {
+test('only admitted transactions from an observer are forwarded, and the observer is reported for invalid ones', async () => {
   const w = await world();
   const [good, unpaid] = [send(alice, carol.address, 1n, 'a'), send(carol, alice.address, 1n, 'b')];
   w.emitGossip([good, unpaid], 'other');
@@ -303,7 +303,7 @@ test('of a peer that is no validator only what is admitted is passed on, and it 
   await w.host.stop();
 });
 
-test('gossip is taken without a journal, until its sender asks for it here', async () => {
+test('a gossiped transaction is not journaled until its sender submits it to this node', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 1n, 'a');
   w.emitGossip([tx, new Uint8Array([1]), send(carol, alice.address, 1n, 'b')]);
@@ -329,7 +329,7 @@ test('many clients share a read and a journal write', async () => {
   await w.host.stop();
 });
 
-test('pending payments count against the balance', async () => {
+test('pending transfers count against the balance', async () => {
   const w = await world();
   const half = send(alice, carol.address, 490_000n, 'a');
   const rest = send(alice, carol.address, 490_000n, 'b');
@@ -338,7 +338,7 @@ test('pending payments count against the balance', async () => {
   await w.host.stop();
 });
 
-test('bounds refuse, and what was accepted stays', async () => {
+test('limits reject new transactions, and accepted ones stay', async () => {
   const w = await world({ max_transactions: 3, max_per_sender: 2 });
   const txs = ['a', 'b', 'c'].map((nonce) => send(alice, carol.address, 1n, nonce));
   assert.deepEqual(await w.submit(...txs), [0, 0, 213]);
@@ -348,7 +348,7 @@ test('bounds refuse, and what was accepted stays', async () => {
   await w.host.stop();
 });
 
-test('a block keeps to the byte limit of genesis', async () => {
+test('a block respects the genesis byte limit', async () => {
   const small = genesisText([leader], [[alice, 10n ** 9n]], { max_block_bytes: 32_000 });
   const w = await world({}, small);
   const txs = Array.from({ length: 100 }, (_, n) => send(alice, carol.address, 1n, `${n}`.padEnd(64, 'x')));
@@ -362,7 +362,7 @@ test('a block keeps to the byte limit of genesis', async () => {
   await w.host.stop();
 });
 
-test('what expires leaves the mempool and the journal', async () => {
+test('expired transactions are removed from the mempool and the journal', async () => {
   const w = await world();
   await w.submit(send(alice, carol.address, 1n, 'a', { validUntilHeight: 1n }));
   const empty = await world();
@@ -375,7 +375,7 @@ test('what expires leaves the mempool and the journal', async () => {
   await w.host.stop();
 });
 
-test('a commit that was missed is found when persistence comes back', async () => {
+test('a missed commit is detected when persistence recovers', async () => {
   const w = await world();
   await w.submit(send(alice, carol.address, 1n, 'a'));
   const { blockHash } = await w.propose(leader.address);
@@ -389,7 +389,7 @@ test('a commit that was missed is found when persistence comes back', async () =
   await w.host.stop();
 });
 
-test('accepted transactions travel again when validators connect', async () => {
+test('accepted transactions are rebroadcast when validators connect', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 1n, 'a');
   await w.submit(tx);
@@ -404,7 +404,7 @@ test('accepted transactions travel again when validators connect', async () => {
   await w.host.stop();
 });
 
-test('evidence is admitted once an offence, journaled, gossiped, and goes first into a block', async () => {
+test('evidence is admitted once per offence, journaled, gossiped, and placed first in a block', async () => {
   const genesis = genesisText([leader, bob], [[alice, 10n ** 9n]]);
   const w = await world({ max_transactions: 1 }, genesis);
   const payment = send(alice, carol.address, 1n, 'a');
@@ -458,7 +458,7 @@ test('a block with evidence that proves nothing is invalid', async () => {
   await w.host.stop();
 });
 
-test('evidence survives the death of the actor', async () => {
+test('evidence survives an actor crash', async () => {
   const w = await world({}, genesisText([leader, bob], []));
   const evidence = doubleSign(bob, 1n, 8n);
   assert.deepEqual(await w.submit(evidence), [0]);
@@ -469,7 +469,7 @@ test('evidence survives the death of the actor', async () => {
   await w.host.stop();
 });
 
-test('questions out of range are coded errors', async () => {
+test('out-of-range requests give coded errors', async () => {
   const w = await world();
   await assert.rejects(w.settle(w.utility.ask('pending', { page: 0, perPage: 10 })), { code: 'PAGE_INVALID' });
   await assert.rejects(w.propose(leader.address, { height: 7n }), { code: 'PROPOSAL_INVALID' });

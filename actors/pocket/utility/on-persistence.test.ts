@@ -45,7 +45,7 @@ describe('validators on the real database', () => {
     await server.stop();
   });
 
-  it('come, leave and are punished; a restart and a node that executes at once find the same state', async () => {
+  it('stake, unstake and are slashed; a restarted node and a node that executes immediately reach the same state', async () => {
     let ledger = await start('first');
     const hex = (keys: readonly TestKey[]) => keys.map((key) => key.hex).sort();
     const blocks = [await ledger.advance([signed(stakeOf(dave, STAKE, { output: owner }), dave)])];

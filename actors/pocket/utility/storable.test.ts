@@ -229,7 +229,7 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
   }
 }
 
-test('every message type is committed and read back, with the oddest values that its checks allow', async () => {
+test('every message type is committed and read back, with the most unusual values that validation allows', async () => {
   await fc.assert(fc.asyncProperty(oddValues, commitEveryMessage), { numRuns: 4, endOnFailure: true });
 });
 

@@ -65,7 +65,7 @@ async function accept(node: LedgerNode, ...transactions: Uint8Array[]): Promise<
   for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
 }
 
-test('a committed claim or proof removes its rivals from the mempool and the journal', async (t) => {
+test('a committed claim or proof removes competing ones from the mempool and the journal', async (t) => {
   const { a, b, schema, served, claim } = await network(t);
   await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
   await accept(b, ...twice.map((key) => claim(key, 'b')));
@@ -109,7 +109,7 @@ test('a superseded claim is not restored from the journal', async (t) => {
   assert.equal(await nodes.a.pending(), 1);
 });
 
-test('a claim without a last height is refused, although the network takes such transfers', async (t) => {
+test('a claim without an expiry height is rejected, although the network accepts such transfers', async (t) => {
   const { a, served } = await network(t);
   const transfer = send(honest, app.address, 1n, 'old', { networkId: '', validUntilHeight: 0n });
   const results = await a.submit(sign(claimOf(served.get(honest)!, honest), honest, 'old', 0n), transfer);

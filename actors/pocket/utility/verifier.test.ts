@@ -15,7 +15,7 @@ function payments(): PreparedTransaction[] {
 }
 
 for (const threads of [0, 2]) {
-  test(`verdicts are the same with ${threads} threads of help, and each is made once`, async () => {
+  test(`verification results are the same with ${threads} helper threads, and each is computed once`, async () => {
     const registry = new Registry();
     const verifier = new Verifier(systemClock, utilityMetrics(registry), threads);
     const prepared = payments();

@@ -40,14 +40,14 @@ function blockWith(change: Partial<Header>): Block {
   return { header: { ...testHeader(TRANSACTIONS), ...change }, transactions: TRANSACTIONS };
 }
 
-test('the bytes of a header are fixed, and so is the hash of its block', () => {
+test('the header encoding and block hash match fixed vectors', () => {
   const header = testHeader();
   assert.equal(toHex(encodeHeader(header)), HEADER);
   assert.deepEqual(blockHash(header), sha256(encodeHeader(header)));
   assert.deepEqual(decodeHeader(encodeHeader(header)), header);
 });
 
-test('every field of the header is in the hash', () => {
+test('the block hash covers every header field', () => {
   const header = testHeader();
   const other = new Uint8Array(32).fill(1);
   const changes: Partial<Header>[] = [
@@ -68,7 +68,7 @@ test('every field of the header is in the hash', () => {
   assert.equal(new Set([...hashes, toHex(blockHash(header))]).size, changes.length + 1);
 });
 
-test('tree hashes are sorted when written and must be sorted when read', () => {
+test('tree hashes are sorted on encoding and must be sorted on decoding', () => {
   const header = testHeader();
   const reversed = { ...header, stateTreeHashes: [...header.stateTreeHashes].reverse() };
   assert.deepEqual(encodeHeader(reversed), encodeHeader(header));
@@ -80,14 +80,14 @@ test('tree hashes are sorted when written and must be sorted when read', () => {
   assert.throws(() => encodeHeader(twice), { code: 'HEADER_MALFORMED' });
 });
 
-test('a draft leaves the hashes of the state empty', () => {
+test('a draft header leaves the state hashes empty', () => {
   const draft = { ...testHeader(), stateHash: EMPTY, stateTreeHashes: [], valSetHash: EMPTY, nextValSetHash: EMPTY };
   assert.deepEqual(decodeHeader(encodeHeader(draft)), draft);
   const block = { header: draft, transactions: [] };
   assert.throws(() => decodeBlock(encodeBlock(block)), { code: 'BLOCK_MALFORMED', message: /state_hash/ });
 });
 
-test('a header of wrong form is refused', () => {
+test('a malformed header is rejected', () => {
   const short = new Uint8Array(31);
   const changes: Partial<Header>[] = [
     { height: -1n },
@@ -125,14 +125,14 @@ test('upper-case hex is refused', () => {
   assert.throws(() => decodeHeader(bytes), { code: 'HEADER_MALFORMED', message: /lower-case/ });
 });
 
-test('a block comes back from its bytes', () => {
+test('a block round-trips through its encoding', () => {
   const block = blockWith({});
   assert.deepEqual(decodeBlock(encodeBlock(block)), block);
   const first = blockWith({ height: 1n, quorumCertificate: EMPTY });
   assert.deepEqual(decodeBlock(encodeBlock(first)), first);
 });
 
-test('the block of genesis has no parent, proposer or QC', () => {
+test('the genesis block has no parent, proposer or QC', () => {
   const header: Header = {
     ...testHeader(),
     height: 0n,

@@ -21,7 +21,7 @@ const headers = testHeaders(6, (height) => (height <= 4n ? early : late));
 const [first, second, third, fourth, fifth, sixth] = headers as [Header, Header, Header, Header, Header, Header];
 const trusted = trustHeader(first);
 
-test('follows header after header, across a change of the validators', () => {
+test('verifies consecutive headers across a validator set change', () => {
   let at = trusted;
   for (const header of headers.slice(1)) {
     const deciding = header.height <= 4n ? early : late;
@@ -30,7 +30,7 @@ test('follows header after header, across a change of the validators', () => {
   }
 });
 
-test('skips headers while the validators stay the same, and stops where they change', () => {
+test('skips headers while the validator set is unchanged, and stops where it changes', () => {
   const at = verifyHeader(trusted, fourth, qcOf(fourth, early), setOf(early));
   assert.throws(() => verifyHeader(trusted, fifth, qcOf(fifth, early), setOf(early)), { code: 'LIGHT_SET_CHANGED' });
   assert.throws(() => verifyHeader(trusted, fifth, qcOf(fifth, late), setOf(late)), {
@@ -39,7 +39,7 @@ test('skips headers while the validators stay the same, and stops where they cha
   assert.equal(verifyHeader(at, sixth, qcOf(sixth, late), setOf(late)).header, sixth);
 });
 
-test('believes no header without more than two thirds of the validators for this very block', () => {
+test('rejects a header unless more than two thirds of the validators signed that exact block', () => {
   const believe = (qc: Uint8Array) => () => verifyHeader(trusted, second, qc, setOf(early));
   assert.throws(believe(qcOf(second, early.slice(2))), { code: 'QC_TOO_FEW_SIGNERS' });
   assert.throws(believe(qcOf(second, all.slice(4))), { code: 'QC_UNKNOWN_SIGNER' });
@@ -50,7 +50,7 @@ test('believes no header without more than two thirds of the validators for this
   assert.throws(() => verifyHeader(trusted, forged, qcOf(second, early), setOf(early)), { code: 'LIGHT_QC_FOREIGN' });
 });
 
-test('believes no header that does not follow', () => {
+test('rejects a header that does not follow the trusted header', () => {
   const follow = (change: Partial<Header>) => () => {
     const header = { ...second, ...change };
     return verifyHeader(trusted, header, qcOf(header, early), setOf(early));
@@ -66,7 +66,7 @@ test('believes no header that does not follow', () => {
   }
 });
 
-test('believes what trusted validators decided, at any height that is theirs', () => {
+test('accepts a header committed by the trusted validator set, at any height where that set is active', () => {
   const anchor = { networkId: TEST_NETWORK, validatorsHash: hashOf(early) };
   for (const header of [first, third, fourth]) {
     assert.equal(verifyDecided(anchor, header, qcOf(header, early), setOf(early)).header, header);

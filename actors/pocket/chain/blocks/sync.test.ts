@@ -19,7 +19,7 @@ import {
 const HASH = new Uint8Array(32).fill(3);
 const MANY = Array.from({ length: MAX_SYNC_SNAPSHOTS + 1 }, (_, index) => BigInt(index + 1));
 
-test('requests and responses come back from their bytes', () => {
+test('requests and responses round-trip through their encoding', () => {
   const requests: SyncRequest[] = [
     { kind: 'blocks', from: 1n, count: MAX_SYNC_BLOCKS },
     { kind: 'block', blockHash: new Uint8Array(32).fill(1) },
@@ -48,11 +48,11 @@ test('requests and responses come back from their bytes', () => {
   for (const response of responses) assert.deepEqual(decodeSyncResponse(encodeSyncResponse(response)), response);
 });
 
-test('the bytes of a request are fixed', () => {
+test('the request encoding matches a fixed vector', () => {
   assert.equal(toHex(encodeSyncRequest({ kind: 'blocks', from: 300n, count: 16 })), '0801120508ac021010');
 });
 
-test('requests and responses of wrong form are refused', () => {
+test('malformed requests and responses are rejected', () => {
   const requests: SyncRequest[] = [
     { kind: 'blocks', from: 0n, count: 1 },
     { kind: 'blocks', from: 1n, count: 0 },
@@ -89,7 +89,7 @@ test('a message without a request, or of another version, is refused', () => {
   assert.throws(() => decodeSyncRequest(Buffer.from('0802120408011001', 'hex')), { code: 'SYNC_VERSION_UNSUPPORTED' });
 });
 
-test('any bytes are a message in its one encoding, or an error with a code', () => {
+test('arbitrary bytes either decode as a canonical message or fail with a coded error', () => {
   const isCoded = (decode: (bytes: Uint8Array) => unknown, bytes: Uint8Array): boolean => {
     try {
       decode(bytes);

@@ -21,7 +21,7 @@ test('a certificate proves the address of its key', () => {
   assert.deepEqual(verifyCertificate(bytes, EXPECTED), holder!.address);
 });
 
-test('the signed bytes are fixed', () => {
+test('the signed bytes match a fixed vector', () => {
   const text = (value: string) => Buffer.from(value).toString('hex');
   const expected = `0a1d${text('potoroo/stream-certificate/v1')}10011a07${text('testnet')}220e${text(PEER)}2880a0f1c2b1343220${toHex(holder!.publicKey)}`;
   assert.equal(toHex(certificateSignBytes(certificate())), expected);
@@ -40,7 +40,7 @@ test('a certificate that proves something else is refused', () => {
   }
 });
 
-test('a certificate of wrong form has no encoding', () => {
+test('a malformed certificate cannot be encoded', () => {
   const cases = [
     { networkId: '' },
     { peerId: '' },

@@ -58,7 +58,7 @@ const validators = testValidators(4);
 const set = validatorSet(validators);
 const VIEW = { height: 7n, round: 3, step: STEP_COMMIT, blockHash: HASH };
 
-test('the bytes of messages are fixed', () => {
+test('message encodings match fixed vectors', () => {
   // From another encoder of protobuf, given the same fields.
   const partial = `426c0a40${'01'.repeat(64)}1228${'31'.repeat(40)}`;
   const rest = `4a20${'aa'.repeat(32)}50015a07746573746e6574`;
@@ -66,7 +66,7 @@ test('the bytes of messages are fixed', () => {
   assert.equal(toHex(encodeConsensusMessage(PROPOSAL)), `0801100718022a020a0b32010c${partial}${rest}`);
 });
 
-test('the bytes of a QC are fixed, in whatever order its signatures come', () => {
+test('the QC encoding matches a fixed vector, regardless of signature order', () => {
   const partial = (signature: string, digit: string) => `0a6c0a40${signature.repeat(64)}1228${digit.repeat(40)}`;
   const expected = `080710ac0218042adc01${partial('01', '31')}${partial('02', '32')}3220${'aa'.repeat(32)}3801`;
   const signatures = [
@@ -79,7 +79,7 @@ test('the bytes of a QC are fixed, in whatever order its signatures come', () =>
   assert.deepEqual(decodeQc(encodeQc(qc)), { ...qc, signatures: [...signatures].reverse() });
 });
 
-test('the signed bytes are fixed', () => {
+test('the signed bytes match fixed vectors', () => {
   const expected = `0a14706f746f726f6f2f636f6e73656e7375732f76311207746573746e657418012002280730ac0238034220${'aa'.repeat(32)}`;
   assert.equal(toHex(consensusSignBytes(VOTE)), expected);
   assert.equal(toHex(voteSignBytes(VOTE)), expected);
@@ -101,7 +101,7 @@ test('everything that a signature must cover changes the signed bytes', () => {
   assert.equal(signed.size, changes.length);
 });
 
-test('any message of valid form comes back from its bytes', () => {
+test('any well-formed message round-trips through its encoding', () => {
   const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
   const common = {
     height: fc.bigInt(1n, 2n ** 64n - 1n),
@@ -123,7 +123,7 @@ test('any message of valid form comes back from its bytes', () => {
   }
 });
 
-test('a message of wrong form is refused', () => {
+test('a malformed message is rejected', () => {
   const cases: [string, ConsensusMessage][] = [
     ['type', { ...VOTE, type: 3 }],
     ['step 0', { ...PROPOSAL, step: 0 }],
@@ -152,14 +152,14 @@ test('a message of wrong form is refused', () => {
   }
 });
 
-test('another version of a message or a QC is refused as such', () => {
+test('a message or QC of another version is rejected with a version error', () => {
   const vote = toHex(encodeConsensusMessage(VOTE)).replace('50015a', '50025a');
   assert.throws(() => decodeConsensusMessage(Buffer.from(vote, 'hex')), { code: 'CONSENSUS_VERSION_UNSUPPORTED' });
   const qc = toHex(encodeQc(testQc(validators, VIEW))).replace(/3801$/, '3802');
   assert.throws(() => decodeQc(Buffer.from(qc, 'hex')), { code: 'QC_VERSION_UNSUPPORTED' });
 });
 
-test('a message verifies with the key of its sender only', () => {
+test("a message verifies only with its sender's key", () => {
   const [sender, other] = validators;
   const unsigned = { ...PROPOSAL, address: sender!.address };
   const message = { ...unsigned, signature: sign(sender!.seed, consensusSignBytes(unsigned)) };
@@ -173,7 +173,7 @@ test('a message verifies with the key of its sender only', () => {
   });
 });
 
-test('a QC of more than two thirds of the validators is valid', () => {
+test('a QC signed by more than two thirds of the validators is valid', () => {
   verifyQc(decodeQc(encodeQc(testQc(validators, VIEW))), set, TEST_NETWORK);
   verifyQc(decodeQc(encodeQc(testQc(validators.slice(1), VIEW))), set, TEST_NETWORK);
 });
@@ -199,7 +199,7 @@ test('a QC that claims more than was signed is refused', () => {
   }
 });
 
-test('a QC of wrong form has no encoding', () => {
+test('a malformed QC cannot be encoded', () => {
   const good = testQc(validators, VIEW);
   const [first] = good.signatures;
   const cases: [string, QuorumCertificate][] = [
@@ -214,7 +214,7 @@ test('a QC of wrong form has no encoding', () => {
   for (const [code, qc] of cases) assert.throws(() => encodeQc(qc), { code });
 });
 
-test('signatures of a QC out of order are refused', () => {
+test('a QC with unsorted signatures is rejected', () => {
   const qc = testQc(validators, VIEW);
   const [a, b] = qc.signatures.slice(0, 2).map(({ address }) => Buffer.from(toHex(address)).toString('hex'));
   const swapped = toHex(encodeQc(qc)).replace(a!, 'x').replace(b!, a!).replace('x', b!);

@@ -89,7 +89,7 @@ for (const [i, { seed, publicKey, alpha, h, u, v, proof, output }] of VECTORS.en
     assert.equal(toHex(vrfOutput(fromHex(proof))!), output);
   });
 
-  test(`example ${19 + i} of RFC 9381 has the published points in between`, () => {
+  test(`example ${19 + i} of RFC 9381 gives the published intermediate points`, () => {
     const point = mapped(fromHex(publicKey), fromHex(alpha));
     assert.equal(toHex(point.toBytes()), h);
     const { prefix } = ed25519.utils.getExtendedPublicKey(fromHex(seed));
@@ -99,7 +99,7 @@ for (const [i, { seed, publicKey, alpha, h, u, v, proof, output }] of VECTORS.en
   });
 }
 
-test('whoever has the seed proves, whoever has the key verifies, and both have the same output', () => {
+test('proving with the seed and verifying with the public key give the same output', () => {
   const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
   fc.assert(
     fc.property(seed, fc.uint8Array({ maxLength: 300 }), (secret, alpha) => {
@@ -115,7 +115,7 @@ test('whoever has the seed proves, whoever has the key verifies, and both have t
   );
 });
 
-test('a proof with a bit flipped proves nothing', () => {
+test('a proof with a flipped bit does not verify', () => {
   assert.ok(vrfVerify(KEY, ALPHA, PROOF) !== null);
   // Of each byte one bit or two, another in each.
   for (let bit = 0; bit < 8 * VRF_PROOF_BYTES; bit += 5) {
@@ -123,7 +123,7 @@ test('a proof with a bit flipped proves nothing', () => {
   }
 });
 
-test('a proof is of one key and one input', () => {
+test('a proof is bound to one key and one input', () => {
   for (let bit = 0; bit < 8 * KEY.length; bit += 5) {
     assert.equal(vrfVerify(flipped(KEY, bit), ALPHA, PROOF), null, `key, bit ${bit}`);
   }
@@ -134,7 +134,7 @@ test('a proof is of one key and one input', () => {
   assert.equal(vrfVerify(KEY, ALPHA.subarray(1), PROOF), null);
 });
 
-test('what is no key or no proof gives null, never an error', () => {
+test('a malformed key or proof returns null and never throws', () => {
   const anything = fc.oneof(
     fc.uint8Array({ maxLength: 100 }),
     fc.uint8Array({ minLength: VRF_PROOF_BYTES, maxLength: VRF_PROOF_BYTES }),
@@ -152,7 +152,7 @@ test('what is no key or no proof gives null, never an error', () => {
   );
 });
 
-test('a seed of another length is refused', () => {
+test('a seed of the wrong length is rejected', () => {
   for (const length of [0, 31, 33, 64]) {
     assert.throws(() => vrfProve(new Uint8Array(length), ALPHA), { code: 'SEED_INVALID' });
   }
@@ -165,7 +165,7 @@ test('s at or above the group order is refused: each proof has one encoding', ()
   assert.equal(vrfOutput(again), null);
 });
 
-test('points in another than their canonical encoding are refused', () => {
+test('non-canonical point encodings are rejected', () => {
   // The point (0, 1): y = 1, y = p + 1, and y = 1 with the sign that 0 has not.
   const canonical = numberToBytesLE(1n, 32);
   const aliases = [numberToBytesLE(Point.Fp.ORDER + 1n, 32), flipped(canonical, 255)];
@@ -175,7 +175,7 @@ test('points in another than their canonical encoding are refused', () => {
   for (const alias of aliases) assert.equal(vrfOutput(concatBytes(alias, rest)), null);
 });
 
-test('a key of small order proves nothing: its owner could prove any input without a secret', () => {
+test('a small-order key is rejected, because its owner could prove any input without a secret', () => {
   const secret = 0n;
   for (const encoded of ED25519_TORSION_SUBGROUP) {
     const bytes = fromHex(encoded);
@@ -185,7 +185,7 @@ test('a key of small order proves nothing: its owner could prove any input witho
   }
 });
 
-test('another nonce makes another proof, but not another output', () => {
+test('a different nonce changes the proof but not the output', () => {
   const { scalar: secret } = ed25519.utils.getExtendedPublicKey(SEED);
   for (const nonce of [1n, 2n, Fn.ORDER - 1n]) {
     const proof = craftedProof({ bytes: KEY, secret }, nonce, Point.ZERO);
@@ -194,7 +194,7 @@ test('another nonce makes another proof, but not another output', () => {
   }
 });
 
-test('a point of small order added to the proof changes nothing about the output', () => {
+test('adding a small-order point to the proof does not change the output', () => {
   const { scalar: secret } = ed25519.utils.getExtendedPublicKey(SEED);
   let accepted = 0;
   for (const encoded of ED25519_TORSION_SUBGROUP) {

@@ -76,13 +76,13 @@ function electedOf(validators: readonly StakedValidator[], name: string): Candid
   return candidates.length === 0 ? undefined : candidates.reduce(betterCandidate);
 }
 
-test('the input of an election is its canonical protobuf, with the domain first', () => {
+test('the election input is its canonical protobuf encoding, with the domain first', () => {
   const domain = toHex(new TextEncoder().encode('potoroo/election/v1'));
   const network = toHex(new TextEncoder().encode('testnet'));
   assert.equal(toHex(electionInput(ELECTION)), `0a13${domain}1207${network}180720022a20${'ab'.repeat(32)}`);
 });
 
-test('each field of an election makes another input', () => {
+test('every election field changes the input', () => {
   const others = [
     { ...ELECTION, networkId: 'mainnet' },
     { ...ELECTION, height: 8n },
@@ -92,7 +92,7 @@ test('each field of an election makes another input', () => {
   assert.equal(new Set([ELECTION, ...others].map((election) => toHex(electionInput(election)))).size, 5);
 });
 
-test('an election that cannot be is refused', () => {
+test('an invalid election is rejected', () => {
   const wrong = [
     { networkId: '' },
     { networkId: 'two words' },
@@ -108,7 +108,7 @@ test('an election that cannot be is refused', () => {
   }
 });
 
-test('the weight is that of exact fractions, but where the output is within 2^-170 of a step', () => {
+test('the weight matches exact rational arithmetic, except where the output is within 2^-170 of a step', () => {
   const small = fc
     .record({
       expected: fc.integer({ min: 1, max: MAX_EXPECTED_CANDIDATES }),
@@ -132,7 +132,7 @@ test('the weight is that of exact fractions, but where the output is within 2^-1
   );
 });
 
-test('the largest stakes are as exact: 2^120 trials come within 2^-120 of e^-x', () => {
+test('precision holds for the largest stakes: 2^120 trials come within 2^-120 of e^-x', () => {
   for (const expected of [1, 7, 30]) {
     const stake = 2n ** 120n;
     // (1 - x / n)^n lies between e^-x (1 - x^2 / n) and e^-x.
@@ -143,7 +143,7 @@ test('the largest stakes are as exact: 2^120 trials come within 2^-120 of e^-x',
   }
 });
 
-test('the extreme outputs have a weight that is bounded by the stake and by the distribution', () => {
+test('the weight of an extreme output is bounded by the stake and by the distribution', () => {
   const [least, most] = [outputAt(0n), outputAt(ONE - 1n)];
   const stakes = [1n, 2n, 3n, 100n, 15_000_000_000n, 2n ** 128n];
   for (const stake of stakes) {
@@ -156,11 +156,11 @@ test('the extreme outputs have a weight that is bounded by the stake and by the 
   }
 });
 
-test('no stake has no weight', () => {
+test('zero stake has zero weight', () => {
   assert.equal(candidateWeight(outputAt(ONE - 1n), 0n, 15_000_000_000n, EXPECTED_CANDIDATES), 0);
 });
 
-test('more stake never has less weight by the same output', () => {
+test('for the same output, more stake never gives less weight', () => {
   const total = 60_000_000_000n;
   const stake = fc.bigInt(0n, total);
   fc.assert(
@@ -180,7 +180,7 @@ test('weights of known outputs never change', () => {
   assert.deepEqual(weights, ['1 1 6 11', '0 0 4 8', '0 0 3 7', '0 0 1 5', '0 1 4 9', '0 0 2 6', '0 0 0 2', '0 0 2 5']);
 });
 
-test('a stake, an output or a number of candidates that cannot be is refused', () => {
+test('an invalid stake, output or candidate count is rejected', () => {
   const beta = outputOf('any');
   const wrong: [Uint8Array, bigint, bigint, number][] = [
     [beta.subarray(1), 1n, 10n, 7],
@@ -199,7 +199,7 @@ test('a stake, an output or a number of candidates that cannot be is refused', (
   assert.throws(() => candidateValue(beta.subarray(1), 1), { code: 'SORTITION_INVALID' });
 });
 
-test('weights are distributed as they should be: the mean is the share of the expected, the form is binomial', () => {
+test("weights are binomially distributed, with a mean of the stake's share of the expected candidates", () => {
   const draws = 20_000;
   // A quarter of the stake, so that the mean is 2; with so many trials binomial is Poisson to nine digits.
   const counts = new Array<number>(8).fill(0);
@@ -217,7 +217,7 @@ test('weights are distributed as they should be: the mean is the share of the ex
   assert.ok(chiSquare(counts, expected) < 24.3, `${counts} instead of ${expected.map(Math.round)}`);
 });
 
-test('a validator leads in proportion to its stake, and rounds without candidates are as rare as said', () => {
+test('a validator leads in proportion to its stake, and rounds without candidates are as rare as specified', () => {
   const rounds = 6_000;
   const stakes = [700n, 150n, 100n, 40n, 10n];
   const validators = stakes.map((share, i) => ({ address: addressAt(i + 1), stake: share * 1_000_000_000n }));
@@ -251,7 +251,7 @@ test('splitting a stake gains nothing', () => {
   assert.ok(Math.abs(whole - held / 2) < (3.3 * Math.sqrt(held)) / 2, `${whole} of ${held}`);
 });
 
-test('an election by real proofs has a leader whom all agree on', () => {
+test('all validators agree on the leader of an election with real proofs', () => {
   const validators = testValidators(4);
   const alpha = electionInput(ELECTION);
   const total = validators.reduce((sum, { stakedAmount }) => sum + stakedAmount, 0n);
@@ -267,14 +267,14 @@ test('an election by real proofs has a leader whom all agree on', () => {
   assert.ok(candidates.every(({ value }) => compareBytes(value, leader.value) <= 0));
 });
 
-test('the value of a candidate grows with its weight and is the highest digest of those drawn', () => {
+test("a candidate's value grows with its weight and is the highest digest drawn", () => {
   const beta = outputOf('some candidate');
   const values = Array.from({ length: 20 }, (_, i) => candidateValue(beta, i + 1));
   for (let i = 1; i < values.length; i++) assert.ok(compareBytes(values[i]!, values[i - 1]!) >= 0);
   assert.ok(new Set(values.map(toHex)).size > 1);
 });
 
-test('the higher value leads, the lower address where values are equal, in whatever order they are compared', () => {
+test('the higher value wins and the lower address breaks ties, regardless of comparison order', () => {
   const high = { address: addressAt(9), value: new Uint8Array(32).fill(2) };
   const low = { address: addressAt(1), value: new Uint8Array(32).fill(1) };
   const tied = { address: addressAt(8), value: new Uint8Array(32).fill(2) };
@@ -298,7 +298,7 @@ function mostOff(turns: number): number {
   return 3 + 3.6 * Math.log(turns);
 }
 
-test('in any run of turns each validator leads in proportion to its stake', () => {
+test('in any sequence of turns, each validator leads in proportion to its stake', () => {
   const height = fc.bigInt(0n, 2n ** 64n - 1_000n);
   fc.assert(
     fc.property(ring, height, fc.integer({ min: 1, max: 400 }), (validators, start, turns) => {
@@ -317,7 +317,7 @@ test('in any run of turns each validator leads in proportion to its stake', () =
   );
 });
 
-test('over many heights the turns are off by four at most, where chance would be off by tens', () => {
+test('over many heights, turn counts deviate by at most four, where random selection would deviate by tens', () => {
   const stakes = [700n, 150n, 100n, 40n, 10n];
   const validators = stakes.map((share, i) => ({ address: addressAt(i + 1), stake: share * 15_000_000n }));
   const led = new Map<StakedValidator, number>(validators.map((validator) => [validator, 0]));
@@ -331,7 +331,7 @@ test('over many heights the turns are off by four at most, where chance would be
   }
 });
 
-test('validators of equal stake all have their turn, as in a plain round robin', () => {
+test('validators with equal stake each get a turn, as in plain round robin', () => {
   for (const count of [1, 4, 10, 100]) {
     const validators = Array.from({ length: count }, (_, i) => ({ address: addressAt(i), stake: 15_000_000_000n }));
     const leaders = new Set<StakedValidator>();
@@ -340,7 +340,7 @@ test('validators of equal stake all have their turn, as in a plain round robin',
   }
 });
 
-test('the round after has another leader, if nobody has 38 % of the stake', () => {
+test('the next round has a different leader if no validator has 38 % of the stake', () => {
   fc.assert(
     fc.property(
       ring,
@@ -356,7 +356,7 @@ test('the round after has another leader, if nobody has 38 % of the stake', () =
   );
 });
 
-test('the order in which validators are given says nothing, and the list is left as it was', () => {
+test('the order of the validators does not matter, and the input list is not modified', () => {
   fc.assert(
     fc.property(ring, fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(), (validators, height, round) => {
       const before = [...validators];
@@ -376,7 +376,7 @@ test('the turns of a known network never change', () => {
   assert.equal(turns.join(''), '43133132431321314313');
 });
 
-test('a set without stake, or a view that cannot be, is refused', () => {
+test('a set without stake or an invalid view is rejected', () => {
   const one = [{ address: addressAt(1), stake: 1n }];
   const wrong: [StakedValidator[], bigint, number][] = [
     [[], 1n, 0],

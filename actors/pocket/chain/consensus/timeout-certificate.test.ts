@@ -28,14 +28,14 @@ function certificate(signers: readonly TestValidator[], round = 3): TimeoutCerti
   return { height: 7n, round, entries };
 }
 
-test('a quorum of NEWROUNDs proves its round, whatever QCs they carried', () => {
+test('a quorum of NEWROUND messages proves its round, regardless of the QCs they carried', () => {
   const made = certificate(validators.slice(1));
   const read = decodeTimeoutCertificate(encodeTimeoutCertificate(made));
   assert.deepEqual(read, made);
   verifyTimeoutCertificate(read, set, TEST_NETWORK);
 });
 
-test('too few, strangers, other rounds and forged signatures prove nothing', () => {
+test('too few signatures, unknown signers, other rounds and forged signatures are rejected', () => {
   const refused = (made: TimeoutCertificate, code: string, network = TEST_NETWORK) =>
     assert.throws(() => verifyTimeoutCertificate(made, set, network), { code });
   const good = certificate(validators);
@@ -50,7 +50,7 @@ test('too few, strangers, other rounds and forged signatures prove nothing', () 
   assert.throws(() => encodeTimeoutCertificate({ ...good, entries: [] }), { code: 'TIMEOUT_MALFORMED' });
 });
 
-test('any flipped bit makes it another certificate, or none', () => {
+test('any flipped bit gives a different certificate or an invalid one', () => {
   const bytes = encodeTimeoutCertificate(certificate(validators));
   fc.assert(
     fc.property(fc.nat(bytes.length * 8 - 1), (bit) => {

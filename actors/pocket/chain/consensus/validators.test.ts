@@ -23,13 +23,13 @@ test('a set is sorted by address and finds its members', () => {
   assert.ok(set.list.every((v, i) => i === 0 || compareBytes(set.list[i - 1]!.address, v.address) < 0));
 });
 
-test('an empty set and one with an address twice are refused', () => {
+test('an empty set and a set with a duplicate address are rejected', () => {
   const [validator] = testValidators(1);
   assert.throws(() => validatorSet([]), { code: 'VALIDATORS_INVALID' });
   assert.throws(() => validatorSet([validator!, validator!]), { code: 'VALIDATORS_INVALID' });
 });
 
-test('a quorum is more than two thirds of the power, whoever stands in it twice', () => {
+test('a quorum is more than two thirds of the voting power, counting duplicate voters once', () => {
   const powers = fc.array(fc.bigInt({ min: 1n, max: 2n ** 64n }), { minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(powers, fc.infiniteStream(fc.boolean()), (list, chosen) => {
@@ -45,14 +45,14 @@ test('a quorum is more than two thirds of the power, whoever stands in it twice'
   );
 });
 
-test('strangers have no vote', () => {
+test('non-validators have no vote', () => {
   const [stranger, ...validators] = testValidators(5);
   const set = validatorSet(validators);
   assert.ok(!isQuorumOf(set, [stranger!, ...validators.slice(0, 2)]));
   assert.ok(isQuorumOf(set, validators.slice(0, 3)));
 });
 
-test('who is paused, leaving, or beyond the greatest stakes does not decide', () => {
+test('validators that are paused, unstaking or outside the largest stakes do not vote', () => {
   const [a, b, c, d] = testValidators(4);
   const actors = [
     { ...a!, stakedAmount: 5n },
@@ -74,7 +74,7 @@ test('who is paused, leaving, or beyond the greatest stakes does not decide', ()
   );
 });
 
-test('when the last stake leaves, those without one decide', () => {
+test('when the last validator with stake unstakes, validators without stake vote', () => {
   const [a, b, c] = testValidators(3);
   const staked = { ...a!, stakedAmount: 5n };
   const others = [b!, c!].map((one) => ({ ...one, stakedAmount: 0n }));
@@ -85,13 +85,13 @@ test('when the last stake leaves, those without one decide', () => {
   }
 });
 
-test('the hash of a set binds powers other than 1', () => {
+test('the set hash commits to voting powers other than 1', () => {
   const [a, b] = testValidators(2);
   const even = validatorSetHash(validatorSet([a!, b!]));
   assert.notDeepEqual(validatorSetHash(validatorSet([a!, { ...b!, power: 2n }])), even);
 });
 
-test('a set is kept as long as its members are the same, and nothing else', () => {
+test('a validator set is reused only while its members are unchanged', () => {
   const [a, b, c] = testValidators(3);
   const set = validatorSet([a!, b!]);
   const [first, second] = set.list as [(typeof set.list)[0], (typeof set.list)[0]];
@@ -121,7 +121,7 @@ test('leaders rotate with height plus round', () => {
   for (const validator of set.list) assert.equal(led.filter((leader) => leader === validator).length, 2);
 });
 
-test('the hash of a set is fixed and does not depend on service URLs', () => {
+test('the set hash matches a fixed vector and does not depend on service URLs', () => {
   const set = validatorSet(
     [0x22, 0x11].map((byte) => ({
       address: new Uint8Array(20).fill(byte),

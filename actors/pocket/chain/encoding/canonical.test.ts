@@ -117,7 +117,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
   const notCanonical = { code: `${prefix}_NOT_CANONICAL` };
   const malformed = { code: `${prefix}_MALFORMED` };
 
-  test(`${name}: the sample is its own encoding, from a Buffer too`, () => {
+  test(`${name}: the sample re-encodes to the same bytes, also from a Buffer`, () => {
     assert.ok(equalBytes(again(bytes), bytes));
     assert.ok(equalBytes(again(Buffer.from(bytes)), bytes));
   });
@@ -128,12 +128,12 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     assert.throws(() => again(joined([unknown, bytes])), notCanonical);
   });
 
-  test(`${name}: fields in another order are refused`, () => {
+  test(`${name}: reordered fields are rejected`, () => {
     const fields = fieldsOf(bytes);
     assert.throws(() => again(joined([...fields.slice(1), fields[0]!])), notCanonical);
   });
 
-  test(`${name}: a field written twice is refused`, () => {
+  test(`${name}: a duplicate field is rejected`, () => {
     for (const field of fieldsOf(bytes)) {
       if (name === 'block' && field[0] === 0x12) continue; // its list of transactions
       if (name === 'header' && field[0] === 0x42) continue; // its list of tree hashes
@@ -145,7 +145,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     }
   });
 
-  test(`${name}: a default value written out is refused`, () => {
+  test(`${name}: an explicitly encoded default value is rejected`, () => {
     const numbers = new Set(fieldsOf(bytes).map((field) => varint(field, 0)[0] >> 3));
     for (let number = 1; number <= 15; number++) {
       if (numbers.has(number)) continue;
@@ -175,11 +175,11 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     assert.throws(() => again(new Uint8Array()), CodedError);
   });
 
-  test(`${name}: what is too large is refused before it is parsed`, () => {
+  test(`${name}: oversized input is rejected before parsing`, () => {
     assert.throws(() => again(new Uint8Array(20_000_000)), { code: `${prefix}_TOO_LARGE` });
   });
 
-  test(`${name}: damaged bytes give a listed code, or are canonical themselves`, () => {
+  test(`${name}: corrupted bytes fail with a listed error code or are themselves canonical`, () => {
     const damage = fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }));
     fc.assert(
       fc.property(damage, ([at, bits]) => {
@@ -195,7 +195,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     );
   });
 
-  test(`${name}: noise gives a listed code`, () => {
+  test(`${name}: random bytes fail with a listed error code`, () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
         assert.throws(

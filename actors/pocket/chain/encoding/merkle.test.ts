@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { toHex } from './hex.ts';
 import { merklePath, merkleRoot, merkleTree, rootOfPath } from './merkle.ts';
 
-test('roots are those of RFC 6962', () => {
+test('roots match RFC 6962', () => {
   // Computed with the recursive definition of the RFC, by another program. Leaf i is i + 1 bytes of value i.
   const roots: Readonly<Record<number, string>> = {
     0: '00'.repeat(32),
@@ -25,7 +25,7 @@ test('order and repetition change the root', () => {
   assert.notDeepEqual(merkleRoot([a, b]), merkleRoot([a, b, b]));
 });
 
-test('a path leads from its leaf to the root, and from nothing else', () => {
+test('a Merkle path verifies for its own leaf only', () => {
   for (let size = 1; size <= 33; size++) {
     const leaves = Array.from({ length: size }, (_, i) => new Uint8Array(i + 1).fill(i));
     const tree = merkleTree(leaves);

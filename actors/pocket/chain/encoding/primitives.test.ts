@@ -6,17 +6,17 @@ import { formatAmount, MAX_AMOUNT, parseAmount } from './amounts.ts';
 import { hashAt, hexHashes, joinHashes } from './hash-list.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from './hex.ts';
 
-test('hex of any bytes comes back as the same bytes', () => {
+test('any bytes round-trip through hex', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => equalBytes(fromHex(toHex(bytes)), bytes)));
 });
 
-test('a text that is not lower-case hex is refused', () => {
+test('a string that is not lower-case hex is rejected', () => {
   for (const text of ['0', 'AA', '0x00', 'zz', '00 ', '00\n']) {
     assert.throws(() => fromHex(text), { code: 'HEX_INVALID' }, JSON.stringify(text));
   }
 });
 
-test('bytes are ordered as their hex texts are', () => {
+test('bytes sort in the same order as their hex strings', () => {
   const bytes = fc.uint8Array({ maxLength: 4 });
   fc.assert(
     fc.property(bytes, bytes, (a, b) => {
@@ -33,13 +33,13 @@ test('an address is the first 20 bytes of SHA-256 of the public key', () => {
   assert.deepEqual(parseAddress('21fe31dfa154a261626bf854046fd2271b7bed4b'), addressOf(publicKey));
 });
 
-test('an address of another length or alphabet is refused', () => {
+test('an address with the wrong length or alphabet is rejected', () => {
   for (const text of ['', '21fe', '21FE31DFA154A261626BF854046FD2271B7BED4B', 'zz'.repeat(20), '00'.repeat(21)]) {
     assert.throws(() => parseAddress(text), { code: 'ADDRESS_INVALID' }, text);
   }
 });
 
-test('every amount has one text', () => {
+test('every amount has exactly one string form', () => {
   fc.assert(fc.property(fc.bigInt(0n, MAX_AMOUNT), (amount) => parseAmount(formatAmount(amount)) === amount));
   for (const text of [
     '',
@@ -60,7 +60,7 @@ test('every amount has one text', () => {
   for (const amount of [-1n, MAX_AMOUNT + 1n]) assert.throws(() => formatAmount(amount), { code: 'AMOUNT_INVALID' });
 });
 
-test('bytes that differ in one place are not equal, short or long', () => {
+test('short and long byte arrays that differ in one position are not equal', () => {
   for (const length of [1, 64, 65, 1_000]) {
     const bytes = new Uint8Array(length);
     assert.ok(equalBytes(bytes, Buffer.alloc(length)));
@@ -68,7 +68,7 @@ test('bytes that differ in one place are not equal, short or long', () => {
   }
 });
 
-test('an address has its own text, whichever came before it', () => {
+test('an address is formatted correctly, regardless of which address was formatted before it', () => {
   // Of few values, so that they begin alike and come again; written into one array, as a buffer is used again.
   const changes = fc.array(fc.tuple(fc.constantFrom(0, 1, 2, 19), fc.constantFrom(0, 1, 0x10)), { size: 'large' });
   fc.assert(
@@ -83,7 +83,7 @@ test('an address has its own text, whichever came before it', () => {
   );
 });
 
-test('a list of hashes gives them back, wherever it lies in a frame', () => {
+test('a hash list returns its hashes at any offset in a frame', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 })), (hashes) => {
       const list = Uint8Array.of(7, ...joinHashes(hashes), 7).subarray(1, -1);

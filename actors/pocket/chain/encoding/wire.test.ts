@@ -93,7 +93,7 @@ function damaged(input: Uint8Array, [place, byte, how]: [number, number, string]
 }
 
 for (const schema of SCHEMAS) {
-  test(`${schema.typeName}: any message is written and read as by the general codec`, () => {
+  test(`${schema.typeName}: encoding and decoding of any message match the generic codec`, () => {
     fc.assert(
       fc.property(messages(schema), (init) => {
         const encoded = toBinary(schema, create(schema, init));
@@ -112,7 +112,7 @@ for (const schema of SCHEMAS) {
     );
   });
 
-  test(`${schema.typeName}: damaged bytes are read as by the general codec, or left to it`, () => {
+  test(`${schema.typeName}: corrupted bytes decode as in the generic codec, or fall back to it`, () => {
     fc.assert(
       fc.property(messages(schema), damages, (init, damage) => {
         const input = damaged(toBinary(schema, create(schema, init)), damage);
@@ -124,7 +124,7 @@ for (const schema of SCHEMAS) {
   });
 }
 
-test('what the general codec has to write or to refuse is left to it', () => {
+test('messages that the generic codec must encode or reject fall back to it', () => {
   const send = { toAddress: new Uint8Array(20), amount: '5' };
   assert.ok(writeCanonical(MessageSendSchema, send));
   assert.equal(writeCanonical(MessageSendSchema, { ...send, amount: 'fünf' }), null);

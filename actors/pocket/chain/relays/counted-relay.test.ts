@@ -46,13 +46,13 @@ function record(meta: Partial<RelayMeta> = {}, result: Partial<RelayResult> = {}
   };
 }
 
-test('a record of the largest batch shows its relay', () => {
+test('a record from a maximum-size batch proves its relay', () => {
   const bytes = encodeCountedRelay(record({}, {}, MAX_RELAYS));
   assert.ok(bytes.length <= MAX_RECORD_BYTES);
   assert.equal(verifyRecord(bytes, TERMS).computeUnits, 5n);
 });
 
-test('a record that does not show what is claimed is refused, and the message says in what', () => {
+test('a record that does not prove the claim is rejected, and the error names the mismatch', () => {
   const good = record();
   const foreign = record({}, {}, 2);
   const cases: [string, CountedRelay, Partial<RecordTerms>?][] = [

@@ -31,7 +31,7 @@ const REQUEST: HttpRequest = {
 const plain = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (key, one) => (key === '$typeName' ? undefined : (one?.toString?.() ?? one))));
 
-test('what is sent comes out as it went in, at any size', () => {
+test('payloads of any size round-trip unchanged', () => {
   const full = { ...BATCH, relays: Array.from({ length: MAX_RELAYS }, () => ({ ...relay, payload: bytes(1_000) })) };
   for (const batch of [BATCH, full]) {
     const read = decodeRelayBatch(encodeRelayBatch(batch));
@@ -47,7 +47,7 @@ test('what is sent comes out as it went in, at any size', () => {
   assert.equal(decodeRelayAnswers(refused).error, 'RELAY_NODE_BEHIND');
 });
 
-test('a batch with a field of the wrong form is refused', () => {
+test('a batch with a malformed field is rejected', () => {
   const wrong: Partial<RelayBatch>[] = [
     { application: bytes(19) },
     { service: '001' },
@@ -79,7 +79,7 @@ test('a message of very many tiny fields is rejected before it is decoded', () =
   assert.equal(decodeHttpRequest(encodeHttpRequest({ ...REQUEST, body })).body.length, body.length);
 });
 
-test('a request that would be more than one, or none, is refused', () => {
+test('a malformed HTTP request, or one that would smuggle a second request, is rejected', () => {
   const wrong: Partial<HttpRequest>[] = [
     { method: 'GET / HTTP/1.1\r\n' },
     { method: '' },

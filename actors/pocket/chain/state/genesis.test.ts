@@ -48,7 +48,7 @@ function parseWith(change: (file: File) => void) {
   return parseGenesis(JSON.stringify(changed));
 }
 
-test('a file of the earlier node is read, with our defaults', () => {
+test("a genesis file of the earlier implementation is parsed with Potoroo's defaults", () => {
   const genesis = parseGenesis(JSON.stringify(file()));
   assert.equal(genesis.networkId, 'testnet');
   assert.equal(genesis.genesisTime_ms, 1_663_610_702_405n);
@@ -69,7 +69,7 @@ test('a file of the earlier node is read, with our defaults', () => {
   assert.equal(genesisValidators(genesis).list.length, 4);
 });
 
-test('every pool exists, with what is staked in it unless the file says more', () => {
+test('every pool exists and holds the amount staked in it, unless the file specifies more', () => {
   const { pools } = parseGenesis(JSON.stringify(file()));
   assert.deepEqual(
     pools.map(({ amount }) => amount),
@@ -81,7 +81,7 @@ test('every pool exists, with what is staked in it unless the file says more', (
   );
 });
 
-test('what is written is read as the same genesis, and written the same', () => {
+test('a serialized genesis parses to the same genesis and serializes identically', () => {
   const genesis = parseWith((f) => {
     f.genesis_time = '2026-01-31T12:00:00.500Z';
     f.applications = [{ ...f.validators[0]!, actor_type: 1, service_url: 'unused', chains: ['0001'] }];
@@ -102,7 +102,7 @@ test('the order of the accounts in the file does not matter', () => {
   assert.deepEqual(reversed, parseGenesis(JSON.stringify(file())));
 });
 
-test('a wrong entry is named with its value and what to write instead', () => {
+test('the error for an invalid entry gives its name, its value and the fix', () => {
   const cases: [string, RegExp, (file: File) => unknown][] = [
     ['foo', /remove it/, (f) => (f.foo = 1)],
     ['accounts[1].denom', /remove it/, (f) => ((f.accounts[1] as Record<string, unknown>).denom = 'upokt')],
@@ -162,7 +162,7 @@ test('a wrong entry is named with its value and what to write instead', () => {
   }
 });
 
-test('a time is the same in every zone', () => {
+test('a timestamp is the same in every time zone', () => {
   const { genesisTime_ms } = parseWith((f) => (f.genesis_time = '2026-01-31T12:00:00Z'));
   for (const time of ['2026-01-31T12:00:00+00:00', '2026-01-31T17:30:00.000+05:30']) {
     assert.equal(parseWith((f) => (f.genesis_time = time)).genesisTime_ms, genesisTime_ms);
@@ -175,7 +175,7 @@ test('service URLs are accepted bare and with a scheme', () => {
   }
 });
 
-test('an address that stands twice in a list is named', () => {
+test('the error for a duplicate address in a list names the address', () => {
   for (const list of ['accounts', 'validators', 'pools'] as const) {
     const { address } = file()[list][0]!;
     assert.throws(() => parseWith((f) => (f[list] = [...f[list], f[list][0]] as never)), {
@@ -185,14 +185,14 @@ test('an address that stands twice in a list is named', () => {
   }
 });
 
-test('a supply that no amount could hold is refused', () => {
+test('a total supply above the maximum amount is rejected', () => {
   assert.throws(() => parseWith((f) => (f.accounts[0]!.amount = String(MAX_AMOUNT))), {
     code: 'GENESIS_INVALID',
     message: /sum/,
   });
 });
 
-test('votes of stakes need somebody who has staked something', () => {
+test('stake-weighted voting requires a validator with non-zero stake', () => {
   const weigh = (staked: string) => () =>
     parseWith((f) => {
       Object.assign(f, { vote_weight: 'stake', pools: [] });
@@ -202,7 +202,7 @@ test('votes of stakes need somebody who has staked something', () => {
   weigh('1')();
 });
 
-test('a text that is no JSON object is refused', () => {
+test('text that is not a JSON object is rejected', () => {
   for (const text of ['', '{', 'null', '[]', '"genesis"', '1']) {
     assert.throws(() => parseGenesis(text), { code: 'GENESIS_INVALID' }, text);
   }

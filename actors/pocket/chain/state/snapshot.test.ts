@@ -39,7 +39,7 @@ const tree = fc.constantFrom(...SNAPSHOT_TREES);
 const values = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), { minLength: 1, maxLength: 20 });
 
 describe('a snapshot', () => {
-  it('comes back from its bytes', () => {
+  it('round-trips through its encoding', () => {
     const manifest = decodeSnapshotManifest(encodeSnapshotManifest(parts));
     assert.deepEqual(manifest.header, header);
     assert.deepEqual(manifest.chunks, parts.chunks);
@@ -55,7 +55,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('has one encoding: a chunk or a manifest with other bytes is another one, or none', () => {
+  it('has one encoding: a chunk or manifest with different bytes is a different one, or invalid', () => {
     const manifest = encodeSnapshotManifest(parts);
     const chunk = encodeSnapshotChunk({ tree: 'pool', values: [Uint8Array.of(1, 2, 3), Uint8Array.of(4)] });
     const listed = { tree: 'pool' as const, hash: sha256(chunk), bytes: chunk.length, rows: 2 };
@@ -94,7 +94,7 @@ describe('a snapshot', () => {
     }
   });
 
-  it('bounds what it may consist of', () => {
+  it('enforces limits on its contents', () => {
     const bounds: [string, SnapshotChunkInfo[]][] = [
       ['chunks', []],
       ['chunks', Array<SnapshotChunkInfo>(MAX_SNAPSHOT_CHUNKS + 1).fill(info)],
@@ -138,7 +138,7 @@ describe('a validator set', () => {
       ),
     );
 
-  it('comes back from the bytes that its hash is of', () => {
+  it('round-trips through the bytes that are hashed', () => {
     fc.assert(
       fc.property(set, (some) => {
         const again = decodeValidatorSet(encodeValidatorSet(some));
@@ -151,7 +151,7 @@ describe('a validator set', () => {
     );
   });
 
-  it('is refused where it is empty, malformed, unsorted or written in another way', () => {
+  it('is rejected if it is empty, malformed, unsorted or non-canonical', () => {
     const bytes = encodeValidatorSet(voters);
     const half = encodeValidatorSet(validatorSet(validators.slice(0, 2)));
     assert.throws(() => decodeValidatorSet(new Uint8Array()), { code: 'VALIDATORS_INVALID' });

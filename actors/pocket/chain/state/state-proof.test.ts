@@ -96,7 +96,7 @@ const text = (proof: StateProof) => JSON.stringify(stateProofJson(proof));
 const check = (document: string, by: Trust = trust) => verifyStateProof(parseStateProof(JSON.parse(document)), by);
 
 describe('a state proof', () => {
-  test('shows every kind of value, and what is not there', () => {
+  test('proves every kind of value, and absence', () => {
     for (const tree of PROVABLE_TREES) {
       for (const [key, value] of values[tree]) {
         const proven = check(text(proofOf(tree, key)));
@@ -116,7 +116,7 @@ describe('a state proof', () => {
     assert.equal(actor.actor.pausedHeight, -1n);
   });
 
-  test('shows that a trie holds nothing which the header leaves out for that', () => {
+  test('proves absence in a trie that the header omits because it is empty', () => {
     const others = treeHashes.filter(({ name: tree }) => tree !== 'claim' && tree !== 'session');
     const header = headerAt(7n, { stateTreeHashes: others, stateHash: stateHashOf(others) });
     const proof = encodeTrieProof(SparseMerkleTrie.compact(SparseMerkleTrie.empty().prove(claimKey(claim))));
@@ -125,7 +125,7 @@ describe('a state proof', () => {
     assert.throws(() => check(text({ ...nothing, value: encodeClaim(claim) })), { code: 'PROOF_WRONG' });
   });
 
-  test('is trusted by validators, by the hash of its block, or by an earlier header', () => {
+  test('can be verified against a validator set, its block hash or an earlier header', () => {
     const header = headerAt(7n);
     const before = headerAt(4n);
     const anchors: Trust[] = [
@@ -149,14 +149,14 @@ describe('a state proof', () => {
     for (const [anchor, code] of refused) assert.throws(() => check(text(present), anchor), { code });
   });
 
-  test('is trusted by the validators of the genesis file', () => {
+  test('can be verified against the validators of the genesis file', () => {
     const genesis = parseGenesis(testGenesis(validators));
     assert.equal(check(text(present), trustGenesis(genesis)).header.header.height, 7n);
     const weighed = parseGenesis(genesisJson({ ...genesis, voteWeight: 'stake' }));
     assert.throws(() => check(text(present), trustGenesis(weighed)), { code: 'LIGHT_VALIDATORS_UNKNOWN' });
   });
 
-  test('of genesis, which nobody decided, is believed by its hash only', () => {
+  test('for the genesis block, which has no QC, is trusted only by its hash', () => {
     const genesis = headerAt(0n, { quorumCertificate: new Uint8Array() });
     const proof = { ...proofOf('account', address(5), headerAt(1n)), header: encodeHeader(genesis) };
     const undecided = { ...proof, commitQc: new Uint8Array() };
@@ -166,7 +166,7 @@ describe('a state proof', () => {
     assert.throws(() => check(text(other), { kind: 'block', hash: blockHash(genesis) }), { code: 'PROOF_MALFORMED' });
   });
 
-  test('is refused if the header was not decided, or by others', () => {
+  test('is rejected if the header was not committed, or was committed by other validators', () => {
     const header = headerAt(7n);
     const forged: [Partial<StateProof>, string][] = [
       [{ commitQc: qcOf(header, validators.slice(2)) }, 'QC_TOO_FEW_SIGNERS'],
@@ -187,14 +187,14 @@ describe('a state proof', () => {
     }
   });
 
-  test('is refused if its tries are not those of the state hash', () => {
+  test('is rejected if its tries do not match the state hash', () => {
     const header = headerAt(7n, { stateHash: new Uint8Array(32).fill(1) });
     assert.throws(() => check(text(proofOf('account', address(5), header))), { code: 'PROOF_WRONG' });
     const fewer = headerAt(7n, { stateTreeHashes: treeHashes.filter((tree) => tree.name !== 'account') });
     assert.throws(() => check(text(proofOf('account', address(5), fewer))), { code: 'PROOF_MALFORMED' });
   });
 
-  test('of one value does not show another, nor its absence', () => {
+  test('for one value proves neither another value nor its absence', () => {
     const other = proofOf('account', address(6));
     for (const change of [
       { value: other.value },
@@ -216,7 +216,7 @@ describe('a state proof', () => {
     );
   });
 
-  test('has one form: a second one for the same value is refused', () => {
+  test('is canonical: a second form for the same value is rejected', () => {
     const compact = SparseMerkleTrie.compact(tries.get('account')!.prove(address(5)));
     const padded = Uint8Array.from(compact.bitMask);
     padded[padded.length - 1]! |= 1;
@@ -233,7 +233,7 @@ describe('a state proof', () => {
     }
   });
 
-  test('of which any bit of any field is flipped is refused', () => {
+  test('is rejected if any bit of any field is flipped', () => {
     const documents = [present, proofOf('val', validators[0]!.address), proofOf('params', name('acl_owner')), absent];
     for (const proof of documents) {
       const document = JSON.stringify(stateProofJson(proof));
@@ -255,7 +255,7 @@ describe('a state proof', () => {
     }
   });
 
-  test('of an absent key with another key in its place shows that one absent, or nothing', () => {
+  test('for an absent key, with another key substituted, proves that key absent or fails', () => {
     fc.assert(
       fc.property(fc.nat(159), (bit) => {
         const key = Uint8Array.from(absent.key);

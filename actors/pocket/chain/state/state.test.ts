@@ -10,7 +10,7 @@ import { POOL_DAO, POOLS } from './pools.ts';
 const filled = (length: number, byte: number) => new Uint8Array(length).fill(byte);
 const ascii = (text: string) => Buffer.from(text).toString('hex');
 
-test('the bytes of accounts, actors and parameters are fixed', () => {
+test('the encodings of accounts, actors and parameters match fixed vectors', () => {
   // From another encoder of protobuf, given the same fields.
   assert.equal(
     toHex(encodeAccount({ address: filled(20, 0x11), amount: 1000n })),
@@ -42,7 +42,7 @@ test('the bytes of accounts, actors and parameters are fixed', () => {
   assert.throws(() => encodeParam({ ...param, name: '' }), { code: 'STATE_MALFORMED' });
 });
 
-test('a pool has the address of its name', () => {
+test("a pool's address is derived from its name", () => {
   assert.equal(toHex(POOL_DAO), `${ascii('DAO')}${'00'.repeat(17)}`);
   for (const { name, address } of POOLS) {
     assert.equal(address.length, 20);
@@ -75,7 +75,7 @@ test('the hash roles give the published root of a trie with one entry', () => {
   assert.equal(toHex(root), 'ace64ee83ecf596655deac72c646a30ae7bd71635992cd4c1a5a10350fcc1c52');
 });
 
-test('what a trie holds can be read back', () => {
+test('values stored in a trie can be decoded', () => {
   const account = { address: filled(20, 1), amount: 7n };
   assert.deepEqual(decodeAccount(encodeAccount(account)), account);
   const actor = {

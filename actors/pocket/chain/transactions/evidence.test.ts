@@ -58,7 +58,7 @@ function proof(a: ConsensusMessage, b: ConsensusMessage): Evidence {
 const proposal = (block: number, justify: Uint8Array | null = null) =>
   said({ type: MESSAGE_PROPOSE, blockHash: hash(block), block: Uint8Array.of(block), justify });
 
-test('two votes or proposals for one place and two blocks are evidence, in one order', () => {
+test('two votes or proposals for different blocks at the same view and step are evidence, in canonical order', () => {
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) {
     const [a, b] = [said({ step, blockHash: hash(9) }), said({ step, blockHash: hash(3) })];
     const evidence = proof(a, b);
@@ -72,7 +72,7 @@ test('two votes or proposals for one place and two blocks are evidence, in one o
   assert.ok(verifyEvidence(proposals, alice.publicKey, TEST_NETWORK), 'a proposal carries a certificate or none');
 });
 
-test('what an honest validator may send is no evidence', () => {
+test('messages that an honest validator may send are not evidence', () => {
   const vote = said();
   const others: [string, ConsensusMessage][] = [
     ['the same vote again', said()],
@@ -91,7 +91,7 @@ test('what an honest validator may send is no evidence', () => {
   assert.equal(evidenceOf(proposal(1), proposal(1, Uint8Array.of(5))), null, 'one block with two certificates');
 });
 
-test('evidence that somebody made up does not verify', () => {
+test('forged evidence does not verify', () => {
   const evidence = proof(said(), said({ blockHash: hash(2) }));
   const { first, second } = evidence;
   assert.ok(!verifyEvidence(evidence, bob.publicKey, TEST_NETWORK));
@@ -121,7 +121,7 @@ test('one piece of evidence is one transaction, without a signature of its own',
   assert.ok(bytes.length < 1_000, `${bytes.length} bytes`);
 });
 
-test('a transaction of evidence in another form is refused', () => {
+test('an evidence transaction in any other form is rejected', () => {
   const evidence = proof(said(), said({ blockHash: hash(2) }));
   const good = decodeTransaction(evidenceTransaction(evidence, TEST_NETWORK, 8n));
   const message = (change: Partial<Evidence>) => ({
@@ -156,7 +156,7 @@ test('a transaction of evidence in another form is refused', () => {
   assert.throws(() => decodeTransaction(signed), { code: 'TX_EVIDENCE_INVALID', message: /leave the signature out/ });
 });
 
-test('whatever bytes two messages have, evidence is in order or there is none', () => {
+test('for any two messages, evidence is either canonically ordered or not produced', () => {
   const anyMessage = fc.record({
     type: fc.constantFrom(MESSAGE_PROPOSE, MESSAGE_VOTE),
     height: fc.constantFrom(1n, 1n, 1n, 2n),

@@ -54,7 +54,7 @@ function transactionOf(message: Message): Transaction {
 }
 
 /** By the published field numbers: written by hand, field by field. */
-test('the bytes of the messages are fixed', () => {
+test('message encodings match fixed vectors', () => {
   const field = (tag: number, bytes: number, byte: number) =>
     toHex(Uint8Array.of(tag, bytes)) + toHex(bytesOf(bytes, byte));
   const text = (tag: number, value: string) => toHex(Uint8Array.of(tag, value.length, ...Buffer.from(value)));
@@ -95,7 +95,7 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   ),
 );
 
-test('any message comes back from its transaction', () => {
+test('any message round-trips through its transaction', () => {
   fc.assert(
     fc.property(anyMessage, (message) => {
       const transaction = transactionOf(message);
@@ -106,7 +106,7 @@ test('any message comes back from its transaction', () => {
   );
 });
 
-test('a message of wrong form is refused with its own code', () => {
+test('a malformed message is rejected with a specific error code', () => {
   const cases: [string, Message][] = [
     ['TX_ACTOR_TYPE', { ...STAKE, actorType: 0 }],
     ['TX_ACTOR_TYPE', { ...UNSTAKE, actorType: 5 }],

@@ -81,7 +81,7 @@ function wire(change: {
   return toBinary(TransactionSchema, create(TransactionSchema, fields));
 }
 
-test('the bytes of a transaction are fixed', () => {
+test('the transaction encoding matches a fixed vector', () => {
   const signature = `1a640a20${'0a'.repeat(32)}1240${'0b'.repeat(64)}`;
   const bytes = encodeTransaction(SAMPLE);
   assert.equal(toHex(signedBytes(SAMPLE)), SIGNED + TAIL);
@@ -91,13 +91,13 @@ test('the bytes of a transaction are fixed', () => {
   assert.deepEqual(decodeTransaction(bytes), SAMPLE);
 });
 
-test('an unbound transaction of the earlier client has the bytes of the earlier format', () => {
+test('an unbound transaction from the earlier client is encoded in the earlier format', () => {
   const unbound = { ...SAMPLE, networkId: '', validUntilHeight: 0n };
   assert.equal(toHex(signedBytes(unbound)), SIGNED);
   assert.deepEqual(decodeTransaction(encodeTransaction(unbound)), unbound);
 });
 
-test('any transaction comes back from its bytes', () => {
+test('any transaction round-trips through its encoding', () => {
   const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
   const signature = fc.uint8Array({ minLength: 64, maxLength: 64 });
   fc.assert(
@@ -127,7 +127,7 @@ test('a decoded transaction shares no memory with its input', () => {
   assert.deepEqual(transaction, SAMPLE);
 });
 
-test('a transaction of wrong form is refused with its own code', () => {
+test('a malformed transaction is rejected with a specific error code', () => {
   const cases: [string, Parameters<typeof wire>[0]][] = [
     ['TX_UNKNOWN_MESSAGE', { typeUrl: 'type.googleapis.com/utility.MessageChangeParameter' }],
     ['TX_UNKNOWN_MESSAGE', { typeUrl: 'utility.MessageSend' }],
@@ -152,7 +152,7 @@ test('a transaction of wrong form is refused with its own code', () => {
   }
 });
 
-test('an amount that cannot be sent says why', () => {
+test('the error for an invalid transfer amount gives the reason', () => {
   const cases = {
     '0': 'zero',
     '-5': 'negative',
@@ -168,7 +168,7 @@ test('an amount that cannot be sent says why', () => {
   assert.throws(() => signTransaction(zero, new Uint8Array(32)), { code: 'TX_AMOUNT_INVALID' });
 });
 
-test('the message inside must be canonical too', () => {
+test('the embedded message must also be canonical', () => {
   const { from, to } = SEND;
   const value = Buffer.concat([Buffer.from([0x12, 20]), to, Buffer.from([0x0a, 20]), from, fromHex('1a0431303030')]);
   const signature = { publicKey: SAMPLE.publicKey, signature: SAMPLE.signature };

@@ -19,7 +19,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 
 const [signer, servicer] = [publicKeyOf(GATEWAY), publicKeyOf(SERVICER)];
 
-test('whatever unit is drawn, its relay is shown, and the chain believes it', async () => {
+test('for any drawn compute unit, the proof reveals its relay and the chain accepts it', async () => {
   const log = RelayLog.create(join(folder, 'whole'));
   for (let number = 0; number < 8; number++) log.append(recordsOf(5, number), 15n);
   // Served twice, because the servicer was killed in between.
@@ -50,7 +50,7 @@ test('whatever unit is drawn, its relay is shown, and the chain believes it', as
   await log.remove();
 });
 
-test('what was written is there after a kill at any byte, and a torn end is cut off', async () => {
+test('written data survives a kill at any byte, and a torn tail is truncated', async () => {
   const path = join(folder, 'torn');
   const log = RelayLog.create(path);
   const sizes: number[] = [0];

@@ -51,7 +51,7 @@ function advance(chain: ChainState, actors: Actor[] = []): void {
   chain.commit(block, none);
 }
 
-it('proves the last heights, that of the tip among them, and no others', () => {
+it('serves proofs only for the most recent heights, including the tip', () => {
   const chain = chainIn(undefined, 3);
   assert.equal(chain.proofHeights, 1);
   for (let height = 1; height <= 6; height++) advance(chain);
@@ -66,7 +66,7 @@ it('proves the last heights, that of the tip among them, and no others', () => {
   assert.throws(() => chain.provable(7n), { code: 'BLOCK_NOT_FOUND', data: { height: 7n, latest: 6n } });
 });
 
-it('keeps only the tip for proofs where one height is wanted, and proves nothing where none is', () => {
+it('retains only the tip when one proof height is configured, and serves no proofs when zero are', () => {
   const one = chainIn(undefined, 1);
   const off = chainIn(undefined, 0);
   for (const chain of [one, off]) for (let height = 1; height <= 3; height++) advance(chain);
@@ -76,7 +76,7 @@ it('keeps only the tip for proofs where one height is wanted, and proves nothing
   for (const height of [0n, 3n]) assert.throws(() => off.provable(height), { code: 'PROOF_PRUNED' });
 });
 
-it('gives up states that are kept for proofs rather than a block, where memory ends', () => {
+it('evicts states retained for proofs instead of failing a block when memory runs out', () => {
   // Room for some ten such states.
   const memory = new TrieKernel({}, { maxBytes: 2_000_000 });
   const chain = chainIn(memory, 1_000);
@@ -92,7 +92,7 @@ it('gives up states that are kept for proofs rather than a block, where memory e
   assert.throws(() => chain.provable(oldest - 1n), { code: 'PROOF_PRUNED' });
 });
 
-it('keeps fewer heights where their states would take more memory than they may', () => {
+it('retains fewer heights when their states would exceed the memory limit', () => {
   const chain = chainIn(new TrieKernel(), 1_000, 500_000);
   for (let height = 1; height <= 60; height++) {
     advance(chain);
@@ -104,7 +104,7 @@ it('keeps fewer heights where their states would take more memory than they may'
   assert.ok(Math.abs(chain.proofHeights - 500_000 / each) <= 2, `${chain.proofHeights} heights`);
 });
 
-it('keeps no message in memory for an actor that came with it', () => {
+it('does not retain a message in memory through an actor that it carried', () => {
   const chain = chainIn(undefined, 1);
   const newcomer = testValidators(2)[1]!;
   const message = new Uint8Array(1_000_000);

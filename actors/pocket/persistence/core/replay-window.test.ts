@@ -16,7 +16,7 @@ function keyOf(...bytes: number[]): Uint8Array {
   return key;
 }
 
-it('holds after each block exactly the transactions that its height still admits', () => {
+it('after each block, holds exactly the transactions that are still valid at that height', () => {
   fc.assert(
     fc.property(chains, (blocks) => {
       const window = new ReplayWindow();
@@ -46,7 +46,7 @@ it('holds after each block exactly the transactions that its height still admits
   );
 });
 
-it('keeps no message in memory for the keys that came with it', () => {
+it('does not retain a message in memory through the keys that it carried', () => {
   const message = new Uint8Array(1_000_000).fill(7);
   const replayKey = message.subarray(500, 500 + HASH_BYTES);
   const window = new ReplayWindow();

@@ -10,7 +10,7 @@ function readParam(name: string, value: string, height = 0n): unknown[] {
   return [...new SnapshotReader(5n, null).read(info, bytes)];
 }
 
-test('a parameter that its table would refuse makes the snapshot invalid', () => {
+test('a parameter that its table would reject makes the snapshot invalid', () => {
   assert.equal(readParam('a'.repeat(128), '1').length, 1);
   assert.throws(() => readParam('a'.repeat(3_000), '1'), { code: 'SNAPSHOT_INVALID' });
   assert.throws(() => readParam('a', '\0'), { code: 'SNAPSHOT_INVALID' });

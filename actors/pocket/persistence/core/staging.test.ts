@@ -47,7 +47,7 @@ function block(number: number, parent: number, amount?: bigint): StagedBlock {
   };
 }
 
-it('looks amounts up in the youngest block of a branch that set them', () => {
+it('reads each balance from the newest block of the branch that set it', () => {
   const tree = new StagingTree();
   for (const staged of [block(1, 0, 10n), block(2, 1, 20n), block(3, 2), block(4, 1, 0n)]) tree.add(staged);
   assert.equal(tree.lookUp(hash(1)).account(key), 10n);
@@ -57,7 +57,7 @@ it('looks amounts up in the youngest block of a branch that set them', () => {
   assert.equal(tree.lookUp(hash(3)).pool(key), undefined);
 });
 
-it('keeps what stands on a committed block and drops the rest', () => {
+it('keeps the descendants of a committed block and drops the rest', () => {
   const tree = new StagingTree();
   for (const staged of [block(1, 0), block(2, 0), block(3, 1), block(4, 3), block(5, 2)]) tree.add(staged);
   const dropped = tree.settle(hash(1)).map((staged) => staged.hash[0]);

@@ -7,7 +7,7 @@ import { StateTries, TREE_NAMES } from './tries.ts';
 
 const entry = { key: Buffer.from('foo'), value: Buffer.from('bar') };
 
-it('has the state hashes of the earlier implementation (spec 4.3)', () => {
+it('matches the state hashes of the earlier implementation (spec 4.3)', () => {
   const empty = StateTries.empty();
   assert.equal(toHex(empty.stateHash), '302f2956c084cc3e0e760cf1b8c2da5de79c45fa542f68a660a5fc494b486972');
   const former = TREE_NAMES.filter((name) => name !== 'claim' && name !== 'session');
@@ -15,7 +15,7 @@ it('has the state hashes of the earlier implementation (spec 4.3)', () => {
   assert.equal(toHex(all.stateHash), '7d5712ea1507915c40e295845fa58773baa405b24b87e9d99761125d826ff915');
 });
 
-it('goes on where the state before is released, whatever they shared', () => {
+it('remains usable after the previous state is released, whatever they shared', () => {
   const one = StateTries.empty().update({ account: [entry], pool: [entry] });
   const two = one.update({ pool: [{ key: entry.key, value: null }] });
   one.release();
@@ -25,7 +25,7 @@ it('goes on where the state before is released, whatever they shared', () => {
   assert.equal(toHex(three.stateHash), toHex(StateTries.empty().stateHash));
 });
 
-it('leaves the state it was made from as it was', () => {
+it('does not modify the state that it was derived from', () => {
   const empty = StateTries.empty();
   const one = empty.update({ account: [entry] });
   assert.equal(toHex(one.update({ account: [{ key: entry.key, value: null }] }).stateHash), toHex(empty.stateHash));
@@ -34,7 +34,7 @@ it('leaves the state it was made from as it was', () => {
   assert.deepEqual([one.size('account'), empty.size('account')], [1, 0]);
 });
 
-it('names the tries that came later only while they hold something', () => {
+it('lists the tries that were added later only while they are non-empty', () => {
   const names = (state: StateTries) => state.treeHashes.map(({ name }) => name);
   const empty = StateTries.empty();
   const one = empty.update({ claim: [entry] });

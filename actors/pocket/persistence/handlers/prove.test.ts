@@ -54,7 +54,7 @@ function servicer(stake: bigint): Actor {
   };
 }
 
-describe('a proof of the state', () => {
+describe('a state proof', () => {
   let server: TestServer;
   let schemas = 0;
   const actors: TestActor[] = [];
@@ -84,7 +84,7 @@ describe('a proof of the state', () => {
     await server.stop();
   });
 
-  it('shows accounts at every height as they were then, and that one was not there yet', async () => {
+  it('proves accounts as of each height, and the absence of an account not yet created', async () => {
     const actor = await startFresh();
     const late = address(201);
     for (let height = 1n; height <= 12n; height++) {
@@ -103,7 +103,7 @@ describe('a proof of the state', () => {
     assert.deepEqual((await prove(actor, 'account', address(1))).header.hash, Uint8Array.from(tip.blockHash));
   });
 
-  it('shows actors while they are staked, and parameters', async () => {
+  it('proves actors while they are staked, and parameters', async () => {
     const actor = await startFresh();
     await decide(actor, pay(1n));
     await decide(actor, { actors: [servicer(5n)] });
@@ -122,7 +122,7 @@ describe('a proof of the state', () => {
     assert.equal((await prove(actor, 'params', name('no_such_fee'))).value, null);
   });
 
-  it('is refused for heights that are no longer kept, or not there yet', async () => {
+  it('is refused for pruned and future heights', async () => {
     const actor = await startFresh(4);
     for (let height = 1n; height <= 9n; height++) await decide(actor, pay(height));
     const ask = (height: bigint) => actor.ask.prove({ height, tree: 'account', key: address(1) });
@@ -134,7 +134,7 @@ describe('a proof of the state', () => {
     assert.match(await actor.metrics.metrics(), /potoroo_persistence_proof_heights 4\n/);
   });
 
-  it('can be had after a restart of the tip, and of what is committed from then on', async () => {
+  it('is available after a restart for the tip and for blocks committed later', async () => {
     const actor = await startFresh();
     for (let height = 1n; height <= 3n; height++) await decide(actor, pay(height));
     await actor.stop();
@@ -150,7 +150,7 @@ describe('a proof of the state', () => {
     }
   });
 
-  it('is of one state, whatever is committed while it is made', async () => {
+  it('reflects a single state, even if blocks are committed while it is built', async () => {
     const actor = await startFresh(2);
     await decide(actor, pay(1n));
     for (let height = 2n; height <= 12n; height++) {
@@ -165,7 +165,7 @@ describe('a proof of the state', () => {
     }
   });
 
-  it('is not made of rows that were changed behind the back of the node', async () => {
+  it('is not built from rows that were modified outside the node', async () => {
     const actor = await startFresh();
     await decide(actor, pay(1n));
     const sql = connect(server.url, `proof_${schemas}`);

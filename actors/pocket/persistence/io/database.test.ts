@@ -34,21 +34,21 @@ describe('database', () => {
     return assert.fail('it answered');
   }
 
-  it('says which database does not answer, without its password', async () => {
+  it('names the unreachable database without revealing its password', async () => {
     const error = await failing('postgresql://me:secret@127.0.0.1:1/chain', 'DATABASE_UNREACHABLE');
     assert.match(error.message, /me@127\.0\.0\.1:1\/chain/);
     assert.doesNotMatch(JSON.stringify([error.message, error]), /secret/);
     await failing('postgresql://me@%2Fnowhere/chain', 'DATABASE_UNREACHABLE');
   });
 
-  it('says that the login or the database is wrong', async () => {
+  it('reports a wrong login or database name', async () => {
     await failing(server.url.replace(/\/potoroo$/, '/absent'), 'DATABASE_REFUSED');
     await failing(server.url.replace('//potoroo@', '//nobody@'), 'DATABASE_REFUSED');
     const { message } = await failing(`${server.url}?schema=mine`, 'DATABASE_REFUSED');
     assert.match(message, /unrecognized configuration parameter "schema".*database\.url/);
   });
 
-  it('tells a full server, and a service that is not PostgreSQL, from an outage', async (t) => {
+  it('distinguishes a full server and a non-PostgreSQL service from an outage', async (t) => {
     const sql = connect(server.url);
     await sql`create role limited login connection limit 0`.finally(() => sql.end());
     const full = await failing(server.url.replace('//potoroo@', '//limited@'), 'DATABASE_REFUSED');
@@ -65,7 +65,7 @@ describe('database', () => {
     assert.match((await failing(url, 'DATABASE_REFUSED')).message, /not a PostgreSQL server/);
   });
 
-  it('refuses what is no URL of PostgreSQL', () => {
+  it('rejects a URL that is not a PostgreSQL URL', () => {
     for (const url of ['', 'localhost', 'mysql://x/y']) {
       assert.throws(
         () => open(url),
@@ -74,7 +74,7 @@ describe('database', () => {
     }
   });
 
-  it('migrates once, and two nodes at a time do not disturb each other', async () => {
+  it('migrates once, and two concurrent nodes do not interfere with each other', async () => {
     const databases = [open(server.url, 'twice'), open(server.url, 'twice')];
     const options = { schema: 'twice', deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
     await Promise.all(databases.map((database) => migrate(database, options)));
@@ -101,7 +101,7 @@ describe('database', () => {
     await Promise.all(databases.map((database) => database.close()));
   });
 
-  it('lets nobody wait for a change of another schema', async () => {
+  it('does not block on a change to another schema', async () => {
     const [one, other] = [open(server.url, 'one'), open(server.url, 'other')];
     const options = { deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
     await one.transaction(systemClock.monotonicMs() + 5_000, async (tx) => {
@@ -111,7 +111,7 @@ describe('database', () => {
     await Promise.all([one.close(), other.close()]);
   });
 
-  it('says that a server is silent, and that it answers again', async () => {
+  it('reports when the server stops responding and when it recovers', async () => {
     const lines: string[] = [];
     const log = pino({}, { write: (line) => lines.push((JSON.parse(line) as { msg: string }).msg) });
     const database = open(server.url, 'public', log);
@@ -121,7 +121,7 @@ describe('database', () => {
     await database.close();
   });
 
-  it('takes the connections of a transaction that failed back into use', async () => {
+  it('reuses the connections of a failed transaction', async () => {
     const database = open(server.url, 'public');
     await database.run(soon(), (sql) => sql`create table kept (id int primary key)`);
     const insertTwice = database.transaction(soon(), async (tx) => {

@@ -85,13 +85,13 @@ describe('writing rows', () => {
           await write(tx, rows);
         });
 
-      it('replaces half a surrogate pair', async () => {
+      it('replaces a lone surrogate', async () => {
         await copy([[1, null, 'cut \ud83d', 0, 0n, 0n, false, ['\ud83d']]]);
         const [found] = await stored();
         assert.deepEqual([found?.words, found?.list], ['cut \ufffd', '["\ufffd"]']);
       });
 
-      it('stores any value as it is', async () => {
+      it('stores any value unchanged', async () => {
         await fc.assert(
           fc.asyncProperty(fc.array(row, { maxLength: 20 }), async (rows) => {
             await copy(rows.map((values, index) => [index, ...values]));
@@ -113,7 +113,7 @@ describe('writing rows', () => {
         );
       });
 
-      it('sends more than a chunk', async () => {
+      it('sends more than one chunk', async () => {
         const bytes = new Uint8Array(200_000).fill(7);
         await copy(Array.from({ length: 20 }, (_, index) => [index, bytes, '', 0, 0n, null, false, []]));
         const [sum] = await database.run(
@@ -123,7 +123,7 @@ describe('writing rows', () => {
         assert.equal(sum?.n, 4_000_000);
       });
 
-      it('fails where a constraint is broken, and leaves the connection fit for use', async () => {
+      it('fails on a constraint violation and leaves the connection usable', async () => {
         await copy([[1, null, 'kept', 0, 0n, 0n, false, []]]);
         const twice: ColumnValue[] = [1, null, 'twice', 0, 0n, 0n, false, []];
         await assert.rejects(copy([twice, twice]), /duplicate key value violates unique constraint "sample_pkey"/);

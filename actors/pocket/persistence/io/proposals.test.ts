@@ -15,11 +15,11 @@ function read(stored: Uint8Array): ExecutionResult | null {
   return structuredClone(decodeExecutionResult(stored, transactions));
 }
 
-test('what executing a block gave is read as it was stored', () => {
+test("a block's execution result is read back as stored", () => {
   assert.deepEqual(read(encodeExecutionResult({ changes, receipts })), structuredClone({ changes, receipts }));
 });
 
-test('what earlier versions stored is read: nobody else may have the block that was voted for', () => {
+test('proposals stored by earlier versions are readable, because no other node may have the block that was voted for', () => {
   for (const [version, useRecords] of [false, true].entries()) {
     const former = new Packr({ useRecords, mapsAsObjects: true, useBigIntExtension: true }).pack({ changes, receipts });
     const stored = Buffer.concat([Uint8Array.of(version + 1), former]);

@@ -20,7 +20,7 @@ const UNPRIVILEGED = 65_534;
 /** Those of a role go before those of its server. */
 const DEFAULTS_OF_ROLE = { search_path: 'nowhere', default_transaction_read_only: 'on', statement_timeout: '20ms' };
 
-describe('a server with settings of its own', () => {
+describe('a server with custom settings', () => {
   let server: TestServer;
   before(async () => {
     server = await testServer(HOSTILE_SETTINGS);
@@ -38,7 +38,7 @@ describe('a server with settings of its own', () => {
     await sql.end();
   }
 
-  it('changes nothing of what a session promises', async () => {
+  it('does not override the settings that a database session relies on', async () => {
     const { url } = server;
     const database = new Database({
       ...{ url, schema: 'mine', poolSize: 2, clock: systemClock, log: silent },
@@ -70,7 +70,7 @@ describe('a server with settings of its own', () => {
     });
   });
 
-  it('keeps a chain', async () => {
+  it('stores a chain', async () => {
     const actor = await startActor(server.url);
     const tip = await advance(actor, { payments: [{ to: address(2), balance: 5n, validUntil: 9n }] });
     await actor.stop();
@@ -79,7 +79,7 @@ describe('a server with settings of its own', () => {
     await next.stop();
   });
 
-  it('loses nothing that was answered for when it dies', async () => {
+  it('loses no acknowledged write when it crashes', async () => {
     const actor = await startActor(server.url);
     const transactions = Array.from({ length: 20 }, (_, index) => new TextEncoder().encode(`transaction ${index}`));
     for (const one of transactions) await actor.ask.journal({ transactions: [one] });
@@ -91,7 +91,7 @@ describe('a server with settings of its own', () => {
     await actor.stop();
   });
 
-  it('is refused where its database cannot hold every text', async () => {
+  it('is rejected if its database encoding cannot store all text', async () => {
     await asOwner("create database narrow encoding 'SQL_ASCII' template template0");
     const refused = startActor(server.url.replace(/\/potoroo$/, '/narrow'));
     await assert.rejects(refused, (error: Error) => {
@@ -158,13 +158,13 @@ describe('a server over TCP that does not sync', () => {
     return row.ssl;
   };
 
-  it('is refused with what to change', async () => {
+  it('is rejected with the setting to change', async () => {
     await assert.rejects(startActor(`${server.url}?port=${port}`), (error: Error) => {
       return hasCode(error, 'DATABASE_SETTING') && /fsync = off.*alter system set fsync = on/.test(error.message);
     });
   });
 
-  it('is reached by the URLs that psql takes', async () => {
+  it('is reachable by the URLs that psql accepts', async () => {
     const { socketDirectory } = server.embedded;
     const urls = [
       `postgresql://potoroo@127.0.0.1:${port}/potoroo`,
@@ -187,7 +187,7 @@ describe('a server over TCP that does not sync', () => {
     await assert.rejects(reach(url), { code: 'DATABASE_CERTIFICATE', message: /revoked/ });
   });
 
-  it('is spoken to by TLS where the URL says so, and believed by its certificate', async () => {
+  it('is reached over TLS if the URL requires it, and is verified by its certificate', async () => {
     const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo?sslmode=`;
     const root = `&sslrootcert=${encodeURIComponent(certificateFile)}`;
     for (const mode of ['prefer', 'require', `require${root}`, `verify-ca${root}`, `verify-full${root}`]) {

@@ -36,7 +36,7 @@ const at = (height: bigint, round = 0): SafetyState => ({
 });
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
-test('a vote of this key behind the end of the record is unknown; what the record covers is not', () => {
+test('a vote by this key beyond the end of the safety record is unknown; votes that the record covers are not', () => {
   assert.equal(isUnknown(COMPLETE, at(5n, 2), shown(5n, 2)), false);
   assert.equal(isUnknown(COMPLETE, at(5n, 2), shown(5n, 1)), false);
   assert.equal(isUnknown(COMPLETE, at(5n, 2), shown(4n, 9)), false);
@@ -45,14 +45,14 @@ test('a vote of this key behind the end of the record is unknown; what the recor
   assert.equal(isUnknown(COMPLETE, UNSIGNED_STATE, shown(1n)), true);
 });
 
-test('in the last view every vote must be in the record, and be the same', () => {
+test('in the last view, every vote must be in the record and match it', () => {
   assert.equal(isUnknown(COMPLETE, at(5n), shown(5n, 0, STEP_COMMIT, 2)), true);
   assert.equal(isUnknown(COMPLETE, at(5n), shown(5n, 0, STEP_PREPARE)), true);
   const proposed = { type: MESSAGE_PROPOSE, step: STEP_COMMIT, digest: digest(1), signature: new Uint8Array(64) };
   assert.equal(isUnknown(COMPLETE, { ...at(5n), signed: [proposed] }, shown(5n)), true);
 });
 
-test('a stale record signs nothing until an operator accepts it, and then only above what was seen', () => {
+test('a stale record blocks signing until an operator accepts it, and then allows it only above the observed vote', () => {
   const stale = markStale(markStale(markStale(COMPLETE, shown(9n, 1)), shown(12n)), shown(11n, 7));
   assert.deepEqual(stale.stale, { height: 12n, round: 0 });
   assert.throws(() => checkGuard(stale, at(5n), 100n), refused('SIGNER_RECORD_STALE'));
@@ -69,7 +69,7 @@ test('a stale record signs nothing until an operator accepts it, and then only a
   assert.deepEqual(acceptAtHeight(FRESH, 0n), FRESH, 'that it is the only signer does not tell what it has signed');
 });
 
-test('on the word that nothing was signed from a height on it signs there, unless a vote there was seen', () => {
+test("an operator's assertion that nothing was signed from a height on allows signing there, unless a vote was seen there", () => {
   const stale = markStale(initializeFloor(FRESH, UNSIGNED_STATE, 40n), shown(42n));
   assert.throws(() => acceptUnsignedFrom(stale, UNSIGNED_STATE, 42n), refused('SIGNER_RISK'));
   assert.throws(() => acceptUnsignedFrom(COMPLETE, at(43n), 43n), refused('SIGNER_RISK'));
@@ -81,7 +81,7 @@ test('on the word that nothing was signed from a height on it signs there, unles
   assert.deepEqual(initializeFloor(guard, UNSIGNED_STATE, 42n), guard);
 });
 
-test('a fresh record on a chain that goes on leaves out the height shown and the next', () => {
+test('a fresh record on a running chain skips the observed height and the next', () => {
   const guard = initializeFloor(FRESH, UNSIGNED_STATE, 40n);
   assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 41n), refused('SIGN_BELOW_FLOOR'));
   checkGuard(guard, UNSIGNED_STATE, 42n);
@@ -89,7 +89,7 @@ test('a fresh record on a chain that goes on leaves out the height shown and the
   assert.equal(initializeFloor(guard, UNSIGNED_STATE, 41n), guard);
 });
 
-test('a validator that takes part from the first block on leaves out no height', () => {
+test('a validator that participates from the first block skips no height', () => {
   checkGuard(FRESH, UNSIGNED_STATE, 1n);
   const guard = initializeFloor(FRESH, at(1n), 1n);
   assert.equal(guard.fresh, false);

@@ -73,7 +73,7 @@ const anyStep = fc
   .filter(({ step, type }) => type === MESSAGE_PROPOSE || step !== STEP_NEWROUND);
 const anyLife = fc.array(anyStep, { maxLength: 12 }).map(life);
 
-test('two records together sign nothing new that either refuses, and lower nothing', () => {
+test('a merge of two records signs nothing new that either refuses, and lowers nothing', () => {
   let compared = 0;
   fc.assert(
     fc.property(anyLife, anyLife, anyStep, (a, b, step) => {
@@ -102,7 +102,7 @@ test('two records together sign nothing new that either refuses, and lower nothi
   assert.ok(compared > 500, 'hardly any two records could be merged: this tests nothing');
 });
 
-test('an export is read back as it was written; anything else is refused with a code', () => {
+test('an export round-trips; anything else is rejected with an error code', () => {
   fc.assert(
     fc.property(anyLife, fc.bigInt({ min: 0n, max: 2n ** 60n }), fc.boolean(), (state, floor, is) => {
       const guard = { floor, fresh: is, stale: is ? { height: floor + 1n, round: 3 } : null };

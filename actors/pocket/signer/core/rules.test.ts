@@ -95,7 +95,7 @@ test('a leader signs a whole view, proposals and votes interleaved', () => {
   assert.equal(m.state.prepareQc, null);
 });
 
-test('the same request gives the stored signature, another one a conflict', () => {
+test('a repeated request returns the stored signature, and a different one is a conflict', () => {
   const m = new Machine();
   const proposal = at(1n, 0, STEP_PREPARE, MESSAGE_PROPOSE);
   const first = m.sign(proposal);
@@ -109,7 +109,7 @@ test('the same request gives the stored signature, another one a conflict', () =
   assert.throws(() => m.sign(proposal), refused('SIGN_BEHIND'));
 });
 
-test('a vote is the same whichever signers made its justification', () => {
+test('a vote is the same regardless of which validators signed its justification', () => {
   const m = new Machine();
   const one = qc(1n, 0, STEP_PREPARE, A);
   const other = encodeQc({
@@ -120,7 +120,7 @@ test('a vote is the same whichever signers made its justification', () => {
   assert.equal(m.sign(vote), m.sign({ ...vote, justify: other }));
 });
 
-test('a height is entered with a certificate that the one before is decided: nobody leads the key beyond the chain', () => {
+test('entering a height requires a commit certificate for the previous one, so the key cannot be moved ahead of the chain', () => {
   const m = new Machine();
   m.sign(at(1n, 0, STEP_NEWROUND, MESSAGE_PROPOSE));
   const enter = (height: bigint, justify: Uint8Array | null) =>
@@ -185,7 +185,7 @@ const anyRequest = fc.record({
   crash: fc.boolean(),
 });
 
-test('no sequence of requests and crashes gives two messages one place, or breaks the lock', () => {
+test('no sequence of requests and crashes causes a double sign or violates the lock', () => {
   fc.assert(
     fc.property(fc.array(anyRequest, { maxLength: 60 }), (commands) => {
       const m = new Machine();
@@ -224,7 +224,7 @@ test('no sequence of requests and crashes gives two messages one place, or break
   );
 });
 
-test('three honest signers and a liar never decide two blocks of one height, whatever they are asked', () => {
+test('three honest signers and a Byzantine one never decide two blocks at one height, for any requests', () => {
   // The liar leads every round: it offers each honest signer a block and a prepareQC of its choice, shows the QCs
   // that come about to whom it likes, and votes for everything itself.
   const offer = fc.record({ block: fc.nat(1), pick: fc.nat(8), crash: fc.boolean() });
@@ -279,7 +279,7 @@ test('three honest signers and a liar never decide two blocks of one height, wha
   assert.ok(decided > 0, 'the search never decided anything: it tests nothing');
 });
 
-test('a record is read back as it was written, and nothing else is a record', () => {
+test('a record round-trips, and no other bytes decode as a record', () => {
   const m = new Machine();
   m.sign(at(7n, 3, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(7n, 3, STEP_PRECOMMIT, A) }));
   const bytes = encode(5n, m.state);
@@ -296,7 +296,7 @@ test('a record is read back as it was written, and nothing else is a record', ()
   assert.throws(() => encode(5n, huge), refused('SIGNER_RECORD_TOO_LARGE'));
 });
 
-test('place and guard are in the record, too', () => {
+test('the record also stores the location binding and the guard', () => {
   const machine = new Uint8Array(32).fill(3);
   const guard = { floor: 9n, fresh: true, stale: { height: 2n ** 60n, round: 4 } };
   const bytes = encodeRecord({

@@ -33,7 +33,7 @@ const follow = (voters: Voters, ...heights: number[]): Voters =>
   heights.reduce((known, height) => applyValidatorChange(known, TEST_NETWORK, shown(headerAt(height))), voters);
 const addresses = (validators: readonly { address: Uint8Array }[]) => validators.map(({ address }) => address);
 
-test('the set of each height is known from the headers that changed it', () => {
+test('the validator set of each height is derived from the headers that changed it', () => {
   const voters = follow(genesis, 2, 4, 6);
   assert.equal(knownFrom(voters), 7n);
   for (const height of [1n, 2n, 3n, 5n, 6n, 7n, 8n]) {
@@ -49,7 +49,7 @@ test('repeats and headers that change nothing are harmless; old sets are forgott
   assert.deepEqual(addresses(votersOf(later, 3n).list), addresses(decidersOf(3n)));
 });
 
-test('no change is believed that is skipped to, not decided, or shown with other validators', () => {
+test('a set change is rejected if it skips ahead, is not committed, or comes with the wrong validators', () => {
   const refuse = (header: Parameters<typeof applyValidatorChange>[2], code: string, known = genesis) =>
     assert.throws(() => applyValidatorChange(known, TEST_NETWORK, header), { code });
   refuse(shown(headerAt(4)), 'LIGHT_SET_CHANGED');
@@ -62,7 +62,7 @@ test('no change is believed that is skipped to, not decided, or shown with other
   assert.throws(() => applyValidatorChange(genesis, 'other', shown(headerAt(2))), { code: 'LIGHT_HEADER_INVALID' });
 });
 
-test('what was proven is read back as it was kept; anything else is proven again', () => {
+test('proven sets are read back as stored; anything else must be proven again', () => {
   const voters = follow(genesis, 2, 4);
   const text = formatVoters(voters, TEST_NETWORK);
   const read = parseVoters(text, TEST_NETWORK);

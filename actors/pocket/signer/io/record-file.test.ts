@@ -39,7 +39,7 @@ function open(path: string): RecordFile {
   return RecordFile.open(path, owner).file;
 }
 
-test('what was written is there after a restart', () => {
+test('written data survives a restart', () => {
   const path = join(directory, 'plain');
   const { file, created } = RecordFile.open(path, owner);
   assert.equal(created, true);
@@ -53,14 +53,14 @@ test('what was written is there after a restart', () => {
   again.file.close();
 });
 
-test('a home without the folder of the record gets one, for its user alone', () => {
+test('a missing record directory is created, accessible only to its user', () => {
   const path = join(directory, 'bare', 'signer', 'record');
   open(path).close();
   assert.equal(statSync(join(directory, 'bare', 'signer')).mode & 0o777, 0o700);
   open(path).close();
 });
 
-test('a torn write leaves the record before it, and the next write goes through', () => {
+test('a torn write preserves the previous record, and the next write succeeds', () => {
   const path = join(directory, 'torn');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -109,7 +109,7 @@ function watchDisk(t: TestContext, path: string) {
   return { disk, sync };
 }
 
-test('what an earlier life could not sync is on the disk before it is believed', (t) => {
+test('data that a previous run could not sync is flushed to disk before it is trusted', (t) => {
   const path = join(directory, 'unsynced');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -127,7 +127,7 @@ test('what an earlier life could not sync is on the disk before it is believed',
   again.close();
 });
 
-test('two damaged copies, or a file cut short, are never taken for a new record', () => {
+test('two corrupted copies or a truncated file are never mistaken for a new record', () => {
   const path = join(directory, 'corrupt');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -151,7 +151,7 @@ test('the record of another key or network is refused', () => {
   assert.throws(() => RecordFile.open(path, { ...owner, address }), refused('SIGNER_RECORD_FOREIGN'));
 });
 
-test('a write by somebody else stops this signer', () => {
+test('a write by another process stops this signer', () => {
   const path = join(directory, 'shared');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -166,7 +166,7 @@ test('a write by somebody else stops this signer', () => {
   file.close();
 });
 
-test('of two signers that write at the same moment one is stopped at its next write', () => {
+test('when two signers write simultaneously, one is stopped at its next write', () => {
   const path = join(directory, 'raced');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -182,7 +182,7 @@ test('of two signers that write at the same moment one is stopped at its next wr
   file.close();
 });
 
-test('a copy is refused, and so is the copy that took the place of the original; a home that is renamed is not', () => {
+test('a copy is rejected, even one that replaced the original; a renamed home is accepted', () => {
   const home = join(directory, 'home');
   mkdirSync(home);
   const path = join(home, 'record');
@@ -205,7 +205,7 @@ test('a copy is refused, and so is the copy that took the place of the original;
   assert.throws(() => open(join(directory, 'renamed', 'record')), refused('SIGNER_RECORD_COPIED'));
 });
 
-test('a copy that an operator takes is bound to its new place by the next write', () => {
+test('a copy that an operator accepts is bound to its new location by the next write', () => {
   const path = join(directory, 'taken-from');
   open(path).close();
   const copy = join(directory, 'taken');
@@ -218,7 +218,7 @@ test('a copy that an operator takes is bound to its new place by the next write'
   open(copy).close();
 });
 
-test('the machine counts where both are known, the file always', () => {
+test('copy detection compares machines when both are known, and always compares files', () => {
   const [here, there] = [machineDigest('a\n'), machineDigest('b\n')];
   const at = (machine: Uint8Array | null, inode = 1n) => ({ machine, inode });
   assert.equal(machineDigest('\n'), null);
@@ -246,7 +246,7 @@ function unbound(path: string): Uint8Array {
   return bytes;
 }
 
-test('a record of the version before is bound where it is found, in both slots', () => {
+test('a record from the previous version is bound to its current location, in both slots', () => {
   const path = join(directory, 'old');
   const file = open(path);
   file.write({ state: state(1n) });
@@ -266,7 +266,7 @@ test('a record of the version before is bound where it is found, in both slots',
   assert.throws(() => open(copy), refused('SIGNER_RECORD_COPIED'));
 });
 
-test('a new record knows that it may not know all; the guard survives a restart', () => {
+test('a new record is marked as possibly incomplete; the guard survives a restart', () => {
   const path = join(directory, 'guarded');
   const file = open(path);
   assert.deepEqual(file.guard, { floor: 0n, fresh: true, stale: null });
@@ -279,7 +279,7 @@ test('a new record knows that it may not know all; the guard survives a restart'
   again.close();
 });
 
-test('a living process keeps others out; a dead one does not', async () => {
+test('a running process locks others out; a dead one does not', async () => {
   const path = join(directory, 'locked');
   const module = join(import.meta.dirname, 'record-file.js');
   const program = `
@@ -298,6 +298,6 @@ test('a living process keeps others out; a dead one does not', async () => {
   open(path).close();
 });
 
-test('an unusable place is a coded error', () => {
+test('an unusable location gives a coded error', () => {
   assert.throws(() => open(join(directory, 'plain', 'record')), refused('SIGNER_RECORD_IO'));
 });

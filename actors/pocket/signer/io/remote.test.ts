@@ -153,7 +153,7 @@ async function tapped(port: number): Promise<{ port: number; seen: Buffer[]; ser
 }
 
 describe('a remote signer', () => {
-  it('answers all that a signer is asked, with the errors it refuses with', async () => {
+  it("serves every signer request, and returns the signer's errors", async () => {
     const { address } = await served('all');
     const client = await node(address);
     assert.deepEqual(client.identity().publicKey, publicKey);
@@ -175,7 +175,7 @@ describe('a remote signer', () => {
     assert.ok((await client.ask('certify', certify)).certificate.length > 64);
   });
 
-  it('may go and come back: the asks between fail as transient, and what was signed stays signed', async () => {
+  it('can disconnect and return: requests in between fail as transient, and earlier signatures remain recorded', async () => {
     const first = await served('back');
     const { log, warnings } = listening();
     const client = await node(first.address, { log });
@@ -194,7 +194,7 @@ describe('a remote signer', () => {
     );
   });
 
-  it('is waited for by a node that starts first', async () => {
+  it('is awaited by a node that starts first', async () => {
     const { address, stop } = await served('late');
     await stop();
     const { log, warnings } = listening();
@@ -207,7 +207,7 @@ describe('a remote signer', () => {
     await persist(async () => client.identity());
   });
 
-  it('is remembered by a node that starts while it is away: whose key it is, and the last certificate', async () => {
+  it('has its key and last certificate remembered by a node that starts while it is offline', async () => {
     const { address, stop } = await served('remembered');
     const log = pino({ level: 'silent' });
     const file = join(home, 'met');
@@ -232,7 +232,7 @@ describe('a remote signer', () => {
     assert.equal(remembered().identity, undefined);
   });
 
-  it('is refused by a node that expects another one, and refuses a node that it does not know', async () => {
+  it('is rejected by a node that expects a different signer, and rejects an unknown node', async () => {
     const { address } = await served('strict');
     const impostor = await node(address.replace(/p2p\/.*/, `p2p/${otherId}`));
     await assert.rejects(impostor.ask('sign', voteAt(1n)), { code: 'SIGNER_UNREACHABLE' });
@@ -242,7 +242,7 @@ describe('a remote signer', () => {
     assert.equal((await known.ask('record', {})).height, 0n, 'nothing was signed for either');
   });
 
-  it('of another network says so', async () => {
+  it('reports a network mismatch', async () => {
     const { address } = await served('network', { networkId: 'other' });
     const { log, warnings } = listening();
     const client = await node(address, { log });
@@ -250,7 +250,7 @@ describe('a remote signer', () => {
     assert.equal(warnings[0]!.code, 'SIGNER_LINK_NETWORK');
   });
 
-  it('answers the node that came last, and tells the other one', async () => {
+  it('serves the node that connected last, and notifies the other', async () => {
     const { address } = await served('twice');
     const { log, warnings } = listening();
     const first = await node(address, { log });
@@ -272,7 +272,7 @@ describe('a remote signer', () => {
     assert.equal((await second.ask('record', {})).height, 1n);
   });
 
-  it('sends nothing in clear: neither key nor signature nor network', async () => {
+  it('sends no key, signature or network ID in plaintext', async () => {
     const { address } = await served('clear');
     const tap = await tapped(portOf(address));
     const client = await node(address.replace(/tcp\/\d+/, `tcp/${tap.port}`));
@@ -284,7 +284,7 @@ describe('a remote signer', () => {
     }
   });
 
-  it('goes on, whatever a node of its own sends', async () => {
+  it('keeps running whatever an authorized node sends', async () => {
     const { address } = await served('hostile');
     for (const bytes of [Buffer.alloc(0), Buffer.from('GET / HTTP/1.1\r\n\r\n'), Buffer.alloc(100_000, 7)]) {
       const socket = connect(portOf(address), '127.0.0.1');

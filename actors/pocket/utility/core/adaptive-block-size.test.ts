@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AdaptiveBlockSize } from './adaptive-block-size.ts';
 
-test('blocks get smaller where they take long, and grow again', () => {
+test('the block size shrinks when blocks are slow, and grows again', () => {
   const room = new AdaptiveBlockSize();
   assert.equal(room.transactions(2_000), 2_000, 'nothing is known yet');
   room.note(1_000, 2_000);

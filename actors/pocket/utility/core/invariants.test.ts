@@ -103,7 +103,7 @@ function burned(before: TestChain['view'], after: TestChain['view']): bigint {
   return sum(before.accounts) + sum(before.pools) - sum(after.accounts) - sum(after.pools);
 }
 
-test('whatever validators do: nobody makes money, the pool holds the stakes, and somebody is left to decide', () => {
+test('whatever validators do, no funds are created, the pool holds the stakes, and an active validator remains', () => {
   const seen = { codes: new Set<number>(), burned: 0, removed: 0 };
   fc.assert(
     fc.property(fc.array(anyBlock, { minLength: 5, maxLength: 25 }), (blocks) => {

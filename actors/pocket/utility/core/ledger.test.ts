@@ -43,7 +43,7 @@ const rows = (list: readonly { address: Uint8Array; amount: bigint }[]) =>
   Object.fromEntries(list.map(({ address, amount }) => [toHex(address), amount]));
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
-test('a send moves the amount, and its fee goes to proposer and DAO', () => {
+test('a transfer moves the amount, and its fee goes to the proposer and the DAO', () => {
   const tx = prepareTransaction(send(alice, bob.address, 5n, 'a'));
   const { changes, receipts } = applyBlock(view({ [alice.hex]: 100_000n }), block([tx]), rules);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 89_995n, [bob.hex]: 5n, [leader.hex]: 1_000n });
@@ -52,7 +52,7 @@ test('a send moves the amount, and its fee goes to proposer and DAO', () => {
   assert.deepEqual(receipts[0]?.recipient, bob.address);
 });
 
-test('who can pay the fee and not the amount loses the fee; who cannot pay the fee makes the block invalid', () => {
+test('a sender who can pay the fee but not the amount loses the fee; one who cannot pay the fee invalidates the block', () => {
   const tx = prepareTransaction(send(alice, bob.address, 90_001n, 'a'));
   const { changes, receipts } = applyBlock(view({ [alice.hex]: 100_000n }), block([tx]), rules);
   assert.equal(receipts[0]?.code, 41);
@@ -61,7 +61,7 @@ test('who can pay the fee and not the amount loses the fee; who cannot pay the f
   assert.throws(() => applyBlock(poor, block([tx]), rules), refused('INSUFFICIENT_FUNDS'));
 });
 
-test('what was received earlier in the block can be spent in it', () => {
+test('funds received earlier in a block can be spent in the same block', () => {
   const first = prepareTransaction(send(alice, bob.address, 50_000n, 'a'));
   const second = prepareTransaction(send(bob, carol.address, 40_000n, 'b'));
   const start = view({ [alice.hex]: 60_000n });
@@ -70,7 +70,7 @@ test('what was received earlier in the block can be spent in it', () => {
   assert.throws(() => applyBlock(start, block([second, first]), rules), refused('INSUFFICIENT_FUNDS'));
 });
 
-test('sends to oneself and to the proposer', () => {
+test('transfers to oneself and to the proposer', () => {
   const self = prepareTransaction(send(alice, alice.address, 80_000n, 'a'));
   const own = applyBlock(view({ [alice.hex]: 100_000n }), block([self]), rules);
   assert.equal(rows(own.changes.accounts)[alice.hex], 90_000n);
@@ -90,7 +90,7 @@ test('an empty block changes nothing, unless fees had been collected', () => {
   assert.deepEqual(rows(some.changes.pools), { [fees]: 0n, [dao]: 14n });
 });
 
-test('a transaction out of its terms makes the block invalid', () => {
+test('a transaction that violates its validity conditions makes the block invalid', () => {
   const rich = { [alice.hex]: 10n ** 12n };
   const cases: [string, Uint8Array][] = [
     ['TX_EXPIRED', send(alice, bob.address, 1n, 'a', { validUntilHeight: 4n })],
@@ -173,7 +173,7 @@ function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } 
   return { state, codes };
 }
 
-test('the ledger agrees with a naive one, and neither makes nor loses money', () => {
+test('the ledger matches a naive model, and neither creates nor loses funds', () => {
   let valid = 0;
   fc.assert(
     fc.property(anyState, (plan) => {
@@ -209,7 +209,7 @@ test('the ledger agrees with a naive one, and neither makes nor loses money', ()
   assert.ok(valid > 50);
 });
 
-test('what a proposer selects always makes a valid block in which everybody pays everything', () => {
+test("a proposer's selection always forms a valid block in which every sender pays in full", () => {
   fc.assert(
     fc.property(anyState, (plan) => {
       const limits = { bytes: 1_000_000, overheadBytes: 0, transactions: 1_000, claims: 0, proofs: 0 };

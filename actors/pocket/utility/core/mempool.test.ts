@@ -24,7 +24,7 @@ function limitsOf(bytes: number, transactions: number, overheadBytes: number, cl
 }
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
-test('full means refusal, by count, bytes and sender', () => {
+test('a full mempool rejects transactions, by count, byte and per-sender limits', () => {
   const one = tx(0, 0);
   const byCount = new Mempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 9 });
   byCount.add(one, 5n, 100n, true);
@@ -50,7 +50,7 @@ test('candidates come in order of arrival and stop at the first that does not fi
   assert.deepEqual(mempool.page(1, 1), [all[1]]);
 });
 
-test('what its sender cannot pay takes no place among the candidates, and leaves when not even the fees can be paid', () => {
+test('an unfunded transaction is not a candidate, and is evicted when its sender cannot even pay the fees', () => {
   const mempool = new Mempool({ max_transactions: 99, max_bytes: 100_000, max_per_sender: 99 });
   const own = [0, 1, 2, 3].map((nonce) => tx(0, nonce));
   const other = tx(1, 0);
@@ -68,7 +68,7 @@ test('what its sender cannot pay takes no place among the candidates, and leaves
   }
 });
 
-test('what waits for funds gives way where there is hardly any room, of who has most of it first', () => {
+test('unfunded transactions are evicted when the mempool is nearly full, starting with the sender that has the most', () => {
   const mempool = new Mempool({ max_transactions: 20, max_bytes: 100_000, max_per_sender: 99 });
   const many = Array.from({ length: 12 }, (_, nonce) => tx(0, nonce));
   const few = [0, 1, 2].map((nonce) => tx(1, nonce));
@@ -101,7 +101,7 @@ const anyStep = fc.oneof(
   fc.record({ do: fc.constant('poor' as const), from: fc.nat(2), balance: fc.constantFrom(0n, 10_000n, 20_005n) }),
 );
 
-test('its books are those of a plain list, whatever happens', () => {
+test("the mempool's accounting matches a plain list for any sequence of operations", () => {
   const limits = { max_transactions: 12, max_bytes: 2_500, max_per_sender: 5 };
   const fee = 10_000n;
   fc.assert(
@@ -163,7 +163,7 @@ test('its books are those of a plain list, whatever happens', () => {
   );
 });
 
-test('claims and proofs have room of their own, one a seat, and go ahead of payments as many as a block takes', () => {
+test("claims and proofs have reserved capacity, one per seat, and precede transfers up to the block's limit", () => {
   const claim = (servicer: number, type: 'Claim' | 'Proof', nonce = '1'): PreparedTransaction => {
     const { address } = keys[servicer]!;
     const place = { servicer: address, application: address, service: '0001', sessionHeight: 0n, signer: address };
@@ -203,7 +203,7 @@ test('a transaction that is too large for any proposal does not hold up the queu
   assert.deepEqual(mempool.candidates(limitsOf(small.bytes.length, 9, 0)), [small]);
 });
 
-test('gossiped transactions do not count against the limit of those that are sent again', () => {
+test('gossiped transactions do not count against the rebroadcast limit', () => {
   const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   for (const nonce of [0, 1, 2, 3, 4]) mempool.add(tx(0, nonce), 1n, 100n, nonce >= 2);
   assert.deepEqual(mempool.oldestJournaled(2), [tx(0, 2), tx(0, 3)]);

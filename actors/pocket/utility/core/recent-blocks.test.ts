@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RecentBlocks } from './recent-blocks.ts';
 
-test('a run of blocks is laid over an answer from before it, until a later answer has come', () => {
+test('recent blocks are overlaid on an older read until a newer read arrives', () => {
   const recent = new RecentBlocks();
   for (let height = 1n; height <= 16n; height++) {
     recent.add(height, [`key ${height}`], height <= 9n ? [{ address: Uint8Array.of(1), amount: height }] : []);

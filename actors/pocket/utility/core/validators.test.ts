@@ -34,7 +34,7 @@ const refused = (code: string) => (error: unknown) => hasCode(error, code);
 const params = (values: Record<string, string>) => () =>
   ledgerRules(parseGenesis(genesisText([alice], [], { params: { ...PARAMS, ...values } })));
 
-test('a stake goes from the payer to the pool, and makes a validator for the next height', () => {
+test('a stake moves from the payer to the pool, and creates a validator for the next height', () => {
   const c = chain();
   assert.deepEqual(codes(c.next({ transactions: [c.sign(stakeOf(dave, STAKE + 1n, { output: owner }), dave)] })), [0]);
   assert.equal(c.balance(dave), 2n * STAKE - 1n - FEE);
@@ -58,7 +58,7 @@ test('a stake goes from the payer to the pool, and makes a validator for the nex
   assert.ok(!c.view.voters.includes(dave.hex), 'it did not decide the block that made it');
 });
 
-test('the owner of the money may stake for an operator, a stranger may not', () => {
+test('the owner of the funds may stake for an operator; a third party may not', () => {
   const c = chain();
   c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner, signer: owner }), owner)] });
   assert.equal(c.balance(owner), 2n * STAKE - FEE);
@@ -69,7 +69,7 @@ test('the owner of the money may stake for an operator, a stranger may not', () 
   assert.throws(() => c.execute({ transactions: [forged] }), refused('TX_SIGNER_INVALID'));
 });
 
-test('what fails costs its fee, says why and changes nothing else', () => {
+test('a failed transaction pays its fee, reports the reason and changes nothing else', () => {
   const cases: [number, (c: TestChain) => ReturnType<TestChain['sign']>][] = [
     [41, (c) => c.sign(stakeOf(dave, 3n * STAKE), dave)],
     [45, (c) => c.sign(stakeOf(dave, STAKE - 1n), dave)],
@@ -98,7 +98,7 @@ test('what fails costs its fee, says why and changes nothing else', () => {
   }
 });
 
-test('an actor type or chains that cannot be staked make the transaction none', () => {
+test('an actor type or chains that cannot be staked make the transaction invalid', () => {
   const c = chain();
   const message = stakeOf(dave, STAKE);
   for (const actorType of [1, 2, 3]) {
@@ -122,7 +122,7 @@ test('an edit pays the difference and replaces the URL', () => {
   assert.deepEqual(c.validator(alice), before);
 });
 
-test('who unstakes waits for the stated height, takes no orders, and is paid out at its end', () => {
+test('an unstaking validator waits for the stated height, accepts no commands, and is paid out at the end of that height', () => {
   const c = chain();
   c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner }), dave)] });
   c.next({ transactions: [c.sign(actorMessageOf('Unstake', dave, owner), owner)] });
@@ -150,7 +150,7 @@ test('who unstakes waits for the stated height, takes no orders, and is paid out
   assert.deepEqual(codes(c.next({ transactions: [c.sign(stakeOf(dave, STAKE), dave)] })), [0], 'it may come back');
 });
 
-test('who is paid out and pays in one block has both in the balance', () => {
+test('an account that is paid out and spends in the same block has both in its balance', () => {
   const c = chain();
   c.next({ transactions: [c.sign(actorMessageOf('Unstake', alice), alice)] });
   while (c.height < 4n) c.next();
@@ -163,7 +163,7 @@ test('who is paid out and pays in one block has both in the balance', () => {
   assert.equal(c.supply, supply);
 });
 
-test('a pause ends after its time, not before, and wipes what was missed', () => {
+test('a pause cannot end before its minimum duration, and ending it resets the missed blocks', () => {
   const c = chain();
   c.next();
   c.next({ absent: [alice] });
@@ -182,7 +182,7 @@ test('a pause ends after its time, not before, and wipes what was missed', () =>
   assert.deepEqual([c.validator(alice).pausedHeight, c.validator(alice).missedBlocks], [NO_HEIGHT, 0n]);
 });
 
-test('who is paused too long begins to leave, once', () => {
+test('a validator that stays paused too long begins unstaking, once', () => {
   const c = chain();
   c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] });
   while (c.height < 6n) c.next();
@@ -195,7 +195,7 @@ test('who is paused too long begins to leave, once', () => {
   assert.equal(c.view.validators.has(alice.hex), false);
 });
 
-test('the last active validator can neither leave nor pause', () => {
+test('the last active validator can neither unstake nor pause', () => {
   const c = chain([alice]);
   const orders = [actorMessageOf('Unstake', alice), actorMessageOf('Pause', alice)];
   assert.deepEqual(codes(c.next({ transactions: orders.map((message) => c.sign(message, alice)) })), [214, 214]);
@@ -204,7 +204,7 @@ test('the last active validator can neither leave nor pause', () => {
   assert.deepEqual(codes(two.next({ transactions: both })), [0, 214], 'one of two in one block');
 });
 
-test('who misses blocks in a row is paused and loses a part of the stake; who signs begins anew', () => {
+test('a validator that misses consecutive blocks is paused and slashed; signing resets the count', () => {
   const c = chain([alice, bob, carol], { missed_blocks_burn_percentage: '10', validator_minimum_stake: '1000' });
   const missed: bigint[] = [];
   c.next();
@@ -225,7 +225,7 @@ test('who misses blocks in a row is paused and loses a part of the stake; who si
   assert.equal(c.validator(alice).missedBlocks, 0n, 'who is paused misses nothing');
 });
 
-test('an honest network writes no validator, and height 1 has no certificate to judge by', () => {
+test('an honest network writes no validator updates, and height 1 has no certificate to check for missed blocks', () => {
   const c = chain();
   for (let i = 0; i < 4; i++) {
     assert.deepEqual(c.execute({}).result.changes.actors, []);
@@ -233,7 +233,7 @@ test('an honest network writes no validator, and height 1 has no certificate to 
   }
 });
 
-test('who has less than the minimum after it was burned begins to leave, but not the last one', () => {
+test('a validator slashed below the minimum stake begins unstaking, unless it is the last one', () => {
   const c = chain([alice, bob]);
   c.next();
   for (let i = 0; i < 3; i++) c.next({ absent: [alice] });
@@ -245,7 +245,7 @@ test('who has less than the minimum after it was burned begins to leave, but not
   assert.deepEqual([pausedHeight, unstakingHeight, stakedAmount], [NO_HEIGHT, NO_HEIGHT, 1n]);
 });
 
-test('evidence burns and pauses once for a height, whoever brings it, in whatever number', () => {
+test('evidence slashes and pauses once per height, regardless of who submits it or how much is submitted', () => {
   const c = chain();
   c.next();
   const tx = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
@@ -269,7 +269,7 @@ test('evidence burns and pauses once for a height, whoever brings it, in whateve
   assert.equal(c.validator(alice).unstakingHeight, 6n);
 });
 
-test('evidence counts for its age, not before its height, against validators only', () => {
+test('evidence is valid only within its maximum age, not before its height, and only against validators', () => {
   const c = chain();
   c.next();
   const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
@@ -288,7 +288,7 @@ test('evidence counts for its age, not before its height, against validators onl
   assert.throws(() => c.execute({ transactions: [old] }), refused('TX_EXPIRED'));
 });
 
-test('who was staked in the very block cannot be accused in it: nobody has verified by its key', () => {
+test('evidence cannot accuse a validator staked in the same block, because it was not verified against that key', () => {
   const c = chain();
   c.next();
   const transactions = [c.sign(stakeOf(dave, STAKE), dave), prepareTransaction(doubleSign(dave, 1n, MAX_AGE))];
@@ -297,7 +297,7 @@ test('who was staked in the very block cannot be accused in it: nobody has verif
   assert.deepEqual(codes(c.next({ transactions: transactions.slice(1) })), [0]);
 });
 
-test('who comes back was not punished for what another life did, and no evidence of it is left', () => {
+test('a validator that stakes again has no earlier punishment, and evidence from its previous stake has expired', () => {
   const c = chain();
   c.next();
   c.next({ transactions: [prepareTransaction(doubleSign(alice, 1n, MAX_AGE))] });
@@ -308,7 +308,7 @@ test('who comes back was not punished for what another life did, and no evidence
   assert.throws(() => c.execute({ transactions: [old] }), refused('TX_EXPIRED'));
 });
 
-test('parameters that would let an offender leave in time, or that stop the chain, are refused', () => {
+test('parameters that would let an offender unstake before punishment, or would halt the chain, are rejected', () => {
   const wrong: Record<string, string>[] = [
     { validator_unstaking_blocks: '3' },
     { validator_max_evidence_age_in_blocks: '31', validator_unstaking_blocks: '30' },
@@ -323,7 +323,7 @@ test('parameters that would let an offender leave in time, or that stop the chai
   params({})();
 });
 
-test('a message touches the accounts that pay, and evidence none', () => {
+test('a message touches the paying accounts, and evidence touches none', () => {
   const c = chain();
   const transactions = [
     c.sign(actorMessageOf('Pause', alice, owner), owner),

@@ -27,7 +27,7 @@ const TABLES = [
 ];
 
 for (const { size: schema, index, step } of TABLES) {
-  it(`finds the transactions of a ${schema} table by ${index}, and takes none for another that begins alike`, async (t) => {
+  it(`finds the transactions of a ${schema} table by ${index}, and does not confuse hashes with the same prefix`, async (t) => {
     const settings = { url: server.url, schema, poolSize: 2, clock: systemClock, log: silent };
     const database = new Database({ ...settings, onRetry: () => undefined });
     const sql = connect(server.url, schema);

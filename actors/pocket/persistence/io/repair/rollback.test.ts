@@ -124,7 +124,7 @@ describe('a stopped chain', () => {
   });
 
   for (const blocks of [1n, 4n, LAST]) {
-    it(`is after ${blocks} blocks were taken back what it was before them, and goes on to the same states`, async () => {
+    it(`returns to its earlier state after ${blocks} blocks are rolled back, and then reaches the same states again`, async () => {
       const height = LAST - blocks;
       const before = await chainOf(height);
       const then = await rows();
@@ -140,7 +140,7 @@ describe('a stopped chain', () => {
     });
   }
 
-  it('has what may still be committed wait again, in its order', async () => {
+  it('returns transactions that are still valid to the mempool journal, in order', async () => {
     await chainOf(LAST);
     const removed = await sql<{ hash: string; last: bigint }[]>`
       select hash, valid_until_height as last from v_transactions where height > 3 order by height, index`;
@@ -150,7 +150,7 @@ describe('a stopped chain', () => {
     assert.deepEqual({ journaled, dropped }, { journaled: expected.length, dropped: 0 });
   });
 
-  it('is not taken back beyond its genesis, nor to a state that its rows do not give', async () => {
+  it('is not rolled back past genesis, or to a state that its rows do not reproduce', async () => {
     await chainOf(4n);
     await assert.rejects(back(5n), coded('ROLLBACK_BEYOND_GENESIS'));
     await sql`update account set amount = amount + 1 where height = 2`;
@@ -160,7 +160,7 @@ describe('a stopped chain', () => {
     assert.equal((await back(3n)).header.height, 1n);
   });
 
-  it('goes over every table that has heights', async () => {
+  it('is rolled back in every table that has heights', async () => {
     await chainOf(0n);
     const found = await sql<{ name: string }[]>`
       select table_name as name from information_schema.columns join information_schema.tables using (table_schema, table_name)
@@ -204,7 +204,7 @@ describe('a stopped chain', () => {
       to: LAST,
     },
   ];
-  it('can be taken back to where its check says that all is sound, and goes on from there', async () => {
+  it('can be rolled back to the last height that passes the check, and continues from there', async () => {
     const hashes = await chainOf(LAST);
     for (const { what, damage, part, from, to } of damages) {
       assert.deepEqual((await check()).faults, [], `before ${what}`);

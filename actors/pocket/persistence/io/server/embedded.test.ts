@@ -89,7 +89,7 @@ async function identifierOf(url: string): Promise<unknown> {
   return (await rowsOf(url, 'select system_identifier from pg_control_system()'))[0]!.system_identifier;
 }
 
-it('serves a home in a folder that only its user enters, and keeps its data', async () => {
+it('serves a home from a directory that only its user can access, and keeps its data', async () => {
   const at = place();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
@@ -110,7 +110,7 @@ it('serves a home in a folder that only its user enters, and keeps its data', as
   await second.stop();
 });
 
-it("runs the operator's own programs, on data that others of their version made", async () => {
+it('runs operator-supplied binaries on data created by other binaries of the same version', async () => {
   const at = place();
   const packaged = await startEmbedded({ ...at, log: silent });
   await run(packaged.url, 'create table kept (id int)');
@@ -141,7 +141,7 @@ it('runs initdb once for nodes that are started at the same time', async () => {
   await Promise.all(nodes.map(({ owner }) => once(owner, 'exit')));
 });
 
-it('makes a database where none can be kept to copy', { skip: !isRoot }, async () => {
+it('creates a database when no template can be cached for copying', { skip: !isRoot }, async () => {
   const at = place();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const kept = readdirSync(at.stateFolder).find((name) => name.startsWith('cluster-'))!;
@@ -152,7 +152,7 @@ it('makes a database where none can be kept to copy', { skip: !isRoot }, async (
   await server.stop();
 });
 
-it('takes a path of any length', async () => {
+it('accepts a path of any length', async () => {
   const at = place();
   const home = join(at.home, 'long'.repeat(30));
   chmodSync(at.stateFolder, 0o755);
@@ -176,7 +176,7 @@ it('refuses a second process on the same home', async () => {
   await (await startEmbedded({ ...at, log: silent })).stop();
 });
 
-it('starts a server that died alone again', async () => {
+it('restarts a server that crashed on its own', async () => {
   const at = place();
   const server = await startEmbedded({ ...at, log: silent });
   const { pid } = server;
@@ -187,13 +187,13 @@ it('starts a server that died alone again', async () => {
 });
 
 const hasSetpriv = spawnSync('setpriv', ['--pdeathsig', 'INT', 'true']).status === 0;
-it('ends with a node that is killed', { skip: hasSetpriv ? false : 'no setpriv here' }, async () => {
+it('stops when its node is killed', { skip: hasSetpriv ? false : 'no setpriv here' }, async () => {
   const { owner, report } = await own(place());
   owner.kill('SIGKILL');
   await until('the end of the server', () => !isRunning(report.pid));
 });
 
-it('stops a server that outlived its node, and goes on with its data', async () => {
+it('stops a server that outlived its node, and continues with its data', async () => {
   const at = place();
   // Where nothing is found there is no setpriv, as on macOS.
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
@@ -209,7 +209,7 @@ it('stops a server that outlived its node, and goes on with its data', async () 
 });
 
 const isWithoutPtrace = isRoot && spawnSync('setpriv', ['--bounding-set', '-sys_ptrace', 'true']).status === 0;
-it('stops it where it may not look at processes of others, as root of a container', {
+it("stops that server without permission to inspect other users' processes, as root in a container", {
   skip: !isWithoutPtrace,
 }, async () => {
   const at = place();
@@ -233,7 +233,7 @@ it('stops it where it may not look at processes of others, as root of a containe
   await once(confined, 'exit');
 });
 
-it('waits for the end of a server that it cannot see', async () => {
+it('waits for a server that it cannot see to exit', async () => {
   const at = place();
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
   owner.kill('SIGKILL');
@@ -252,7 +252,7 @@ it('waits for the end of a server that it cannot see', async () => {
   await server.stop();
 });
 
-it('is not kept from starting by a process id that is used again', async () => {
+it('starts despite a reused process ID', async () => {
   const at = place();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
@@ -331,7 +331,7 @@ it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async 
   assert.deepEqual(readdirSync(at.stateFolder), []);
 });
 
-it('removes what a deleted home left in the state folder', { skip: !isRoot }, async () => {
+it('removes what a deleted home left in the state directory', { skip: !isRoot }, async () => {
   const at = place();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
@@ -361,7 +361,7 @@ it('keeps the data of a home whose disk is not mounted', { skip: !isRoot || !has
   await again.stop();
 });
 
-it('keeps the data of a home that was renamed, whoever is started before it', { skip: !isRoot }, async () => {
+it('keeps the data of a renamed home, whichever node starts first', { skip: !isRoot }, async () => {
   const at = place();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
@@ -375,7 +375,7 @@ it('keeps the data of a home that was renamed, whoever is started before it', { 
   await Promise.all([successor.stop(), moved.stop()]);
 });
 
-it('gives no copy of a home the data of the original', { skip: !isRoot }, async () => {
+it('does not give a copied home the data of the original', { skip: !isRoot }, async () => {
   const at = place();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const copy = { ...at, home: `${at.home}-copy` };
@@ -386,7 +386,9 @@ it('gives no copy of a home the data of the original', { skip: !isRoot }, async 
   await (await startEmbedded({ ...copy, log: silent })).stop();
 });
 
-it('begins anew where the database folder of the home was deleted, and leaves nothing', { skip: !isRoot }, async () => {
+it("starts fresh if the home's database directory was deleted, and leaves nothing behind", {
+  skip: !isRoot,
+}, async () => {
   const at = place();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table gone (id int)');
@@ -398,7 +400,7 @@ it('begins anew where the database folder of the home was deleted, and leaves no
   await second.stop();
 });
 
-it('finds data elsewhere although the record is damaged', { skip: !isRoot }, async () => {
+it('finds data stored elsewhere even if the location record is corrupted', { skip: !isRoot }, async () => {
   const at = place();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
@@ -422,7 +424,7 @@ it('copies binaries that its user cannot read', { skip: !isRoot }, async () => {
   await once(owner, 'exit');
 });
 
-it('says that the package is missing, or that its links cannot be made', async () => {
+it('reports that the package is missing, or that its links cannot be created', async () => {
   const copy = copyCode();
   const script = join(copy, 'dist', 'owner.mjs');
   const missing = await own(place(), {}, script);
@@ -439,7 +441,7 @@ it('says that the package is missing, or that its links cannot be made', async (
   assert.match(unlinked.report.message, /npm rebuild/);
 });
 
-it('runs where the package was installed with scripts ignored', async () => {
+it('runs if the package was installed with scripts ignored', async () => {
   const copy = copyCode();
   const source = dirname(dirname(fileURLToPath(import.meta.resolve(PACKAGE))));
   const folder = join(copy, 'node_modules', PACKAGE);

@@ -23,14 +23,14 @@ import { stopOrphanedServer } from './server.ts';
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-place-')));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('a damaged record of the database', () => {
+describe('a corrupted database location record', () => {
   const home = join(folder, 'home');
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line) => lines.push(line) });
   const prepare = () => prepareLocation(home, undefined, join(folder, 'state'), log);
   const damage = () => writeFileSync(join(home, 'database', 'place.json'), '{"version":');
 
-  it('is written anew where the database is found without it, and the log says so', () => {
+  it('is rewritten and logged if the database can be found without it', () => {
     mkdirSync(home);
     const place = prepare();
     mkdirSync(place.data);
@@ -40,14 +40,14 @@ describe('a damaged record of the database', () => {
     assert.match(lines.join(), /damaged/);
   });
 
-  it('is refused where it is not: an empty database would look like a loss', () => {
+  it('is rejected if the database cannot be found, because an empty database would look like data loss', () => {
     rmSync(prepare().data, { recursive: true });
     damage();
     assert.throws(prepare, (error) => hasCode(error, 'EMBEDDED_PLACE') && /place\.json is damaged/.test(String(error)));
   });
 });
 
-describe('what another user plants where the server may write', () => {
+describe('a path planted by another user where the server can write', () => {
   const log = pino({ level: 'silent' });
   const kept = join(folder, 'kept');
   const file = join(kept, 'file');
@@ -64,7 +64,7 @@ describe('what another user plants where the server may write', () => {
     assert.equal(readFileSync(file, 'utf8'), 'kept');
   });
 
-  it('is not taken for a directory of the server', () => {
+  it('is not mistaken for a server directory', () => {
     const home = join(folder, 'linked');
     const state = join(folder, 'state');
     const { socket } = prepareLocation(home, undefined, state, log);
@@ -77,7 +77,7 @@ describe('what another user plants where the server may write', () => {
     assert.equal(statSync(kept).mode & 0o777, 0o755);
   });
 
-  it('is not taken for what the server has written down', async () => {
+  it('is not mistaken for a file that the server wrote', async () => {
     const home = join(folder, 'listed');
     const place = prepareLocation(home, undefined, join(folder, 'state'), log);
     mkdirSync(place.data);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serverSettings } from './settings.ts';
 
-test('the settings follow the version and the platform', () => {
+test('the settings depend on the version and the platform', () => {
   const usual = { version: 18, system: 'linux', sharedMemoryBytes: 2 ** 30 } as const;
   assert.equal(serverSettings(usual).io_method, 'sync');
   assert.equal(serverSettings({ ...usual, version: 17 }).io_method, undefined);

@@ -197,7 +197,7 @@ describe('snapshots', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('are the same on all nodes, whatever certificates they hold', async () => {
+  it('are identical on all nodes, regardless of the certificates that they hold', async () => {
     const other = await start();
     for (let tip = await other.actor.ask.tip({}); tip.height <= HEIGHT; tip = await other.actor.ask.tip({})) {
       const { blockHash: hash } = await other.actor.ask.stage(draft(tip, BLOCKS[Number(tip.height)]));
@@ -214,7 +214,7 @@ describe('snapshots', () => {
     );
   });
 
-  it('bring an empty node to the same state, from where it goes on as the others do', async () => {
+  it('restore an empty node to the same state, from which it continues like the others', async () => {
     const twin = await start(undefined, 0);
     await grow(twin.actor, HEIGHT);
     let fresh = await start();
@@ -266,7 +266,7 @@ describe('snapshots', () => {
     }
   });
 
-  it('are taken over by a node with some blocks and a journal, and what it cannot know it says it does not have', async () => {
+  it('can be restored on a node with blocks and a journal, which reports history it cannot know as unavailable', async () => {
     const behind = await start();
     await grow(behind.actor, 2n);
     const waiting = draft({ height: 2n, blockHash: new Uint8Array(32) }, BLOCKS[2]).transactions;
@@ -299,7 +299,7 @@ describe('snapshots', () => {
     await sql.end();
   });
 
-  it('come with headers that a light client follows from genesis across changes of the validators', async () => {
+  it('include headers that a light client can follow from genesis across validator set changes', async () => {
     const { headers } = await origin.actor.ask.headers({ from: 1n, count: 300 });
     const sql = connect(server.url, origin.schema);
     const [genesis] = await sql<{ header: Uint8Array }[]>`select header from block where height = 0`;
@@ -331,7 +331,7 @@ describe('snapshots', () => {
     }
   });
 
-  it('are refused where a part is another than its hash, its header or its network says', async () => {
+  it('are rejected if a part does not match its hash, header or network', async () => {
     const { actor } = await start();
     const begin = (bytes: Uint8Array) => actor.ask.restoreBegin({ manifest: bytes });
     await assert.rejects(actor.ask.restoreEnd({}), coded('SNAPSHOT_NOT_BEGUN'));
@@ -357,7 +357,7 @@ describe('snapshots', () => {
     await assert.rejects(near.actor.ask.restoreBegin({ manifest }), coded('SNAPSHOT_NOT_NEEDED'));
   });
 
-  it('change nothing where their rows are not the state of the header, and leave nothing behind', async () => {
+  it("change nothing and leave nothing behind if their rows do not match the header's state", async () => {
     const node = await start();
     const untouched = await shown(node.actor);
     const memory = StateTries.empty();
@@ -395,7 +395,7 @@ describe('snapshots', () => {
     await restore(origin.actor, (await restart(node)).actor, manifest);
   });
 
-  it('are fetched on from where it was after a restart, unless it is another one', async () => {
+  it('resume downloading after a restart, unless the snapshot is a different one', async () => {
     let node = await start();
     const all = [...read.chunks.keys()];
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest })).missing, all);
@@ -419,7 +419,7 @@ describe('snapshots', () => {
     assert.deepEqual(toHex(await made(node.actor, HEIGHT)), toHex(manifest));
   });
 
-  it('are made again where they were not finished, kept twice, and removed where the chain is another', async () => {
+  it('are recreated if unfinished, retained two at a time, and removed if they belong to another chain', async () => {
     let node = await start(undefined, 2);
     await grow(node.actor, 4n);
     await made(node.actor, 2n);
@@ -441,7 +441,7 @@ describe('snapshots', () => {
     assert.deepEqual(readdirSync(node.snapshots), []);
   });
 
-  it('cost a node nothing where there is no place for them', async () => {
+  it('do not affect a node that has nowhere to store them', async () => {
     const snapshots = join(folder, 'a-file');
     writeFileSync(snapshots, '');
     const { actor } = await start({ schema: 'placeless', snapshots });
@@ -452,7 +452,7 @@ describe('snapshots', () => {
     await grow(actor, 8n);
   });
 
-  it('hold up no reader, and let nothing be committed beside them', async () => {
+  it('block no readers, and allow no concurrent commit', async () => {
     const { actor, schema } = await start();
     const untouched = await shown(actor);
     const block = draft(await actor.ask.tip({}), BLOCKS[0]);
@@ -498,7 +498,7 @@ describe('snapshots', () => {
       });
     }
 
-    it('at any time of the transaction: the state is the old or the new one', async () => {
+    it('at any point in the transaction: the state is the old or the new one', async () => {
       for (const delayMs of [5, 50, 200]) {
         const place = await emptyNode();
         const child = await restorer(place, 'ending');

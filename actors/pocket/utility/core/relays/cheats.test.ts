@@ -31,7 +31,7 @@ function staked(key: TestKey, rest: object = {}) {
   return { ...common, staked_amount: String(STAKE), ...rest };
 }
 
-test('over a hundred sessions whoever has served is paid to the last unit, and no cheat ever', () => {
+test('over a hundred sessions, honest servicers are paid exactly and cheaters are never paid', () => {
   const genesis = genesisText(
     [validator],
     [app, honest, stranger, ...cheats].map((key): [TestKey, bigint] => [key, STAKE]),

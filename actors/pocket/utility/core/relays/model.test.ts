@@ -216,7 +216,7 @@ const BEGINNING = keys.map((_, i): Action => {
 });
 const SUPPLY = new TestChain(GENESIS, new RelaySource(GENESIS)).supply;
 
-test('whatever applications and servicers do, in whatever order, the ledger keeps the books of the plain rules', () => {
+test('the ledger matches a simple model for any actions of applications and servicers, in any order', () => {
   const seen = new Map<string, number>();
   fc.assert(
     fc.property(

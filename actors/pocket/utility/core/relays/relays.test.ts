@@ -110,7 +110,7 @@ const staked = (params = {}): RelayChain => {
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 const pool = (chain: RelayChain, address: Uint8Array) => chain.view.pools.get(toHex(address)) ?? 0n;
 
-test('applications and servicers stake into pools of their own, pause, leave and are paid out', () => {
+test('applications and servicers stake into their own pools, pause, unstake and get their stake back', () => {
   const chain = staked();
   assert.deepEqual([pool(chain, POOL_APP_STAKE), pool(chain, POOL_SERVICER_STAKE)], [STAKE, 2n * STAKE]);
   assert.equal(chain.balance(app), 9n * STAKE - FEE);
@@ -129,7 +129,7 @@ test('applications and servicers stake into pools of their own, pause, leave and
   assert.equal(pool(chain, POOL_APP_STAKE), 0n);
 });
 
-test('a session has the members of its beginning, whatever they do meanwhile', () => {
+test('a session keeps the members that it started with, whatever they do during it', () => {
   const chain = staked();
   assert.throws(() => chain.session(), refused('SESSION_APPLICATION_UNKNOWN'), 'who stakes waits for the next one');
   chain.to(9n);
@@ -166,7 +166,7 @@ test('a session has the members of its beginning, whatever they do meanwhile', (
   );
 });
 
-test('a claim that is proved is paid from the stake: to the servicer, the DAO and the proposers', () => {
+test('a proven claim is paid from the stake to the servicer, the DAO and the proposers', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [100_000n, 400_000n, 100_000n]);
   const money = (): bigint => [...chain.view.accounts.values(), ...chain.view.pools.values()].reduce((a, b) => a + b);
@@ -200,7 +200,7 @@ test('a claim that is proved is paid from the stake: to the servicer, the DAO an
   assert.equal(money(), all);
 });
 
-test('what needed a proof and has none is given back, and costs the servicer', () => {
+test('a claim that lacks a required proof is refunded, and the servicer is slashed', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [1_000_000n]);
   chain.to(21n).do([claimOf(served, first), first]);
@@ -212,7 +212,7 @@ test('what needed a proof and has none is given back, and costs the servicer', (
   assert.equal(pool(chain, POOL_SERVICER_STAKE), 2n * STAKE - fine, 'burned');
 });
 
-test('what is not drawn is paid, if its servicer could have paid for a lie', () => {
+test('a claim not selected for proof is paid if its servicer could have covered the penalty for a false claim', () => {
   const thresholds = { proof_requirement_threshold: '1000000000', proof_missing_penalty: '20000000000' };
   const chain = staked({ ...thresholds, proof_request_probability_ppm: '500000' }).to(15n);
   const rules = chain.rules.relays!;
@@ -237,7 +237,7 @@ test('what is not drawn is paid, if its servicer could have paid for a lie', () 
   assert.equal(chain.actor(ACTOR_SERVICER, second)?.stakedAmount, STAKE, 'nobody is fined without a draw');
 });
 
-test('whoever claims or proves wrongly makes the block invalid, and is told why', () => {
+test('an invalid claim or proof makes the block invalid, and the error gives the reason', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [600_000n, 1n]);
   const tries =
@@ -279,7 +279,7 @@ test('whoever claims or proves wrongly makes the block invalid, and is told why'
   assert.throws(tries(proof, first), refused('PROOF_NOT_NEEDED'));
 });
 
-test('relays signed by a gateway count for the sessions after it was named', () => {
+test('relays signed by a gateway count for the sessions after the delegation to it', () => {
   const chain = staked();
   const delegate = { application: app.address, gateway: gateway.address, signer: app.address };
   chain.do([{ type: 'utility.MessageDelegate', ...delegate }, app]);
@@ -292,7 +292,7 @@ test('relays signed by a gateway count for the sessions after it was named', () 
   assert.deepEqual(chain.do([served.prove(seed, first), first]), [0]);
 });
 
-test('before relays begin nothing of them may stand in a block', () => {
+test('a block may contain no relay-related transactions before relays are activated', () => {
   const genesis = genesisText([validator], [[app, 10n * STAKE]], { tx_window_blocks: 50 });
   const without = new TestChain(genesis);
   const stake = without.sign(stakeOf(ACTOR_APP, app), app);
