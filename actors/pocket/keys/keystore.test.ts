@@ -66,7 +66,7 @@ test('a password is the same however its file was saved', () => {
 });
 
 test('a key from 0.1.0 opens with the password file that it was created with', async (context) => {
-  // That version took the first line as it stood.
+  // That version used the first line verbatim.
   const file = Buffer.from('\ufeffsecret \r\n');
   const { path } = await createKey(directoryFor(context), { password: '\ufeffsecret ', seed });
   assert.deepEqual((await loadKey(path, ...parsePasswordCandidates(file, 'secret'))).seed, seed);

@@ -45,7 +45,7 @@ test('a key is exported in the format that is imported', async () => {
 test('an invalid key is rejected without echoing any of its content', async () => {
   const cases: [string, RegExp][] = [
     ['', /neither JSON nor a 64-byte private key/],
-    // A public key has 32 bytes, too: taken for a seed, it would be a key that nobody knows.
+    // A public key is also 32 bytes long. Used as a seed, it would give a key that nobody knows.
     [PUBLIC_KEY, /64-byte private key/],
     [`${RAW}00`, /64-byte private key/],
     [RAW.replace('03a1', '03a2'), /second half/],

@@ -22,7 +22,7 @@ import type { ServedRelays } from './protocol.ts';
 const [CLAIMED, SETTLED] = [31, 500];
 
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIVE_INFINITY };
-/** uPOKT from which a claim needs a proof in any case. The block of the stand-in does not draw this one. */
+/** The amount in uPOKT from which a claim always needs a proof. The fake block does not select this claim for one. */
 const UNDRAWN = '20000000';
 
 let node: StandInNode;
@@ -37,7 +37,7 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The servicer beside the miner, of which only this is asked. */
+/** The servicer next to the miner, which receives only this request. */
 function servicerWith(underWay: () => Promise<{ batches: number }>): { servicer: Behaviour<Protocol> } {
   return { servicer: { tell: {}, ask: { underWay } } as unknown as Behaviour<Protocol> };
 }
@@ -56,7 +56,7 @@ function served(number: number): ServedRelays {
   return { ...place, service: '0021', sessionHeight: 20n, records: recordsOf(3, number), units: 6n };
 }
 
-/** What is written down of a claim that was sent, then settled while the miner was away. */
+/** The stored record of a claim that was sent, then settled while the miner was down. */
 async function settledAway(name: string, { inBlock, threshold }: { inBlock: boolean; threshold: string }) {
   node.params = new Map([...node.params, ['proof_requirement_threshold', threshold]]);
   node.height = CLAIMED - 1;

@@ -21,7 +21,7 @@ import {
 } from './testing/harness.ts';
 
 const coded = (code: string) => (error: unknown) => hasCode(error, code);
-/** A Buffer of the database and a Uint8Array of ours are the same bytes to us, not to assert. */
+/** A Buffer from the database and a Uint8Array can hold the same bytes, but assert treats them as different. */
 const plain = (value: object) =>
   JSON.parse(
     JSON.stringify(value, (key, inner: unknown) => {
@@ -154,7 +154,7 @@ describe('persistence', () => {
     assert.deepEqual(actor.committed, [1n, 2n]);
     const again = await actor.ask.commit({ blockHash: child.blockHash, commitQc: qcOf(child.blockHash) });
     assert.equal(again.height, 2n);
-    // Who decides the height after an older block is not remembered; nobody commits that late.
+    // The validator set that follows an older block is not retained, because no commit arrives that late.
     const late = actor.ask.commit({ blockHash: a.blockHash, commitQc: qcOf(a.blockHash) });
     await assert.rejects(late, coded('BLOCK_NOT_STAGED'));
     assert.deepEqual(actor.committed, [1n, 2n]);
@@ -236,7 +236,7 @@ describe('persistence', () => {
     });
     assert.equal(read.accounts[0]?.amount, 2n ** 127n);
     await restarted.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
-    // The child was staged by the former life: it must come out equal in this one.
+    // The child was staged before the restart, and must give the same result after it.
     await restarted.ask.commit({ blockHash: child.blockHash, commitQc: qcOf(child.blockHash) });
     assert.equal((await restarted.ask.tip({})).height, 14n);
   });
@@ -280,7 +280,7 @@ describe('persistence', () => {
     await actor.ask.journal({ transactions: others });
     const { blockHash: hash } = await actor.ask.stage(body);
     await actor.ask.commit({ blockHash: hash, commitQc: qcOf(hash) });
-    // Committed while this write was on its way: nothing would take it out of the journal again.
+    // Committed while this write was in flight: nothing would remove it from the journal later.
     await actor.ask.journal({ transactions: body.transactions });
     await actor.ask.forget({ hashes: [sha3_256(others[1] as Uint8Array)] });
     await actor.stop();

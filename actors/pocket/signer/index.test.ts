@@ -104,7 +104,7 @@ test('an invalid QC is rejected and changes nothing; a request with a valid QC i
   await host.stop();
 });
 
-/** A commit QC of three of the four validators, the signer's own key among them or not. */
+/** A commit QC from three of the four validators, with or without the signer's own key. */
 function commitQc(height: bigint, options: { own: boolean; round?: number; block?: Uint8Array }): Uint8Array {
   const signers = options.own ? validators.slice(0, 3) : validators.slice(1);
   const { round = 0, block = blockHash } = options;
@@ -117,7 +117,7 @@ async function answered<T>(host: SingleThreadHost, answer: Promise<T>): Promise<
   return answer;
 }
 
-/** A validator that was there from the first block on votes at PREPARE of a height. */
+/** Votes at PREPARE of a height, as a validator that has been active since the first block. */
 async function votedAt(host: SingleThreadHost, peer: Peer<SignerProtocol>, height: bigint): Promise<void> {
   const prepareVote = { ...vote, step: STEP_PREPARE };
   await answered(host, peer.ask('sign', { ...prepareVote, height: 1n, justify: null }));
@@ -135,7 +135,7 @@ test('a vote by its key that is missing from the record halts signing, across re
   assert.deepEqual(await witness(commitQc(9n, { own: false })), { ok: true });
   await answered(host, peer.ask('sign', prepareVote));
 
-  // Named as a signer, but the signature is not of this key: anybody can make that.
+  // Listed as a signer, but the signature is not from this key. Anyone can forge that.
   const real = testQc(validators.slice(0, 3), { height: 7n, round: 0, step: STEP_COMMIT, blockHash });
   const own = real.signatures.find(({ address }) => address.every((byte, i) => byte === validators[0]!.address[i]));
   own!.signature = new Uint8Array(64).fill(1);
@@ -200,7 +200,7 @@ test('a new record on an existing chain skips the height that may be in progress
   await host.stop();
 });
 
-/** What consensus does when it begins: the certificate of the tip is shown, and the height after it is entered with it. */
+/** What consensus does at startup: it shows the tip's certificate, then enters the next height with it. */
 function entered(peer: Peer<SignerProtocol>, height: bigint, justify: Uint8Array) {
   const shown = peer.ask('witness', { qc: justify });
   const place = { type: MESSAGE_PROPOSE, height, round: 0, step: STEP_NEWROUND, blockHash: null };

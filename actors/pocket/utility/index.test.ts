@@ -24,7 +24,7 @@ const GENESIS = genesisText(
 );
 const hashOf = (bytes: Uint8Array): string => toHex(transactionHash(bytes));
 
-/** What one validator signed, said of another. */
+/** Messages signed by one validator but attributed to another. */
 function forgedBy(signer: typeof alice, offender: typeof alice): Uint8Array {
   return doubleSign({ ...offender, seed: signer.seed }, 1n, 8n);
 }
@@ -192,7 +192,7 @@ test('transfers that an account can no longer fund do not keep other senders out
   const w = await world({ max_proposed_transactions: 10 });
   const stuck = Array.from({ length: 20 }, (_, n) => send(alice, carol.address, 39_000n, `${n}`));
   assert.deepEqual(new Set(await w.submit(...stuck)), new Set([0]));
-  // Alice spends it elsewhere: 35,000 are left, which pays three fees and no payment.
+  // Alice spends it elsewhere. The remaining 35,000 cover three fees but no transfer.
   const elsewhere = await world();
   await elsewhere.submit(send(alice, carol.address, 955_000n, 'elsewhere'));
   const { block } = await elsewhere.propose(leader.address);

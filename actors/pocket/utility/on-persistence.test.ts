@@ -88,7 +88,7 @@ describe('validators on the real database', () => {
     await restart();
 
     const other = await start('second');
-    // Nobody can have verified evidence against who is staked in the same block: the key is not in the parent's state.
+    // Evidence against a validator staked in the same block cannot have been verified: its key is not in the parent state.
     const { header, transactions } = decodeBlock(blocks[0]!);
     const accusing = [...transactions, doubleSign({ ...dave, seed: alice.seed }, 1n, MAX_AGE)];
     const forged = { header: { ...header, bodyRoot: bodyRoot(accusing) }, transactions: accusing };

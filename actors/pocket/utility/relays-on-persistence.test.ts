@@ -105,7 +105,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
     blocks.push(await ledger.advance(due));
     if (height === 16n) proofSeed = Uint8Array.from((await tip()).blockHash);
     assert.equal(await money(), all, `height ${height}`);
-    // In the middle of a session, with a claim that waits, and with one that is proved.
+    // In the middle of a session, with a pending claim, and with a proven one.
     if ([8n, 15n, 19n].includes(height))
       restored.push({ other: await restore(ledger, height - 1n), from: height - 1n });
     if (![5n, 13n, 18n].includes(height)) continue;
@@ -126,7 +126,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   assert.equal(earned, 3n * STAKE + (42_000_000n * 79n) / 100n);
   await sql.end();
 
-  // Sixteen blocks that nobody has decided yet: each is executed on what those before it have written.
+  // Sixteen undecided blocks, each executed on the writes of the blocks before it.
   const { other: undecided, from: first } = restored.shift()!;
   let last: { blockHash: Uint8Array } | undefined;
   for (const block of blocks.slice(Number(first))) last = await undecided.execute(block);
@@ -147,7 +147,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   assert.deepEqual(Buffer.from((await tip()).stateHash), Buffer.from(stateHash), 'after eight blocks were taken back');
 });
 
-/** Has `db check` look at a chain, and takes blocks back. */
+/** Runs `db check` on a chain, and rolls blocks back. */
 async function repair(schema: string, blocks: bigint): Promise<void> {
   const options = { url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined };
   const database = new Database(options);
@@ -157,7 +157,7 @@ async function repair(schema: string, blocks: bigint): Promise<void> {
   await database.close();
 }
 
-/** A node that begins with the snapshot that another one has made of a height. */
+/** A node that starts from another node's snapshot of a height. */
 async function restore(from: RealLedger, height: bigint): Promise<RealLedger> {
   const { ask } = from.persistence;
   while (!(await ask.snapshots({})).heights.includes(height)) await new Promise((resolve) => setTimeout(resolve, 20));

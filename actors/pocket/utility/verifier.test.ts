@@ -7,7 +7,7 @@ import { utilityMetrics } from './metrics.ts';
 import { send, testKey } from './testing/fixtures.ts';
 import { Verifier } from './verifier.ts';
 
-/** Thirty payments, the eighth with a signature that does not fit. */
+/** Thirty transfers, the eighth with an invalid signature. */
 function payments(): PreparedTransaction[] {
   const [from, to] = [testKey(1), testKey(2)];
   const prepared = Array.from({ length: 30 }, (_, i) => prepareTransaction(send(from, to.address, 5n, `n${i}`)));

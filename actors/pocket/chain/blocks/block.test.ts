@@ -15,7 +15,7 @@ import {
   type Header,
 } from './block.ts';
 
-/** From another encoder of protobuf, given the same fields. */
+/** Produced by an independent protobuf encoder from the same fields. */
 const HEADER = [
   '0802',
   '1207746573746e6574',

@@ -16,7 +16,7 @@ function qcOf(header: Header, signers: readonly TestValidator[], step = STEP_COM
   return encodeQc(testQc(signers, { height: header.height, round: 0, step, blockHash: blockHash(header) }));
 }
 
-/** The one of height 4 hands over to the later validators. */
+/** The header at height 4 switches to the later validator set. */
 const headers = testHeaders(6, (height) => (height <= 4n ? early : late));
 const [first, second, third, fourth, fifth, sixth] = headers as [Header, Header, Header, Header, Header, Header];
 const trusted = trustHeader(first);

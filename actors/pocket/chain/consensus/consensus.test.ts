@@ -59,7 +59,7 @@ const set = validatorSet(validators);
 const VIEW = { height: 7n, round: 3, step: STEP_COMMIT, blockHash: HASH };
 
 test('message encodings match fixed vectors', () => {
-  // From another encoder of protobuf, given the same fields.
+  // Produced by an independent protobuf encoder from the same fields.
   const partial = `426c0a40${'01'.repeat(64)}1228${'31'.repeat(40)}`;
   const rest = `4a20${'aa'.repeat(32)}50015a07746573746e6574`;
   assert.equal(toHex(encodeConsensusMessage(VOTE)), `08021007180320ac02${partial}${rest}`);

@@ -65,7 +65,7 @@ function mapped(publicKey: Uint8Array, alpha: Uint8Array): EdwardsPoint {
   return ed25519_hasher.encodeToCurve(concatBytes(publicKey, alpha), { DST }) as EdwardsPoint;
 }
 
-/** A proof as somebody makes it who breaks the rules: any secret scalar, any nonce, and a point added to gamma. */
+/** Builds a dishonest proof from any secret scalar, any nonce, and a point added to gamma. */
 function craftedProof(key: { bytes: Uint8Array; secret: bigint }, nonce: bigint, added: EdwardsPoint): Uint8Array {
   const h = mapped(key.bytes, ALPHA);
   const gamma = h.multiplyUnsafe(key.secret).add(added);
@@ -117,7 +117,7 @@ test('proving with the seed and verifying with the public key give the same outp
 
 test('a proof with a flipped bit does not verify', () => {
   assert.ok(vrfVerify(KEY, ALPHA, PROOF) !== null);
-  // Of each byte one bit or two, another in each.
+  // Flip one or two bits per byte, at a different position in each byte.
   for (let bit = 0; bit < 8 * VRF_PROOF_BYTES; bit += 5) {
     assert.equal(vrfVerify(KEY, ALPHA, flipped(PROOF, bit)), null, `bit ${bit}`);
   }
@@ -166,7 +166,7 @@ test('s at or above the group order is refused: each proof has one encoding', ()
 });
 
 test('non-canonical point encodings are rejected', () => {
-  // The point (0, 1): y = 1, y = p + 1, and y = 1 with the sign that 0 has not.
+  // The point (0, 1): y = 1, y = p + 1, and y = 1 with the sign bit set although x is 0.
   const canonical = numberToBytesLE(1n, 32);
   const aliases = [numberToBytesLE(Point.Fp.ORDER + 1n, 32), flipped(canonical, 255)];
   for (const alias of aliases) assert.ok(Point.fromBytes(alias, true).equals(Point.fromBytes(canonical)));

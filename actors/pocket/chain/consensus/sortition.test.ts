@@ -18,12 +18,12 @@ import {
 } from './sortition.ts';
 
 const ONE = 2n ** 512n;
-/** What candidateWeight says of its error, in units of 2^-512. */
+/** The documented error bound of candidateWeight, in units of 2^-512. */
 const TOLERANCE = 2n ** (512n - 170n);
 
 const ELECTION = { networkId: 'testnet', height: 7n, round: 2, parentHash: new Uint8Array(32).fill(0xab) };
 
-/** A VRF output as good as any: no verdict depends on a key. */
+/** An arbitrary VRF output. No result depends on a key. */
 function outputOf(name: string): Uint8Array {
   return sha512(new TextEncoder().encode(name));
 }
@@ -37,7 +37,7 @@ function addressAt(i: number): Uint8Array {
   return new Uint8Array(20).fill(i);
 }
 
-/** Every step of the binomial distribution function as an exact fraction, in units of 2^-512 and cut. */
+/** Every step of the binomial distribution function, computed exactly and truncated to units of 2^-512. */
 function exactSteps(trials: bigint, hits: bigint, of: bigint): bigint[] {
   const steps: bigint[] = [];
   let sum = 0n;
@@ -176,7 +176,7 @@ test('weights of known outputs never change', () => {
   const weights = Array.from({ length: 8 }, (_, i) =>
     stakes.map((stake) => candidateWeight(outputOf(`output ${i}`), stake, 1_500_000_000_000n, 7)).join(' '),
   );
-  // Computed apart, with decimal fractions of 200 digits.
+  // Computed independently with 200-digit decimals.
   assert.deepEqual(weights, ['1 1 6 11', '0 0 4 8', '0 0 3 7', '0 0 1 5', '0 1 4 9', '0 0 2 6', '0 0 0 2', '0 0 2 5']);
 });
 
@@ -213,7 +213,7 @@ test("weights are binomially distributed, with a mean of the stake's share of th
     return draws * chance;
   });
   expected[7] = draws - expected.slice(0, 7).reduce((sum, count) => sum + count, 0);
-  // 7 degrees of freedom: a right distribution exceeds 24.3 once in a thousand choices of these names.
+  // 7 degrees of freedom: a correct distribution exceeds 24.3 for one in a thousand choices of these names.
   assert.ok(chiSquare(counts, expected) < 24.3, `${counts} instead of ${expected.map(Math.round)}`);
 });
 
@@ -293,7 +293,7 @@ const ring = fc
   .filter((stakes) => stakes.some((stake) => stake > 0n))
   .map((stakes) => stakes.map((stake, i): StakedValidator => ({ address: addressAt(i + 1), stake })));
 
-/** The most that a validator may be off its share after this many turns, see weightedRoundRobin. */
+/** The maximum deviation of a validator from its share after this many turns. See weightedRoundRobin. */
 function mostOff(turns: number): number {
   return 3 + 3.6 * Math.log(turns);
 }
@@ -372,7 +372,7 @@ test('the turns of a known network never change', () => {
   const stakes = [30n, 15n, 40n, 15n];
   const validators = stakes.map((stake, i) => ({ address: addressAt(i + 1), stake: stake * 1_000_000_000n }));
   const turns = Array.from({ length: 20 }, (_, i) => weightedRoundRobin(validators, 1_000_000n, i).address[0]);
-  // Computed apart, in Python.
+  // Computed independently in Python.
   assert.equal(turns.join(''), '43133132431321314313');
 });
 

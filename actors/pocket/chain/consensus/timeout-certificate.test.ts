@@ -17,7 +17,7 @@ const all = testValidators(5);
 const validators = all.slice(0, 4);
 const set = validatorSet(validators);
 
-/** Their NEWROUNDs of height 7, each with a QC of its own or none. */
+/** The validators' NEWROUND messages for height 7, each with its own QC or none. */
 function certificate(signers: readonly TestValidator[], round = 3): TimeoutCertificate {
   const entries = signers.map(({ address, seed }, i) => {
     const justify = i === 0 ? null : Uint8Array.of(i);

@@ -137,7 +137,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
     for (const field of fieldsOf(bytes)) {
       if (name === 'block' && field[0] === 0x12) continue; // its list of transactions
       if (name === 'header' && field[0] === 0x42) continue; // its list of tree hashes
-      // A message field is merged with its repetition, which may break a rule of its own before.
+      // A repeated message field is merged, and the result may violate one of its own rules first.
       assert.throws(
         () => again(joined([bytes, field])),
         (error: CodedError) => error.code.startsWith(prefix),

@@ -35,7 +35,7 @@ test('a Merkle path verifies for its own leaf only', () => {
       const path = merklePath(tree, index);
       assert.deepEqual(rootOfPath(leaf, path), root, `leaf ${index} of ${size}`);
       assert.notDeepEqual(rootOfPath(Uint8Array.of(9, 9), path), root);
-      // Another place needs another path, or leads elsewhere.
+      // A different index needs a different path, or gives a different root.
       assert.notDeepEqual(rootOfPath(leaf, { ...path, index: (index + 1) % (size + 1) }), root);
       assert.equal(rootOfPath(leaf, { ...path, path: [...path.path, root] }), null);
       if (size > 1) assert.equal(rootOfPath(leaf, { ...path, path: path.path.slice(1) }), null);

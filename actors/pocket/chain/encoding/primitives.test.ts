@@ -69,7 +69,7 @@ test('short and long byte arrays that differ in one position are not equal', () 
 });
 
 test('an address is formatted correctly, regardless of which address was formatted before it', () => {
-  // Of few values, so that they begin alike and come again; written into one array, as a buffer is used again.
+  // Few distinct values, so that addresses share prefixes and repeat. One array is reused, like a buffer.
   const changes = fc.array(fc.tuple(fc.constantFrom(0, 1, 2, 19), fc.constantFrom(0, 1, 0x10)), { size: 'large' });
   fc.assert(
     fc.property(changes, (steps) => {

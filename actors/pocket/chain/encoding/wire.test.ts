@@ -16,7 +16,7 @@ import { TransactionSchema } from '../gen/transaction_pb.ts';
 import { readCanonical } from './wire-reader.ts';
 import { writeCanonical } from './wire-writer.ts';
 
-/** The general codec is the second opinion on all that reader and writer answer. */
+/** The generic codec is the reference for every result of the reader and writer. */
 
 const SCHEMAS: readonly DescMessage[] = [
   TransactionSchema,
@@ -36,7 +36,7 @@ const SCHEMAS: readonly DescMessage[] = [
 
 const ascii = fc.string({ maxLength: 70 });
 const bytes = fc.uint8Array({ maxLength: 150 });
-/** Where the length of a number changes, besides numbers at random. */
+/** Values at which the encoded length of a number changes, plus random numbers. */
 const edges = [0n, 1n, 127n, 128n, 16_383n, 2n ** 32n - 1n, 2n ** 49n - 1n, 2n ** 49n, 2n ** 53n, 2n ** 63n - 1n];
 const SCALARS: { readonly [type in ScalarType]?: fc.Arbitrary<unknown> } = {
   [ScalarType.UINT32]: fc.oneof(fc.nat(300), fc.integer({ min: 0, max: 0xffff_ffff })),
@@ -66,7 +66,7 @@ function present(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, one]) => [name, present(one)]));
 }
 
-/** What the general codec says of bytes; null unless they are canonical. */
+/** The generic codec's decoding of the bytes, or null if they are not canonical. */
 function judged(schema: DescMessage, input: Uint8Array): unknown {
   try {
     const message = fromBinary(schema, input, { readUnknownFields: false });
@@ -76,7 +76,7 @@ function judged(schema: DescMessage, input: Uint8Array): unknown {
   }
 }
 
-/** Changes a place: other bits, a byte more or less, a stretch written twice. */
+/** Mutates one position: changes bits, inserts or deletes a byte, or duplicates a range. */
 const damages = fc.tuple(
   fc.nat(),
   fc.integer({ min: 1, max: 255 }),
@@ -100,7 +100,7 @@ for (const schema of SCHEMAS) {
         const written = writeCanonical(schema, init);
         if (written !== null) assert.deepEqual(written, encoded);
         const read = readCanonical(schema, encoded);
-        // Only negative numbers of 32 bits, which no format has, are left to the general decoder.
+        // Only negative 32-bit numbers, which no format uses, fall back to the generic decoder.
         if (read === null)
           assert.match(
             JSON.stringify(init, (_, v) => (typeof v === 'bigint' ? '' : v)),

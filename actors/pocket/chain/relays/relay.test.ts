@@ -27,7 +27,7 @@ const REQUEST: HttpRequest = {
   body: bytes(100_000),
 };
 
-/** Without the names of types that a decoder adds. */
+/** Strips the type names that a decoder adds. */
 const plain = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (key, one) => (key === '$typeName' ? undefined : (one?.toString?.() ?? one))));
 

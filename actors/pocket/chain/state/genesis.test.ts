@@ -12,7 +12,7 @@ interface FileActor {
   address: string;
 }
 
-/** As an operator writes it, or the earlier node wrote it. */
+/** A genesis file as an operator or the earlier implementation would write it. */
 function file() {
   const actor = ({ address, publicKey }: { address: Uint8Array; publicKey: Uint8Array }, i: number): FileActor => ({
     address: toHex(address),

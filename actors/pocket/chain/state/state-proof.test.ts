@@ -91,7 +91,7 @@ function proofOf(tree: ProvableTree, key: Uint8Array, header = headerAt(7n)): St
 const trust: Trust = { kind: 'validators', hash: setHash };
 const present = proofOf('account', address(5));
 const absent = proofOf('account', address(99));
-/** Both ways of the document: what is served is what is read. */
+/** Round-trips the document: what is served must be what is parsed. */
 const text = (proof: StateProof) => JSON.stringify(stateProofJson(proof));
 const check = (document: string, by: Trust = trust) => verifyStateProof(parseStateProof(JSON.parse(document)), by);
 
@@ -175,7 +175,7 @@ describe('a state proof', () => {
       [{ commitQc: qcOf(headerAt(6n)) }, 'LIGHT_QC_FOREIGN'],
       [{ commitQc: new Uint8Array() }, 'LIGHT_UNDECIDED'],
       [{ validators: strangers, commitQc: qcOf(header, strangers) }, 'LIGHT_VALIDATORS_UNKNOWN'],
-      // A key of the forger in the place of each validator's own.
+      // Replace each validator's key with a key of the forger.
       [
         { validators: validators.map((one, n) => ({ ...one, publicKey: strangers[n]!.publicKey })) },
         'LIGHT_VALIDATORS_UNKNOWN',
@@ -239,7 +239,7 @@ describe('a state proof', () => {
       const document = JSON.stringify(stateProofJson(proof));
       assert.equal(check(document).header.header.height, 7n);
       for (const [field, value] of Object.entries(stateProofJson(proof))) {
-        // What is proven absent may be so at the other key as well: then that is true, and says so.
+        // An absence proof may also hold for the other key. The result is then true, and reports that absence.
         if (proof.value === null && field === 'key') continue;
         const member = `${JSON.stringify(field)}:${JSON.stringify(value)}`;
         const start = Buffer.byteLength(document.slice(0, document.indexOf(member)));
@@ -272,7 +272,7 @@ describe('a state proof', () => {
   });
 });
 
-/** Broken JSON is refused by its parser, all else with a code. */
+/** Invalid JSON is rejected by the parser; everything else fails with an error code. */
 function isRefusal(error: unknown): boolean {
   return error instanceof SyntaxError || error instanceof CodedError;
 }

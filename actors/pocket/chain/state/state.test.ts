@@ -11,7 +11,7 @@ const filled = (length: number, byte: number) => new Uint8Array(length).fill(byt
 const ascii = (text: string) => Buffer.from(text).toString('hex');
 
 test('the encodings of accounts, actors and parameters match fixed vectors', () => {
-  // From another encoder of protobuf, given the same fields.
+  // Produced by an independent protobuf encoder from the same fields.
   assert.equal(
     toHex(encodeAccount({ address: filled(20, 0x11), amount: 1000n })),
     `0a28${'31'.repeat(40)}120431303030`,

@@ -48,7 +48,7 @@ function said(change: Partial<ConsensusMessage> = {}, by = alice): ConsensusMess
   return { ...message, signature: sign(by.seed, consensusSignBytes(message)) };
 }
 
-/** Evidence that there must be. */
+/** Builds evidence that is expected to exist. */
 function proof(a: ConsensusMessage, b: ConsensusMessage): Evidence {
   const evidence = evidenceOf(a, b);
   assert.ok(evidence);
@@ -142,7 +142,7 @@ test('an evidence transaction in any other form is rejected', () => {
     ['TX_EVIDENCE_INVALID', { ...good, message: message({ first: { ...first, signature: new Uint8Array(63) } }) }],
   ];
   for (const [code, transaction] of refused) assert.throws(() => encodeTransaction(transaction), { code });
-  // A signature, which nobody needs to make, would give one piece of evidence many hashes.
+  // A signature is not needed, and would give one piece of evidence many hashes.
   const signature = Buffer.concat([
     Buffer.from([0x1a, 100, 0x0a, 32]),
     hash(1),

@@ -53,7 +53,7 @@ function transactionOf(message: Message): Transaction {
   };
 }
 
-/** By the published field numbers: written by hand, field by field. */
+/** Written by hand, field by field, from the published field numbers. */
 test('message encodings match fixed vectors', () => {
   const field = (tag: number, bytes: number, byte: number) =>
     toHex(Uint8Array.of(tag, bytes)) + toHex(bytesOf(bytes, byte));

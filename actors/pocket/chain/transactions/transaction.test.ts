@@ -57,7 +57,7 @@ const unsigned: fc.Arbitrary<UnsignedTransaction> = fc.record({
   validUntilHeight: fc.bigInt(1n, 2n ** 64n - 1n),
 });
 
-/** Bytes of a transaction with any field changed, past the checks of the encoder. */
+/** Encodes a transaction with any field changed, bypassing the encoder's checks. */
 function wire(change: {
   typeUrl?: string;
   send?: { fromAddress?: Uint8Array; toAddress?: Uint8Array; amount?: string };

@@ -38,7 +38,7 @@ function chainIn(memory: TrieKernel | undefined, heights: number, memoryBytes = 
   return new ChainState(tip, new ReplayWindow(), { heights, memoryBytes });
 }
 
-/** Every block sets all accounts: none of its nodes is shared with the state before. */
+/** Every block sets all accounts, so no trie node is shared with the previous state. */
 function advance(chain: ChainState, actors: Actor[] = []): void {
   const accounts = Array.from({ length: ACCOUNTS }, (_, number) => ({
     address: new Uint8Array(20).fill(number & 255).fill(number >> 8, 0, 4),
@@ -77,7 +77,7 @@ it('retains only the tip when one proof height is configured, and serves no proo
 });
 
 it('evicts states retained for proofs instead of failing a block when memory runs out', () => {
-  // Room for some ten such states.
+  // Room for about ten such states.
   const memory = new TrieKernel({}, { maxBytes: 2_000_000 });
   const chain = chainIn(memory, 1_000);
   let most = 0;

@@ -67,7 +67,7 @@ describe('a state proof', () => {
     schemas += 1;
     return start(proofHeights);
   };
-  /** Asked for, written as JSON, read again and verified with nothing but the genesis. */
+  /** Requests a proof, round-trips it through JSON, and verifies it against the genesis alone. */
   const prove = async (actor: TestActor, tree: ProvableTree, key: Uint8Array, height = 0n): Promise<Proven> =>
     verify(tree, key, await actor.ask.prove({ height, tree, key }));
   const verify = (tree: ProvableTree, key: Uint8Array, parts: ProofParts): Proven =>
@@ -155,7 +155,7 @@ describe('a state proof', () => {
     await decide(actor, pay(1n));
     for (let height = 2n; height <= 12n; height++) {
       const oldest = height - 1n;
-      // The commit releases the state of `oldest - 1`, and the next one that of `oldest`, while answers are on their way.
+      // The commit releases the state of `oldest - 1`, and the next one that of `oldest`, while responses are in flight.
       const asked = [0n, oldest].map((at) => actor.ask.prove({ height: at, tree: 'account', key: address(1) }));
       const committing = decide(actor, pay(height));
       for (const parts of await Promise.all(asked)) {

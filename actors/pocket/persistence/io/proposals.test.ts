@@ -10,7 +10,7 @@ const payments = [
 ];
 const { transactions, changes, receipts } = draft({ height: 3n, blockHash: new Uint8Array(32) }, { payments });
 
-/** Without the difference between a Buffer and the array that it is. */
+/** Removes the difference between a Buffer and the equivalent Uint8Array. */
 function read(stored: Uint8Array): ExecutionResult | null {
   return structuredClone(decodeExecutionResult(stored, transactions));
 }

@@ -14,10 +14,10 @@ import { HOSTILE_SETTINGS } from '../testing/hostile-settings.ts';
 import { Database } from './database.ts';
 import type { Sql } from './pool.ts';
 
-/** As whom the server runs where root runs the node. */
+/** The user that the server runs as when root runs the node. */
 const UNPRIVILEGED = 65_534;
 
-/** Those of a role go before those of its server. */
+/** Role settings take precedence over server settings. */
 const DEFAULTS_OF_ROLE = { search_path: 'nowhere', default_transaction_read_only: 'on', statement_timeout: '20ms' };
 
 describe('a server with custom settings', () => {
@@ -100,7 +100,7 @@ describe('a server with custom settings', () => {
   });
 });
 
-/** For 127.0.0.1, from 2020 to 2120, signed by itself; of no use elsewhere. */
+/** A self-signed certificate for 127.0.0.1, valid from 2020 to 2120. It is useless elsewhere. */
 const KEY = `-----BEGIN PRIVATE KEY-----
 MC4CAQAwBQYDK2VwBCIEIDzvdYsGKonPCC7nn4StkJVafI8FyunrMU1XKYZBs1pD
 -----END PRIVATE KEY-----`;

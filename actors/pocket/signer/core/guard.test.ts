@@ -57,7 +57,7 @@ test('a stale record blocks signing until an operator accepts it, and then allow
   assert.deepEqual(stale.stale, { height: 12n, round: 0 });
   assert.throws(() => checkGuard(stale, at(5n), 100n), refused('SIGNER_RECORD_STALE'));
   const after = acceptAtHeight(stale, 0n);
-  // The height after the one seen may be in progress, with votes of the key that nobody has shown yet.
+  // The height after the observed one may be in progress, with votes by this key that have not been seen yet.
   assert.throws(() => checkGuard(after, at(5n), 13n), refused('SIGN_BELOW_FLOOR'));
   checkGuard(after, at(5n), 14n);
   assert.equal(isUnknown(after, at(5n), shown(13n)), false);
@@ -85,7 +85,7 @@ test('a fresh record on a running chain skips the observed height and the next',
   const guard = initializeFloor(FRESH, UNSIGNED_STATE, 40n);
   assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 41n), refused('SIGN_BELOW_FLOOR'));
   checkGuard(guard, UNSIGNED_STATE, 42n);
-  // Only the first one counts: else it would run behind the chain for ever.
+  // Only the first one counts. Otherwise the signer would trail the chain forever.
   assert.equal(initializeFloor(guard, UNSIGNED_STATE, 41n), guard);
 });
 

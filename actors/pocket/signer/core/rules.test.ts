@@ -34,7 +34,7 @@ function qc(height: bigint, round: number, step: number, blockHash: Uint8Array):
   return encodeQc({ height, round, step, blockHash, signatures });
 }
 
-/** A signer without key and disk: the signature is a digest of the signed bytes, a crash is a trip through the codec. */
+/** A signer without a key or disk: the signature is a digest of the signed bytes, and a crash is a codec round trip. */
 class Machine {
   state: SafetyState = UNSIGNED_STATE;
   #sequence = 0n;
@@ -225,8 +225,8 @@ test('no sequence of requests and crashes causes a double sign or violates the l
 });
 
 test('three honest signers and a Byzantine one never decide two blocks at one height, for any requests', () => {
-  // The liar leads every round: it offers each honest signer a block and a prepareQC of its choice, shows the QCs
-  // that come about to whom it likes, and votes for everything itself.
+  // The Byzantine validator leads every round. It offers each honest signer a block and a prepareQC of its choice,
+  // reveals the resulting QCs selectively, and votes for everything itself.
   const offer = fc.record({ block: fc.nat(1), pick: fc.nat(8), crash: fc.boolean() });
   const rounds = fc.array(
     fc.record({
@@ -260,7 +260,7 @@ test('three honest signers and a Byzantine one never decide two blocks at one he
           return vote(who, round, STEP_PREPARE, block, justify ?? null) ? block : -1;
         });
         for (const block of [0, 1]) {
-          // Two honest votes and the liar's are three of four: a QC.
+          // Two honest votes plus the Byzantine one are three of four: a QC.
           if (prepared.filter((b) => b === block).length < 2) continue;
           prepareQcs.push({ round, block });
           const prepareQc = qc(1n, round, STEP_PREPARE, blocks[block]!);

@@ -173,7 +173,7 @@ test('when two signers write simultaneously, one is stopped at its next write', 
   const copy = join(directory, 'raced-copy');
   writeFileSync(copy, readFileSync(path));
   const { file: other } = RecordFile.open(copy, owner, 'take');
-  // Both passed the check before either had written: the same number, and other content.
+  // Both passed the check before either had written: the same sequence number, but different content.
   file.write({ state: state(2n) });
   other.write({ state: state(3n) });
   other.close();
@@ -229,7 +229,7 @@ test('copy detection compares machines when both are known, and always compares 
   assert.equal(detectCopy(at(here), at(here, 2n)), 'file');
 });
 
-/** The bytes of a record as the version before wrote them: no place, no guard. */
+/** The bytes of a record as the previous version wrote them: no location binding and no guard. */
 function unbound(path: string): Uint8Array {
   const bytes = new Uint8Array(readFileSync(path));
   const tailBytes = 50;

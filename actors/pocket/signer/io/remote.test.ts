@@ -36,7 +36,7 @@ const voteAt = (height: bigint) => {
   return { type: MESSAGE_VOTE, height, round: 0, step: STEP_PREPARE, blockHash, justify: null };
 };
 
-/** What has to be ended, the last first. */
+/** Resources to close, in reverse order. */
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
@@ -51,7 +51,7 @@ interface Served {
   stop(): Promise<void>;
 }
 
-/** A signer as `potoroo signer serve` runs it; `record` names its record, `port` where it was before. */
+/** A signer as `potoroo signer serve` runs it. `record` names its record, and `port` is its previous port. */
 async function served(record: string, options: { port?: number; networkId?: string } = {}): Promise<Served> {
   const networkId = options.networkId ?? TEST_NETWORK;
   const log = pino({ level: 'silent' });
@@ -89,7 +89,7 @@ async function served(record: string, options: { port?: number; networkId?: stri
   return { server, address: server.addresses[0]!, stop };
 }
 
-/** A log that keeps what is at least a warning. */
+/** A log that collects warnings and errors. */
 function listening(): { log: Logger; warnings: Record<string, unknown>[] } {
   const warnings: Record<string, unknown>[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void warnings.push(JSON.parse(line)) });
@@ -115,7 +115,7 @@ async function node(address: string, rest: Partial<RemoteClientOptions> = {}): P
   return client;
 }
 
-/** Asks until it is answered, as consensus does. */
+/** Retries a request until it succeeds, as consensus does. */
 async function persist<T>(once: () => Promise<T>): Promise<T> {
   for (const end = performance.now() + 30_000; ; await sleep(20)) {
     try {
@@ -128,7 +128,7 @@ async function persist<T>(once: () => Promise<T>): Promise<T> {
 
 const portOf = (address: string): number => Number(/tcp\/(\d+)/.exec(address)![1]);
 
-/** Passes bytes on and keeps them, as somebody on the line could. */
+/** Forwards bytes and records them, as an eavesdropper could. */
 async function tapped(port: number): Promise<{ port: number; seen: Buffer[]; server: Server }> {
   const seen: Buffer[] = [];
   const sockets = new Set<Socket>();

@@ -13,7 +13,7 @@ const POOL = toHex(POOL_VALIDATOR_STAKE);
 const MINIMUM = 1_000_000n;
 const MAX_AGE = 3n;
 const keys = [1, 2, 3, 4, 5].map(testKey);
-/** Short times and large fines, so that a few blocks go through every status. */
+/** Short periods and large penalties, so that a few blocks cover every status. */
 const GENESIS = genesisText(
   keys.slice(0, 3),
   keys.map((key): [TestKey, bigint] => [key, 3n * MINIMUM]),
@@ -76,7 +76,7 @@ function transactionOf(chain: TestChain, action: Action): PreparedTransaction {
   return prepareTransaction(doubleSign(keys[action.who]!, height, MAX_AGE, action.variant));
 }
 
-/** Of the transactions one after the other those that a block may hold. */
+/** Selects, in order, the transactions that a block may contain. */
 function acceptable(
   chain: TestChain,
   transactions: readonly PreparedTransaction[],
@@ -97,7 +97,7 @@ function acceptable(
 const stakes = ({ view }: TestChain): bigint =>
   [...view.validators.values()].reduce((sum, { stakedAmount }) => sum + stakedAmount, 0n);
 
-/** What the validators lost that nobody has got. */
+/** The amount that validators lost and no account received. */
 function burned(before: TestChain['view'], after: TestChain['view']): bigint {
   const sum = (balances: ReadonlyMap<string, bigint>) => [...balances.values()].reduce((all, n) => all + n, 0n);
   return sum(before.accounts) + sum(before.pools) - sum(after.accounts) - sum(after.pools);

@@ -144,7 +144,7 @@ function prepared({ from, to, amount, nonce }: Plan['sends'][number]): PreparedT
 const planned = ({ balances, pot }: Plan): StateView =>
   view(Object.fromEntries(keys.map(({ hex }, i) => [hex, balances[i]!])), { [fees]: pot });
 
-/** The same ledger, written as a story: plain numbers in one object, no overlay. Null: the block is invalid. */
+/** A naive model of the ledger: plain numbers in one object, no overlay. Returns null if the block is invalid. */
 function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } | null {
   const state: Record<string, bigint> = { fees: plan.pot, dao: 0n };
   keys.forEach(({ hex }, i) => {

@@ -24,7 +24,7 @@ const PARAMS = {
   validator_max_evidence_age_in_blocks: String(MAX_AGE),
 };
 
-/** Three validators with the smallest stake, and money for two more. */
+/** Three validators with the minimum stake, and funds for two more. */
 function chain(validators: readonly TestKey[] = [alice, bob, carol], params: Record<string, string> = {}): TestChain {
   const rich: [TestKey, bigint][] = [alice, bob, carol, dave, owner].map((key) => [key, 3n * STAKE]);
   return new TestChain(genesisText(validators, rich, { params: { ...PARAMS, ...params } }));

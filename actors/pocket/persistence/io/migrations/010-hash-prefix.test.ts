@@ -18,7 +18,7 @@ after(() => server.stop());
 
 const EARLIER = MIGRATIONS.slice(0, hashPrefix.version - 1);
 const [committed, waiting] = [Uint8Array.of(1), Uint8Array.of(2)];
-/** No hash of a transaction, but it begins like one. */
+/** Not a transaction hash, but it has the same prefix as one. */
 const lookalike = transactionHash(waiting).fill(0, 7);
 
 const TABLES = [

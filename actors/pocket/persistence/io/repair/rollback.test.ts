@@ -49,7 +49,7 @@ const staked = (number: number): Actor => ({
   gateways: [],
 });
 
-/** What each height brings: payments of every kind of validity, and actors that come and go. */
+/** The contents of each height: transfers with every kind of validity, and actors that stake and unstake. */
 const BLOCKS: Parameters<typeof draft>[1][] = [
   { payments: [pay(2, 5n, 3n), pay(7, 1n, 0n)], removedActors: [{ type: ACTOR_APP, address: address(99) }] },
   { payments: [pay(2, 7n, 4n), pay(3, 1n, 8n)], actors: [staked(50)] },
@@ -67,7 +67,7 @@ describe('a stopped chain', () => {
   let schema = '';
   let chains = 0;
 
-  /** A chain of its own, stopped at a height. */
+  /** A separate chain, stopped at a height. */
   const chainOf = async (height: bigint): Promise<string[]> => {
     if (chains > 0) await sql.end();
     chains += 1;
@@ -75,7 +75,7 @@ describe('a stopped chain', () => {
     sql = connect(server.url, schema);
     return goOn(height);
   };
-  /** Commits blocks up to a height; tells the state hash of each. */
+  /** Commits blocks up to a height and returns the state hash of each. */
   const goOn = async (height: bigint): Promise<string[]> => {
     const actor = await startActor(server.url, { schema, genesis: GENESIS });
     try {
@@ -102,7 +102,7 @@ describe('a stopped chain', () => {
     withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
     withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));
-  /** Every row of every table, but what waits and what the schema says of itself. */
+  /** Every row of every table, except pending data and schema metadata. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
       select table_name as name from information_schema.tables
@@ -175,7 +175,7 @@ describe('a stopped chain', () => {
       damage: () => sql`update account set amount = 6 where height = 2 and address = ${address(2)}`,
       part: 'state',
       from: 2n,
-      // The next payment to the account writes it anew.
+      // The next transfer to the account rewrites it.
       to: 2n,
     },
     { what: 'an actor', damage: () => sql`delete from actor where height = 2`, part: 'state', from: 2n, to: 3n },

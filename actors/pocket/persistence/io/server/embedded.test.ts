@@ -42,7 +42,7 @@ after(async () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
 
-/** A folder that only this user enters (mkdtemp gives 0700), with a home in it, and a state folder beside it. */
+/** A directory that only this user can access (mkdtemp gives 0700), with a home in it and a state directory next to it. */
 function place(): { home: string; stateFolder: string } {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-test-')));
   const stateFolder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-state-')));
@@ -239,7 +239,7 @@ it('waits for a server that it cannot see to exit', async () => {
   owner.kill('SIGKILL');
   await once(owner, 'exit');
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
-  // As in another container, where the id means nothing.
+  // As in another container, where the process ID is meaningless.
   const record = join(data, 'postmaster.pid');
   writeFileSync(record, readFileSync(record, 'utf8').replace(/^\d+/, '2147483647'));
   const starting = startEmbedded({ ...at, log: silent });
@@ -319,7 +319,7 @@ it('runs as a user without a name if nss_wrapper is installed, and otherwise ask
 it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async () => {
   const at = place();
   for (const folder of [dirname(at.home), at.stateFolder]) chownSync(folder, NOBODY.uid, NOBODY.gid);
-  // A checkout may lie where only root enters.
+  // A checkout may be in a directory that only root can access.
   const copy = copyProduct();
   execFileSync('chown', ['-R', `${NOBODY.uid}:${NOBODY.gid}`, copy]);
   const { owner, report } = await own(at, { ...NOBODY, cwd: '/' }, join(copy, 'dist', 'owner.mjs'));
@@ -434,7 +434,7 @@ it('reports that the package is missing, or that its links cannot be created', a
   mkdirSync(join(folder, 'dist'));
   writeFileSync(join(folder, 'package.json'), '{"version":"1.0.0","exports":"./dist/index.js"}');
   writeFileSync(join(folder, 'dist', 'index.js'), '');
-  // No folder native/lib to put it in: root may write everywhere else.
+  // There is no native/lib directory to put it in. Root can write everywhere else.
   writeFileSync(join(folder, 'native', 'pg-symlinks.json'), '[{"source":"native/lib/a.1","target":"native/lib/a"}]');
   const unlinked = await own(place(), {}, script);
   assert.equal(unlinked.report.code, 'EMBEDDED_INCOMPLETE');
@@ -465,7 +465,7 @@ function copyProduct(): string {
   return copy;
 }
 
-/** The compiled modules of the embedded server in a folder without packages. */
+/** The compiled modules of the embedded server in a directory without packages. */
 function copyCode(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-code-')));
   folders.push(folder);

@@ -61,7 +61,7 @@ import {
 } from '../../testing/harness.ts';
 
 const RESTORER = fileURLToPath(new URL('../../testing/restorer.js', import.meta.url));
-/** Enough that to restore them takes a moment, in which a process can be killed. */
+/** Enough that a restore takes long enough for the process to be killed during it. */
 const ACCOUNTS = 1_500;
 const GENESIS = testGenesis({ accounts: ACCOUNTS, window: 4 });
 const INTERVAL = 4;
@@ -96,7 +96,7 @@ const commitVote = (byte: number): ConsensusMessage => ({
   ...{ address: address(99), signature: new Uint8Array(64), networkId: 'test' },
 });
 
-/** What each height brings: payments of every kind of validity, and validators that come and go. */
+/** The contents of each height: transfers with every kind of validity, and validators that stake and unstake. */
 const BLOCKS: Parameters<typeof draft>[1][] = [
   {
     payments: [pay(2, 5n, 3n), pay(7, 0n, 5n), pay(3, 6n, 0n)],
@@ -112,7 +112,7 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
   { payments: [pay(6, 7n, 12n)] },
 ];
 
-/** What anybody can see of a node at its tip. */
+/** The externally visible state of a node at its tip. */
 async function shown(actor: TestActor) {
   const { voters, commitQc: _, ...tip } = await actor.ask.tip({});
   const { actors } = await actor.ask.validators({ at: tip.blockHash });
@@ -121,7 +121,7 @@ async function shown(actor: TestActor) {
   );
   const accounts = [1, 2, 3, 5, 6, 7, 7_001, 50, ACCOUNTS].map(address);
   const read = await actor.ask.read({ at: null, accounts, pools: [POOL_DAO], replayKeys: Buffer.concat(keys) });
-  // The service URLs of those who voted are nobody's need.
+  // The voters' service URLs are not needed.
   const decided = voters.map(({ address: who, power }) => `${toHex(who)} ${power}`);
   const amounts = read.accounts.map((row) => `${toHex(row.address)} ${row.amount}`).sort();
   const replayed = read.replayed.map(toHex).sort();
@@ -167,7 +167,7 @@ describe('snapshots', () => {
     }
     return (await actor.ask.manifest({ height })).manifest as Uint8Array;
   };
-  /** Waits for a metric: a snapshot is there before it is counted. */
+  /** Waits for a metric, because a snapshot exists before it is counted. */
   const shows = async (actor: TestActor, sample: RegExp): Promise<void> => {
     while (!sample.test(await actor.metrics.metrics())) await new Promise((resolve) => setTimeout(resolve, 20));
   };
@@ -234,7 +234,7 @@ describe('snapshots', () => {
     await grow(fresh.actor, 9n);
     await grow(origin.actor, 9n);
     assert.deepEqual(toHex(await made(fresh.actor, 8n)), toHex(await made(origin.actor, 8n)));
-    // A third node takes over what the second one made of what it had taken over.
+    // A third node restores the snapshot that the second node made from its own restored state.
     const third = await start();
     await restore(fresh.actor, third.actor, await made(fresh.actor, 8n), 8n);
     await grow(third.actor, 9n);
@@ -273,7 +273,7 @@ describe('snapshots', () => {
     const later = draft({ height: 20n, blockHash: new Uint8Array(32) }, { payments: [pay(2, 1n, 30n)] }).transactions;
     await behind.actor.ask.journal({ transactions: [...waiting, ...later] });
     const tip = await restore(origin.actor, behind.actor, manifest);
-    // What is in the replay window is committed; nothing is known of the other.
+    // Transactions in the replay window are committed. Nothing is known about the other one.
     const { transactions } = await behind.actor.ask.journaled({ after: -1n, limit: 10 });
     assert.deepEqual(transactions.map(toHex), later.map(toHex));
     await behind.actor.ask.journal({ transactions: waiting });
@@ -406,7 +406,7 @@ describe('snapshots', () => {
     await assert.rejects(node.actor.ask.restoreEnd({}), coded('SNAPSHOT_NOT_BEGUN'));
     const rest = all.filter((index) => index !== 1 && index !== 3);
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest })).missing, rest);
-    // A chunk that the disk lost its content of.
+    // A chunk whose content was lost on disk.
     writeFileSync(join(node.snapshots, 'incoming', 'chunk-00003'), 'torn');
     node = await restart(node);
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest })).missing, [...rest, 3].sort());
@@ -474,7 +474,7 @@ describe('snapshots', () => {
   });
 
   describe('when the process is killed', () => {
-    /** The point of death: a line of the restorer, or the table that its transaction waits for. */
+    /** The kill point: an output line of the restorer, or the table that its transaction waits for. */
     const points: { at: string; waits?: string; restored: boolean }[] = [
       { at: 'begun', restored: false },
       { at: 'chunk 2', restored: false },
@@ -518,18 +518,18 @@ describe('snapshots', () => {
     });
   });
 
-  /** A node at genesis that does not run. */
+  /** A stopped node at genesis. */
   async function emptyNode(): Promise<{ schema: string; snapshots: string }> {
     const { actor, ...place } = await start();
     await actor.stop();
     return place;
   }
 
-  /** A process that restores, up to a line of its output. */
+  /** A process that restores a snapshot, run until it prints the given line. */
   async function restorer(place: { schema: string; snapshots: string }, until: string): Promise<ChildProcess> {
     const genesis = join(folder, 'genesis.json');
     writeFileSync(genesis, GENESIS);
-    // The origin may be at work in its own directory: a store that opens removes what is unfinished.
+    // The origin may be writing to its own directory, and opening a store removes unfinished snapshots.
     const source = join(folder, 'source');
     if (!readdirSync(folder).includes('source')) await copySnapshot(source);
     const child = spawn(
@@ -550,7 +550,7 @@ describe('snapshots', () => {
     }
   }
 
-  /** Holds a table, so that whoever writes it waits; readers do not. */
+  /** Locks a table so that writers wait and readers do not. */
   async function lockTable(schema: string, table: string) {
     const [holder, watcher] = [connect(server.url, schema), connect(server.url, schema)];
     await holder`begin`;
@@ -576,7 +576,7 @@ async function kill(child: ChildProcess): Promise<void> {
   await exited;
 }
 
-/** A manifest with other parts; of another header, with a certificate for that. */
+/** A manifest with replaced parts. A replaced header gets a matching certificate. */
 function encoded(manifest: SnapshotManifest, change: Partial<Header> = {}): Uint8Array {
   const header = { ...manifest.header, ...change };
   const commitQc = Object.keys(change).length === 0 ? manifest.commitQc : qcOf(blockHash(header), header.height);

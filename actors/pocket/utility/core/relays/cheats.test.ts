@@ -49,7 +49,7 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
   const { supply } = chain;
   const fee = chain.rules.fees.get('message_claim_fee')!;
   let [earned, spent, refused] = [0n, 0n, 0];
-  /** Has a block with these, if it may hold them; who may not is told why. */
+  /** Executes a block with these if it is valid; otherwise reports why they were rejected. */
   const attempt = (message: Message, by: TestKey): ReturnType<typeof chain.sign> | null => {
     const one = chain.sign(message, by, chain.height + 1n);
     try {

@@ -87,15 +87,15 @@ interface Made {
   readonly by: TestKey;
 }
 
-/** The real ledger and the plain one, side by side. */
+/** The real ledger and the model, side by side. */
 class Pair {
   readonly source = new RelaySource(GENESIS);
   readonly chain = new TestChain(GENESIS, this.source);
   readonly plain = new PlainRelays(keys, BALANCE, this.chain.rules);
-  /** Claims that were made, and whether their records hold. */
+  /** The claims that were made, and whether their records are valid. */
   readonly #made: Made[] = [];
 
-  /** One block of those actions that it may hold. */
+  /** Executes one block with the actions that it may contain. */
   next(actions: readonly Action[], seen: Map<string, number>): void {
     const height = this.chain.height + 1n;
     this.plain.begin(height, this.chain.hashOf(height - 1n));

@@ -39,7 +39,7 @@ const PARAMS = {
   app_max_gateways: '1',
 };
 
-/** A chain with relays from its beginning. */
+/** A chain with relays active from genesis. */
 class RelayChain extends TestChain {
   readonly source: RelaySource;
 
@@ -61,7 +61,7 @@ class RelayChain extends TestChain {
     return this;
   }
 
-  /** Puts messages into one block, each signed by its signer; the codes of their results. */
+  /** Puts messages into one block, each signed by its signer, and returns their result codes. */
   do(...messages: [Message, TestKey][]): number[] {
     const transactions = messages.map(([message, by]) => this.sign(message, by, this.height + 1n));
     return this.next({ transactions }).map(({ code }) => code);
@@ -72,7 +72,7 @@ class RelayChain extends TestChain {
     return this.source.session({ application: app.address, service: '0001', height }, tip);
   }
 
-  /** Relays of the session that is going on. */
+  /** Relays of the current session. */
   served(servicer: TestKey, units: bigint[], by = app): Served {
     const { id, height } = this.session(this.height);
     const place = { application: app.address, service: '0001', sessionHeight: height, sessionId: id };
@@ -159,7 +159,7 @@ test('a session keeps the members that it started with, whatever they do during 
   chain.to(19n);
   assert.throws(() => chain.session(), refused('SESSION_APPLICATION_UNKNOWN'));
   assert.deepEqual(chain.actor(ACTOR_APP, app)?.gateways, [gateway.address]);
-  // Of the session before only what claims are judged by is kept, and that for as long as there may be any.
+  // Only the data needed to validate claims is kept from the previous session, and only while claims are possible.
   assert.deepEqual(
     chain.actor(ACTOR_APP, app)?.terms.map(({ until }) => until),
     [0n, 10n],
@@ -216,7 +216,7 @@ test('a claim not selected for proof is paid if its servicer could have covered 
   const thresholds = { proof_requirement_threshold: '1000000000', proof_missing_penalty: '20000000000' };
   const chain = staked({ ...thresholds, proof_request_probability_ppm: '500000' }).to(15n);
   const rules = chain.rules.relays!;
-  /** A claim that chance spares: with fewer units until one is. */
+  /** A claim that is not selected for proof. Reduces the units until that is the case. */
   const spared = (servicer: TestKey, relays: number, units: bigint): Served => {
     const served = chain.served(servicer, new Array<bigint>(relays).fill(units));
     const draw = computeDraw({ ...served.place, root: served.root }, chain.hashOf(26n));
