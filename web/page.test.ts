@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 const PAGE = new URL('../page/', import.meta.url);
 
-test('the page begins without anything that only Node has', () => {
+test('the page loads without Node-only APIs', () => {
   const [, script] = /<script type="module" src="([^"]+)"/.exec(readFileSync(new URL('index.html', PAGE), 'utf8'))!;
   const program = readFileSync(new URL(script!.replace('assets/', ''), PAGE), 'utf8');
   assert.ok(program.length > 10_000);

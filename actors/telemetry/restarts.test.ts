@@ -80,7 +80,7 @@ async function replace(...names: string[]): Promise<void> {
 const WORK = 'work_total{actor="worker"}';
 const SCRAPES = 'potoroo_telemetry_scrapes_total{actor="telemetry"}';
 
-test('counters go on over the deaths of their actor, of telemetry, and of both between two scrapes', async () => {
+test('counters survive restarts of their actor, of telemetry, and of both between two scrapes', async () => {
   work?.inc(5);
   assert.equal(await scrape(WORK), 5);
   await replace('worker');
@@ -97,7 +97,7 @@ test('counters go on over the deaths of their actor, of telemetry, and of both b
   assert.equal(await scrape(SCRAPES), 7);
 });
 
-test('a note that is not one is not believed: counters begin at 0, and the scrapes go on', async () => {
+test('an invalid checkpoint is ignored: counters start at 0, and scrapes continue', async () => {
   work?.inc(5);
   await replace('worker');
   kept = Buffer.from('garbage');
@@ -109,7 +109,7 @@ test('a note that is not one is not believed: counters begin at 0, and the scrap
   assert.equal(await scrape(WORK), 3);
 });
 
-test('without the main thread scrapes are answered all the same', async () => {
+test('scrapes are served even if the main thread is unavailable', async () => {
   work?.inc(5);
   await host.kill('main');
   await replace('telemetry');

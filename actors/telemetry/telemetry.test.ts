@@ -82,7 +82,7 @@ function height(value: number) {
     new Gauge({ name: 'potoroo_height', help: 'Height.', registers: [registry] }).set(value);
 }
 
-test('metrics of all threads are one text, each name described once', async () => {
+test('metrics from all threads are merged into one response, with each name described once', async () => {
   const both = [await observation('consensus', height(7)), await observation('persistence', height(6))];
   const { text, conflicts } = formatExposition(both);
   assert.equal(conflicts, 0);
@@ -93,7 +93,7 @@ test('metrics of all threads are one text, each name described once', async () =
   );
 });
 
-test('histograms, special values, quotes and own actor labels are written as Prometheus wants them', async () => {
+test('histograms, special values, quotes and existing actor labels follow the Prometheus text format', async () => {
   const odd = await observation('a', (registry) => {
     const registers = [registry];
     new Histogram({ name: 'h', help: 'H', buckets: [1], registers }).observe(0.5);
@@ -112,7 +112,7 @@ test('histograms, special values, quotes and own actor labels are written as Pro
   assert.match(text, /^r\{actor="rpc"\} 1$/m);
 });
 
-test('one name with two types is left out and counted', async () => {
+test('a metric name with two types is omitted and counted', async () => {
   const counter = await observation('b', (registry) =>
     new Counter({ name: 'potoroo_height', help: 'Height.', registers: [registry] }).inc(),
   );
@@ -121,7 +121,7 @@ test('one name with two types is left out and counted', async () => {
   assert.doesNotMatch(text, /actor="b"/);
 });
 
-test('a scrape has the actors, the process and the collection itself', async () => {
+test('a scrape includes actor, process and collection metrics', async () => {
   const { url } = await start(async (own) => [own, await observation('consensus', height(3))]);
   await fetch(`${url}/metrics`).then((response) => response.text());
   const response = await fetch(`${url}/metrics`);
@@ -134,7 +134,7 @@ test('a scrape has the actors, the process and the collection itself', async () 
   assert.match(text, /^potoroo_telemetry_scrapes_total\{actor="telemetry"\} 2$/m);
 });
 
-test('an actor that stops answering is counted, and the others stay visible', async () => {
+test('an unresponsive actor is counted, and the others stay visible', async () => {
   let here = [await observation('consensus', height(3)), await observation('rpc', height(3))];
   const { url, own } = await start(async () => here);
   await fetch(`${url}/metrics`);
@@ -147,7 +147,7 @@ test('an actor that stops answering is counted, and the others stay visible', as
   assert.match(counted, /potoroo_actor_up\{actor="rpc"\} 0/);
 });
 
-test('an observation that never comes or fails leaves the process metrics', async () => {
+test('process metrics are still exported when an observation hangs or fails', async () => {
   let observe: () => Promise<Observation[]> = () => new Promise(() => {});
   const { url } = await start(() => observe());
   const late = await fetch(`${url}/metrics`);
@@ -157,7 +157,7 @@ test('an observation that never comes or fails leaves the process metrics', asyn
   assert.match(await fetch(`${url}/metrics`).then((response) => response.text()), /process_resident_memory_bytes/);
 });
 
-test('scrapes within the cache time are one collection', async () => {
+test('scrapes within the cache period share one collection', async () => {
   let collections = 0;
   const { url } = await start(
     async () => {
@@ -170,7 +170,7 @@ test('scrapes within the cache time are one collection', async () => {
   assert.equal(collections, 1);
 });
 
-test('/health answers, other paths and methods get a code', async () => {
+test('/health responds, and other paths and methods get a coded error', async () => {
   const { url } = await start(async () => []);
   assert.deepEqual(await fetch(`${url}/health`).then((response) => response.json()), { live: true });
   const unknown = await fetch(`${url}/x`);
@@ -190,7 +190,7 @@ test('rejected clients that never close their connections do not lock out a scra
   assert.equal((await fetch(`${url}/health`)).status, 200);
 });
 
-test('a busy port names the port and the configuration key', async () => {
+test('the error for a busy port names the port and the configuration key', async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const { port } = other.address() as { port: number };

@@ -18,7 +18,7 @@ const SPAN: Span = {
   about: { height: 7, in: `${'cd'.repeat(16)}-3333333333333333` },
 };
 
-test('a collector gets the spans as OpenTelemetry writes them, and one that fails costs only them', async () => {
+test('spans are exported in OpenTelemetry format, and a failing collector loses only those spans', async () => {
   const bodies: string[] = [];
   const server = createServer((request: IncomingMessage, response) => {
     let text = '';

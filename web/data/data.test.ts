@@ -11,7 +11,7 @@ import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
 
-test('an address of a view says which, of what, and which page', () => {
+test('a route encodes the view, the ID and the page number', () => {
   assert.deepEqual(parseRoute(''), { view: 'network', id: '', page: 1 });
   assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3)), { view: 'account', id: ADDRESS, page: 3 });
   assert.deepEqual(parseRoute(`#/account/0x${ADDRESS.toUpperCase()}?page=x`), {
@@ -24,7 +24,7 @@ test('an address of a view says which, of what, and which page', () => {
   assert.equal(parseRoute('#/crash/%zz').id, '%zz');
 });
 
-test('a search finds heights, addresses and hashes however they are written', () => {
+test('search recognizes heights, addresses and hashes in any notation', () => {
   for (const text of ['812', ' 812 ', '#812', '0812']) assert.equal(resolveSearch(text), '#/block/812');
   assert.equal(resolveSearch('1,234,567'), '#/block/1234567');
   for (const text of [ADDRESS, `0x${ADDRESS}`, `0X${ADDRESS.toUpperCase()}`, ` ${ADDRESS}\n`]) {
@@ -36,7 +36,7 @@ test('a search finds heights, addresses and hashes however they are written', ()
   for (const text of ['', 'hello', '0x12', `${HASH}00`, '<b>']) assert.equal(resolveSearch(text), null);
 });
 
-test('a question is asked once at a time, and once more if that was wished meanwhile', async (t) => {
+test('a query has one request in flight, and repeats once if it was refreshed meanwhile', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const told: QueryState<string>[] = [];
   const waiting: { resolve: (value: string) => void; reject: (error: ApiError) => void }[] = [];
@@ -100,7 +100,7 @@ test('the list of blocks stays complete, however many arrive during a request', 
   );
 });
 
-test('a validator misses only final blocks that it had to sign', () => {
+test('a validator is marked as missing only final blocks that it had to sign', () => {
   const seen = [
     block(1, { proposer: ADDRESS, signers: [ADDRESS] }),
     block(2, { signers: [ADDRESS] }),
@@ -133,7 +133,7 @@ const actor = (part: Partial<Figures>): Figures => ({
 });
 const death = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });
 
-test('a lifeline breaks where its actor was down, for as long as the supervisor says', () => {
+test('a lifeline has a gap where its actor was down, for the duration that the supervisor reports', () => {
   let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: death(10_600) }));
   assert.deepEqual(outages, [{ fromMs: 10_600, toMs: null, reason: 'EXITED' }]);
   outages = updateOutages(outages, 12_000, actor({ last_death: death(10_600), recovery_ms: 700 }));

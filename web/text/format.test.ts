@@ -14,7 +14,7 @@ import {
 /** Digits and their order, whatever the locale of the machine writes between them. */
 const digits = (text: string): string => text.replaceAll(/[^\d-]/g, '');
 
-test('amounts are exact, beyond what a double holds', () => {
+test('amounts are exact beyond double precision', () => {
   assert.equal(digits(formatPokt('90071992547409931234')), '90071992547409931234');
   assert.equal(digits(formatPokt('1000000')), '1');
   assert.equal(digits(formatPokt('-1500000')), '-15');
@@ -22,7 +22,7 @@ test('amounts are exact, beyond what a double holds', () => {
   assert.equal(formatPokt('0'), formatNumber(0));
 });
 
-test('times get the unit that people would use', () => {
+test('durations are formatted in a human-readable unit', () => {
   assert.match(formatDuration(411.6), /^412 ms$/);
   assert.match(formatDuration(1_240), /^1.2 s$/);
   assert.equal(formatDuration(185_000), '3 min');
@@ -36,7 +36,7 @@ test('invisible characters are shown as escapes', () => {
   assert.equal(escapeInvisible('é\u202eevil\n<b>'), 'é\\u{202e}evil\\u{a}<b>');
 });
 
-test('sizes, counts and hashes are short', () => {
+test('sizes, counts and hashes are abbreviated', () => {
   assert.deepEqual([formatBytes(0), formatBytes(999)], ['0 B', '999 B']);
   assert.match(formatBytes(302_400_000), /^302 MB$/);
   assert.match(formatBytes(1_500), /^1.5 kB$/);

@@ -6,7 +6,7 @@ import { blob, head, list, record, uint } from './cbor-writer.ts';
 
 const MALFORMED = { code: 'BYRON_MALFORMED' };
 
-test('numbers of every size are read as they were written', () => {
+test('integers of every size round-trip', () => {
   for (const value of [0n, 23n, 24n, 255n, 256n, 65_535n, 65_536n, 2n ** 32n - 1n, 2n ** 32n, 2n ** 64n - 1n]) {
     const reader = new CborReader(uint(value));
     assert.equal(reader.uint(), value);
@@ -16,14 +16,14 @@ test('numbers of every size are read as they were written', () => {
   assert.throws(() => new CborReader(uint(2n ** 32n)).small(), MALFORMED);
 });
 
-test('a value that is cut off anywhere is malformed', () => {
+test('a value truncated at any offset is malformed', () => {
   const value = record(uint(70_000), list(blob(new Uint8Array(30)), record()), head(5, 0));
   assert.deepEqual(new CborReader(value).value(), value);
   for (let length = 0; length < value.length; length++)
     assert.throws(() => new CborReader(value.subarray(0, length)).value(), MALFORMED);
 });
 
-test('bytes that nobody wrote end in a value or a coded error: no loop, no deep stack, no large allocation', () => {
+test('arbitrary bytes yield a value or a coded error, with no infinite loop, deep recursion or large allocation', () => {
   assert.throws(() => new CborReader(new Uint8Array(1_000_000).fill(0x81)).value(), MALFORMED);
   assert.throws(() => new CborReader(head(4, 2n ** 40n)).array(), MALFORMED);
   fc.assert(

@@ -16,7 +16,7 @@ function standing(signature: Uint8Array): boolean[] {
   return [false, true].map((isNew) => checkBlocks([changed], MAGIC, isNew)[0]?.unsigned.size === 0);
 }
 
-test('a signature with a part of small order is valid only in a block that the network accepted long ago', () => {
+test('a signature with a small-order component is valid only in a historical block', () => {
   const { message } = signedByDelegate(block, MAGIC);
   const signWith = (part: bigint): Uint8Array =>
     signWithTorsion(message, littleEndian(1n), littleEndian(part), delegateOf(0).seed).signature;
@@ -24,7 +24,7 @@ test('a signature with a part of small order is valid only in a block that the n
   assert.deepEqual(standing(signWith(Y8)), [true, false]);
 });
 
-test('the number of a signature is taken modulo the order if it has less than 254 bits', () => {
+test('a signature scalar of fewer than 254 bits is reduced modulo the group order', () => {
   const [commitment, number] = [block.signature.subarray(0, 32), numberOf(block.signature.subarray(32))];
   const withMore = (times: bigint): Uint8Array => join(commitment, littleEndian(number + times * L));
   assert.deepEqual(standing(withMore(0n)), [true, true]);
@@ -32,7 +32,7 @@ test('the number of a signature is taken modulo the order if it has less than 25
   assert.deepEqual(standing(withMore(2n)), [false, false]);
 });
 
-test('a genesis whose certificate has lost its end is refused with its code', () => {
+test('a genesis with a truncated certificate is rejected with a coded error', () => {
   const genesis = JSON.parse(genesisText());
   const [first] = Object.values<{ cert: string }>(genesis.heavyDelegation);
   first!.cert = first!.cert.slice(0, -2);

@@ -89,7 +89,7 @@ class Maker {
   }
 }
 
-test('a delegate makes a block in each of its slots, from the start of the network on, of what waits', async (t) => {
+test('a delegate forges a block from pending items in each of its slots, starting at network launch', async (t) => {
   const maker = await Maker.start(t, makerFolder(t), clockAt(-5));
   await maker.look(MAKERS);
   assert.deepEqual(await maker.slots(), [TURN]);
@@ -109,7 +109,7 @@ test('a delegate makes a block in each of its slots, from the start of the netwo
   assert.equal((await maker.storage.ask.mempool({}, ENVELOPE)).count, 0);
 });
 
-test('no second block is made for a slot: in another life, without the record, or when the clock is put back', async (t) => {
+test('a slot is never forged twice: after a restart, without the slot record, or when the clock moves backward', async (t) => {
   const folder = makerFolder(t);
   const clock = clockAt(TURN);
   const first = await Maker.start(t, folder, clock);
@@ -131,7 +131,7 @@ test('no second block is made for a slot: in another life, without the record, o
   assert.deepEqual(await forgetful.slots(), []);
 });
 
-test('a record that has lost its end leaves out the slot that has begun', async (t) => {
+test('the current slot is skipped if the slot record is truncated', async (t) => {
   const folder = makerFolder(t);
   const first = await Maker.start(t, folder, clockAt(-1));
   await first.look(2 * MAKERS);
@@ -143,7 +143,7 @@ test('a record that has lost its end leaves out the slot that has begun', async 
   assert.deepEqual(await second.slots(), [TURN + 2 * MAKERS]);
 });
 
-test('a maker that is alone stops before it has signed more than its share', async (t) => {
+test('a lone block producer stops before it exceeds its signature threshold', async (t) => {
   const maker = await Maker.start(t, makerFolder(t), clockAt(-1));
   await maker.look(15 * MAKERS);
   assert.equal((await maker.slots()).length, Math.floor(0.22 * K));

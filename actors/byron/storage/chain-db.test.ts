@@ -46,7 +46,7 @@ async function chainOf(t: TestContext, blocks: readonly Grown[]): Promise<ChainD
   return chain;
 }
 
-test('the longest chain is chosen; of equal ones the first, unless one of them ends its epoch', async (t) => {
+test('the longest chain is selected; on a tie the first wins, unless one of them ends its epoch', async (t) => {
   const trunk = grow(FIRST, 10);
   const chain = await chainOf(t, [FIRST, ...trunk]);
   const one = grow(trunk[9]!, 3);
@@ -64,7 +64,7 @@ test('the longest chain is chosen; of equal ones the first, unless one of them e
   assertTip(chain, boundary(equal));
 });
 
-test('a fork takes back k blocks at most', async (t) => {
+test('a fork rolls back at most k blocks', async (t) => {
   const trunk = grow(FIRST, K + 5);
   const chain = await chainOf(t, [FIRST, ...trunk]);
   const [final, deepest] = trunk.slice(3, 5) as [Grown, Grown];
@@ -78,7 +78,7 @@ test('a fork takes back k blocks at most', async (t) => {
   assertTip(chain, fork[K]!);
 });
 
-test('a fork with an invalid block is left again, and the ledger is as before', async (t) => {
+test('a fork with an invalid block is abandoned, and the ledger is restored', async (t) => {
   const trunk = grow(FIRST, 20);
   const chain = await chainOf(t, [FIRST, ...trunk]);
   const before = saveState({ genesis, state: chain.state });
@@ -95,7 +95,7 @@ test('a fork with an invalid block is left again, and the ledger is as before', 
   assert.equal(chain.tip?.number, 21n);
 });
 
-test('what cannot be valid anywhere is not kept', async (t) => {
+test('a block that cannot be valid on any chain is not stored', async (t) => {
   const chain = await chainOf(t, [FIRST, ...grow(FIRST, 3)]);
   const [unsigned] = grow(FIRST, 1, 1) as [Grown];
   const forged = unsigned.bytes.slice();
@@ -110,7 +110,7 @@ test('what cannot be valid anywhere is not kept', async (t) => {
   assert.equal(chain.blocks.branches.size, 4);
 });
 
-test('what is new at the tip must have a signature that other nodes take, too', async (t) => {
+test('a new block at the tip needs a signature that other nodes also accept', async (t) => {
   const withTorsion = (message: Uint8Array): Uint8Array =>
     signWithTorsion(message, littleEndian(1n), littleEndian(Y8), delegateOf(1).seed).signature;
   const [first] = grow(FIRST, 1) as [Grown];
@@ -124,7 +124,7 @@ test('what is new at the tip must have a signature that other nodes take, too', 
   assert.deepEqual([added, refused?.code], [2, 'BYRON_SIGNATURE']);
 });
 
-test('a follower gets every block once, and is told where a fork began', async (t) => {
+test('a follower receives each block once, and is notified of the fork point', async (t) => {
   const trunk = grow(FIRST, 2 * K);
   const chain = await chainOf(t, [FIRST, ...trunk]);
   const reader = new ChainReader(chain.blocks);
@@ -156,7 +156,7 @@ test('a follower gets every block once, and is told where a fork began', async (
   assert.deepEqual(checkpoints.at(-1), reader.immutable().point);
 });
 
-test('a range of blocks is served in pieces, also of a branch that is not chosen', async (t) => {
+test('a block range is served in chunks, including from an unselected branch', async (t) => {
   const trunk = grow(FIRST, 2 * K);
   const chain = await chainOf(t, [FIRST, ...trunk]);
   const side = grow(trunk.at(-10)!, 5, 1);

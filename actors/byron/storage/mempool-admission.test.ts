@@ -12,7 +12,7 @@ import { MempoolAdmission } from './mempool-admission.ts';
 import { storageMetrics } from './metrics.ts';
 import { genesis } from './testing/chains.ts';
 
-test('a transaction whose signature has a part of small order does not come to the mempool', async () => {
+test('a transaction whose signature has a small-order component is not admitted to the mempool', async () => {
   const log = pino({ level: 'silent' });
   const draft = new Ledger(genesis).draft(0n);
   const intake = new MempoolAdmission({

@@ -148,7 +148,7 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
   await chain.close();
 }
 
-test('forks, deaths and torn files leave the chain and the ledger that a plain model has', async (t) => {
+test('the chain and ledger match a reference model after forks, crashes and torn files', async (t) => {
   await fc.assert(
     fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(t), events)),
     { seed: 1, numRuns: 12, endOnFailure: true },

@@ -43,7 +43,7 @@ function filesOf(folder: string): string[] {
   );
 }
 
-test('whichever file has lost its end, the chain comes back and says so, and at most one block is fetched', async (t) => {
+test('the chain recovers from any truncated file, reports it, and refetches at most one block', async (t) => {
   const folder = temporaryDirectory(t);
   // Two epochs and a half, and some states.
   const line = [FIRST, ...grow(FIRST, 25 * K)];
@@ -79,7 +79,7 @@ test('whichever file has lost its end, the chain comes back and says so, and at 
     }
 });
 
-test('a process that is killed has lost nothing', async (t) => {
+test('a killed process loses no data', async (t) => {
   const folder = temporaryDirectory(t);
   const line = [FIRST, ...grow(FIRST, 3 * K)];
   const child = fork(WRITER, [folder]);
@@ -103,7 +103,7 @@ test('a process that is killed has lost nothing', async (t) => {
   assert.equal(toHex(chain.tip!.hash), toHex(line.at(-1)!.hash));
 });
 
-test('a database of another network is refused, and left alone', async (t) => {
+test('a database from another network is rejected and left unchanged', async (t) => {
   const folder = temporaryDirectory(t);
   const chain = await openChain(folder);
   await chain.add(bytesOf([FIRST, ...grow(FIRST, 2 * K)]));
@@ -117,7 +117,7 @@ test('a database of another network is refused, and left alone', async (t) => {
   await again.close();
 });
 
-test('a full disk refuses blocks with a code; once there is room, they are taken', async (t) => {
+test('blocks are rejected with a coded error while the disk is full, and accepted once space is available', async (t) => {
   const folder = temporaryDirectory(t);
   const line = [FIRST, ...grow(FIRST, 5)];
   const chain = await openChain(folder, { blocksPerFile: 3 });

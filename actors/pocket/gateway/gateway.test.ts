@@ -48,7 +48,7 @@ after(() => world.stop());
 const rpc = async (body: unknown, query = ''): Promise<Response> =>
   fetch(`${url}/v1/0021${query}`, { method: 'POST', body: JSON.stringify(body) });
 
-test('a client sees the service as if it asked it directly', async () => {
+test('a client gets the same response as if it called the service directly', async () => {
   const answer = await rpc({ jsonrpc: '2.0', id: 5, method: 'eth_chainId' });
   const { id, result } = (await answer.json()) as { id: number; result: number };
   assert.deepEqual([answer.status, id, [1, 2].includes(result)], [200, 5, true]);
@@ -63,7 +63,7 @@ test('a client sees the service as if it asked it directly', async () => {
   assert.equal(await plain.text(), 'DELETE /some/path?a=b&c=d');
 });
 
-test('many at once travel together, and each gets its own answer', async () => {
+test('concurrent requests are batched, and each gets its own response', async () => {
   const ids = Array.from({ length: 40 }, (_, id) => id);
   const found = await Promise.all(
     ids.map(
@@ -73,7 +73,7 @@ test('many at once travel together, and each gets its own answer', async () => {
   assert.deepEqual(found, ids);
 });
 
-test('what is wrong with a request is said with a code', async () => {
+test('an invalid request gets a coded error', async () => {
   const codeOf = async (response: Response) => [response.status, ((await response.json()) as { code: string }).code];
   assert.deepEqual(await codeOf(await fetch(`${url}/v1/`)), [404, 'GATEWAY_ROUTE_UNKNOWN']);
   assert.deepEqual(await codeOf(await rpc({}, '?api_key=unknown')), [401, 'GATEWAY_KEY_UNKNOWN']);
@@ -82,7 +82,7 @@ test('what is wrong with a request is said with a code', async () => {
   assert.ok(limited.some(({ status }) => status === 429));
 });
 
-test('a wrong answer is asked for elsewhere; a call that writes is made once', async () => {
+test('an invalid response is retried on another servicer, but a write call is sent only once', async () => {
   calls = [];
   assert.equal(
     (await rpc({ jsonrpc: '2.0', id: 1, method: 'wrong' })).status,
@@ -96,7 +96,7 @@ test('a wrong answer is asked for elsewhere; a call that writes is made once', a
   assert.equal(calls.length, 1);
 });
 
-test('no request fails when the session changes, or when a servicer ends', async () => {
+test('no request fails when the session changes or a servicer stops', async () => {
   const ask = async (id: number): Promise<void> => {
     const answer = await rpc({ jsonrpc: '2.0', id, method: 'eth_chainId' });
     assert.equal(answer.status, 200, await answer.text());

@@ -135,7 +135,7 @@ test('on a public network a loopback servicer needs the allow-list', async (t) =
   assert.equal(await call([new URL(rogue.url).host]), RESULT);
 });
 
-test('invented services cost a limited number of node queries', async (t) => {
+test('unknown services cause a bounded number of node queries', async (t) => {
   const world = await startWorld(t);
   await stakeRogueServicer(world, responseOf(RESULT));
   const url = await world.gateway();

@@ -9,7 +9,7 @@ import { ChainView } from './chain-view.ts';
 /** Blocks come so often. */
 const INTERVAL_MS = 250;
 
-it('misses hardly any quick block after it began, nor after the node was away', async () => {
+it('misses almost no fast blocks after startup or after a node outage', async () => {
   const clock = new VirtualClock(3_600_000);
   const seen: bigint[] = [];
   let isAway = false;
@@ -43,7 +43,7 @@ it('misses hardly any quick block after it began, nor after the node was away', 
   view.stop();
 });
 
-it('keeps nothing of a wait that has timed out', async () => {
+it('retains no state for a wait that has timed out', async () => {
   setFlagsFromString('--expose-gc');
   const collectGarbage: () => void = runInNewContext('gc');
   const clock = new VirtualClock(0);

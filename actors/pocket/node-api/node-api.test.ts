@@ -5,7 +5,7 @@ import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { NodeApi } from './node-api.ts';
 import { fetchSession } from './session-api.ts';
 
-test('whatever a node answers, the caller gets a clean coded error', async (t) => {
+test('any malformed node response yields a clean coded error', async (t) => {
   let reply: [number, unknown] = [200, null];
   const server = createServer((_request, response) => response.writeHead(reply[0]).end(JSON.stringify(reply[1])));
   const url = await listenHttp(server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });

@@ -58,7 +58,7 @@ async function actor(index: number, port: number, peers: string[]) {
 }
 
 describe('the p2p actor', () => {
-  it('speaks its protocol', async () => {
+  it('implements its protocol', async () => {
     const ports = [await freePort(), await freePort()];
     // One of them dials: where both do, one of two connections is given up, with what is on its way there.
     const first = await actor(0, ports[0]!, []);

@@ -124,7 +124,7 @@ async function stream(url: string, lines: number, headers: Record<string, string
   return found();
 }
 
-test('a client hears of each committed block what it asked for, in order', async () => {
+test('a client receives the events that it subscribed to for each committed block, in order', async () => {
   const node = await start();
   const blocks = await new Client(node, '').opened();
   const all = await new Client(node, 'events=transaction,block').opened();
@@ -153,7 +153,7 @@ test('a client hears of each committed block what it asked for, in order', async
   assert.equal((await blocks.has(2))[1].height, Number(height) + 1);
 });
 
-test('server-sent events say the same, and go on after the last one that was seen', async () => {
+test('server-sent events carry the same data, and resume after the last event seen', async () => {
   const node = await start();
   const path = `${node.url}/v1/subscribe`;
   const first = await stream(`${path}?from=1`, 6);
@@ -167,7 +167,7 @@ test('server-sent events say the same, and go on after the last one that was see
   assert.deepEqual([transactions[0], transactions[4]], ['event: transaction', 'id: 2']);
 });
 
-test('validators that change are told with what changed', async () => {
+test('validator events describe what changed', async () => {
   const node = await start();
   const client = await new Client(node, 'events=validators,block').opened();
   const joining = {
@@ -201,7 +201,7 @@ test('validators that change are told with what changed', async () => {
   assert.notEqual(toHex(address(5)), toHex(address(VALIDATOR)));
 });
 
-test('a block is read once for everybody, and not at all for nobody', async () => {
+test('a block is read once for all subscribers, and not at all if there are none', async () => {
   const node = await start();
   const reads = async (): Promise<number> => {
     const { values } = await node.metrics.getSingleMetric('potoroo_rpc_query_duration_seconds')!.get();
@@ -219,7 +219,7 @@ test('a block is read once for everybody, and not at all for nobody', async () =
   assert.equal((await reads()) - before, 2);
 });
 
-test('who does not read is cut off with a code, and nobody else waits', async () => {
+test('a client that does not read is disconnected with a code, and delays no other client', async () => {
   const node = await start({ max_subscriber_bytes: 128 * 1024 });
   const slow = await new Client(node, 'events=consensus').opened();
   const quick = await new Client(node, 'events=consensus').opened();
@@ -242,7 +242,7 @@ test('who does not read is cut off with a code, and nobody else waits', async ()
   await quick.has(told + 1);
 });
 
-test('web pages of strangers follow nothing, and see nothing of the node itself', async () => {
+test('pages from untrusted origins cannot subscribe or see node internals', async () => {
   const node = await start({ cors_origins: ['https://explorer.example'] });
   const { host } = new URL(node.url);
   const refused = (query: string, headers: Record<string, string>) => new Client(node, query, headers).refusal();
@@ -258,7 +258,7 @@ test('web pages of strangers follow nothing, and see nothing of the node itself'
   assert.deepEqual([status, body.code], [403, 'ORIGIN_FORBIDDEN']);
 });
 
-test('bad wishes, too many clients and a height that is not here are refused before anything begins', async () => {
+test('invalid subscriptions, excess clients and unavailable heights are rejected before streaming starts', async () => {
   const node = await start({ max_subscribers: 1, page: false });
   const answer = async (query: string) => {
     const { status, body } = await node.get(`/v1/subscribe?${query}`);
@@ -279,7 +279,7 @@ test('bad wishes, too many clients and a height that is not here are refused bef
   await new Client(node, 'from=1000000').opened();
 });
 
-test('a request that offers another protocol is served as any other', async () => {
+test('a request that offers an upgrade to another protocol is served normally', async () => {
   const node = await start();
   const h2c = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' };
   const offers = [h2c, { connection: 'Upgrade', upgrade: 'websocket' }];
@@ -338,7 +338,7 @@ test('without a database, an EventSource keeps its position and a known tip admi
   assert.match(event.health.reasons.join(), /DATABASE_UNAVAILABLE/);
 });
 
-test('recent figures are recorded while nobody subscribes', async () => {
+test('recent statistics are recorded while there are no subscribers', async () => {
   const peers = healthyPeers();
   const sampled = new Promise<void>((resolve) => {
     peers.utility.load = async () => {
@@ -355,7 +355,7 @@ test('recent figures are recorded while nobody subscribes', async () => {
   assert.ok(sample!.block_interval_ms! > 0 && sample!.commit_ms !== null, JSON.stringify(sample));
 });
 
-test('a node that stops takes leave of its clients', async () => {
+test('a stopping node closes client connections gracefully', async () => {
   const node = await start();
   const client = await new Client(node, '').opened();
   const height = tip.height;
@@ -365,7 +365,7 @@ test('a node that stops takes leave of its clients', async () => {
   assert.equal(client.events[0].from, Number(height) + 1);
 });
 
-test('an operator sees the parts of the node, what they died of, and no secret', async () => {
+test('an operator sees the actors of the node and their crash reasons, but no secrets', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rpc-crashes-'));
   const secret = 'hunter2hunter2';
   const key = 'ab'.repeat(32);
@@ -414,7 +414,7 @@ test('an operator sees the parts of the node, what they died of, and no secret',
   }
 });
 
-test('queries show the last block of the database, though consensus has not told of it yet', async () => {
+test('queries return the latest block in the database, even before consensus announces it', async () => {
   const node = await start();
   heard(node).committed(tip.height);
   const height = Number(await commit());

@@ -33,7 +33,7 @@ async function plainGet(url: string, path: string, encoding: string): Promise<Pl
   return { status: response.statusCode, headers: response.headers, body: Buffer.concat(await response.toArray()) };
 }
 
-test('the page and all that it names are served, as less than 150 KB', async () => {
+test('the page and all its assets are served, and total less than 150 KB', async () => {
   const node = await start();
   const page = await node.get('/');
   assert.equal(page.status, 200);
@@ -56,7 +56,7 @@ test('the page and all that it names are served, as less than 150 KB', async () 
   assert.ok(total < 150_000, `${total} bytes`);
 });
 
-test('no other file can be asked for', async () => {
+test('no other file can be requested', async () => {
   const node = await start();
   for (const name of [
     '..%2f..%2fpackage.json',
@@ -73,7 +73,7 @@ test('no other file can be asked for', async () => {
   }
 });
 
-test('a node can do without the page', async () => {
+test('a node can run without the page', async () => {
   const node = await start({ page: false });
   const { status, body } = await node.get('/');
   assert.deepEqual([status, body.code], [404, 'ROUTE_NOT_FOUND']);

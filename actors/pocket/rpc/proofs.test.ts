@@ -63,7 +63,7 @@ function verified({ status, text }: Answer): Proven {
   return verifyStateProof(parseStateProof(json), trust);
 }
 
-test('an account is proven with its balance at each height that is kept, 0 being the latest', async () => {
+test('an account balance is proven at every retained height, where 0 means the latest', async () => {
   const node = await start();
   for (const height of [0n, 5n, 6n, 7n]) {
     const answer = await node.post('/v1/proof/account', { address: someone.toUpperCase(), height: Number(height) });
@@ -78,7 +78,7 @@ test('an account is proven with its balance at each height that is kept, 0 being
   assert.equal(latest.body.height, Number(HEIGHT));
 });
 
-test('actors and parameters are proven, and what is not there', async () => {
+test('actors, parameters and absent keys are proven', async () => {
   const node = await start();
   const validator = toHex(address(VALIDATOR));
   const staked = await node.post('/v1/proof/actor', { actor_type: 'validator', address: validator });
@@ -97,7 +97,7 @@ test('actors and parameters are proven, and what is not there', async () => {
   assert.equal(verified(await node.post('/v1/proof/account', { address: 'ab'.repeat(20) })).value, null);
 });
 
-test('a height whose state is gone is 410 and names the oldest that is kept; one to come is 404', async () => {
+test('a pruned height returns 410 with the oldest retained height; a future height returns 404', async () => {
   const node = await start();
   const ask = (height: number) => node.post('/v1/proof/account', { address: someone, height });
   const gone = await ask(4);
@@ -107,7 +107,7 @@ test('a height whose state is gone is 410 and names the oldest that is kept; one
   assert.deepEqual([early.status, early.body.code], [404, 'BLOCK_NOT_FOUND']);
 });
 
-test('bad questions are 400', async () => {
+test('invalid requests return 400', async () => {
   const node = await start();
   for (const [route, body, code] of [
     ['account', {}, 'INVALID_REQUEST'],
@@ -124,7 +124,7 @@ test('bad questions are 400', async () => {
   }
 });
 
-test('proofs beyond the limit, and those of a part that restarts, are 503', async () => {
+test('proof requests return 503 over the limit or while an actor restarts', async () => {
   let release = (): void => undefined;
   const held = new Promise<void>((resolve) => {
     release = resolve;

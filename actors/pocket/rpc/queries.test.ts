@@ -155,7 +155,7 @@ test('a block shows header, certificates and transactions; height 0 is the lates
   assert.deepEqual((await node.get('/v1/query/height')).body, { height: BLOCKS });
 });
 
-test('what is not there is a 404 with a code, whatever the height', async () => {
+test('a missing resource returns 404 with a code, at any height', async () => {
   const node = await start();
   for (const height of [BLOCKS + 1, Number.MAX_SAFE_INTEGER]) {
     for (const route of ['block', 'block_txs', 'supply']) {
@@ -169,7 +169,7 @@ test('what is not there is a 404 with a code, whatever the height', async () => 
   assert.deepEqual([tx.status, tx.body.code], [404, 'TX_NOT_FOUND']);
 });
 
-test('a node that began with a snapshot says from where on it has blocks and states', async () => {
+test('a node started from a snapshot reports its earliest available block and state', async () => {
   // What restoring a snapshot of height 3 leaves: the header of that block, and nothing from before.
   await writer`insert into beginning (height, voters) values (3, ${Buffer.of(1)})`;
   await writer`update block set transactions = null, size_bytes = null where height = 3`;
@@ -198,7 +198,7 @@ test('a node that began with a snapshot says from where on it has blocks and sta
   }
 });
 
-test('the transactions of a block come in pages of either order', async () => {
+test('the transactions of a block are paginated in either order', async () => {
   const node = await start();
   const page = (part: object) => node.post('/v1/query/block_txs', { height: 4, ...part });
   const all = await page({});
@@ -217,7 +217,7 @@ test('the transactions of a block come in pages of either order', async () => {
   assert.deepEqual([huge.status, huge.body.code], [404, 'PAGE_NOT_FOUND']);
 });
 
-test('blocks come in pages, each with who decided it', async () => {
+test('blocks are paginated, each with the validators that decided it', async () => {
   const node = await start();
   const page = async (part: object) => (await node.post('/v1/query/blocks', part)).body;
   const all = await page({});
@@ -258,7 +258,7 @@ test('the signers of a block come from the next header, and only members of its 
   }
 });
 
-test('the history of an account: its transactions and balances, the latest first', async () => {
+test('account history lists transactions and balances, newest first', async () => {
   const node = await start();
   const latest = hashes.flat().reverse();
   const found = ({ txs }: { txs: { tx: { hash: string } }[] }) => txs.map(({ tx }) => tx.hash);
@@ -289,7 +289,7 @@ test('the history of an account: its transactions and balances, the latest first
   assert.deepEqual(second.body.balances, balances.slice(1));
 });
 
-test('validators are shown as they were at a height, by page', async () => {
+test('validators are listed as of a given height, with pagination', async () => {
   const node = await start();
   const at = async (height: number, rest = {}) => (await node.post('/v1/query/validators', { height, ...rest })).body;
   const early = await at(2, { sort: 'asc' });
@@ -324,7 +324,7 @@ test('validators are shown as they were at a height, by page', async () => {
   assert.deepEqual([gone.status, gone.body.code], [404, 'ACTOR_NOT_FOUND']);
 });
 
-test('a transaction is found by its hash, in any case of letters, with its result and its fee', async () => {
+test('a transaction is found by its case-insensitive hash, with its result and fee', async () => {
   const node = await start();
   const { body } = await node.post('/v1/query/tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
   answers.txResponse.parse(body);
@@ -379,7 +379,7 @@ test('hashes of a range of heights, for load drivers', async () => {
   assert.deepEqual((await node.get('/v1/query/tx_hashes?from=50&to=60')).body, []);
 });
 
-test('the mempool is shown decoded, by page', async () => {
+test('mempool transactions are decoded and paginated', async () => {
   const peers = healthyPeers();
   const one = transfer(9, 1);
   peers.utility.pending = async () => ({ transactions: [{ hash: toHex(one.hash), bytes: one.bytes }], total: 41 });
@@ -392,7 +392,7 @@ test('the mempool is shown decoded, by page', async () => {
   assert.equal(body.transactions[0].txMsg.fee.amount, '20000');
 });
 
-test('health is ready while all parts answer and nothing is being fetched', async () => {
+test('health is ready while all actors respond and the node is not syncing', async () => {
   const peers = healthyPeers();
   const node = await startNode(peers, {}, server.url);
   running.push(node);
@@ -417,7 +417,7 @@ test('health is ready while all parts answer and nothing is being fetched', asyn
   );
 });
 
-test('a node without telemetry is degraded, and serves', async () => {
+test('a node without telemetry is degraded, but still serves requests', async () => {
   const peers = healthyPeers();
   const resting = { name: 'telemetry', phase: 'resting', reason: 'PORT_BUSY', restarts: 10 };
   peers.main.status = async () => ({ actors: [resting] });
@@ -429,7 +429,7 @@ test('a node without telemetry is degraded, and serves', async () => {
   assert.deepEqual([status, body.ready, body.degraded, body.reasons], expected);
 });
 
-test('defaults of the role change no answer', async () => {
+test('session defaults of the database role do not affect responses', async () => {
   const answersOf = async () => {
     const node = await start();
     const routes = ['block', 'supply', 'block_txs'].map((route) => node.post(`/v1/query/${route}`, { height: 3 }));
@@ -447,7 +447,7 @@ test('defaults of the role change no answer', async () => {
   }
 });
 
-test('the pool cannot write', async () => {
+test('the connection pool is read-only', async () => {
   const { Database } = await import('./io/database.ts');
   const { rpcMetrics } = await import('./metrics.ts');
   const { Registry } = await import('prom-client');
@@ -468,7 +468,7 @@ test('the pool cannot write', async () => {
   await database.stop();
 });
 
-test('a slow query is ended, and the next one is served', async () => {
+test('a slow query is cancelled, and the next one is served', async () => {
   const node = await start({ statement_timeout_ms: 1_000, database_connections: 1 });
   await node.get('/v1/query/height');
   await writer`begin`;
@@ -492,7 +492,7 @@ test('queries beyond the limit are refused, not queued', async () => {
   for (const answer of await Promise.all(waiting)) assert.equal(answer.status, 200);
 });
 
-test('a database that accepts but never answers is given up', async () => {
+test('a database that accepts connections but never responds times out', async () => {
   const sockets = new Set<Socket>();
   const mute = createServer((socket) => sockets.add(socket.on('error', () => {})));
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
@@ -508,7 +508,7 @@ test('a database that accepts but never answers is given up', async () => {
   await new Promise((resolve) => mute.close(resolve));
 });
 
-test('the API recovers by itself when the database comes back', async () => {
+test('the API recovers automatically when the database returns', async () => {
   const node = await start();
   assert.equal((await node.get('/v1/query/height')).status, 200);
   await writer.end();

@@ -114,7 +114,7 @@ async function pagesTouched(route: string, body: object | null): Promise<number>
   return row!.pages;
 }
 
-test('every query route reads only what it answers with, among 20,000 actors and 24,000 open claims', async () => {
+test('every query route reads only the rows that it returns, among 20,000 actors and 24,000 open claims', async () => {
   const { paths } = (await node.get('/v1/openapi.json')).body;
   const routes = Object.keys(paths).flatMap((path) => /^\/v1\/query\/(.*)/.exec(path)?.[1] ?? []);
   assert.deepEqual(new Set(BUDGETS.map(([route]) => route.split('?')[0])), new Set(routes), 'each route has a budget');
@@ -129,7 +129,7 @@ test('every query route reads only what it answers with, among 20,000 actors and
   assert.deepEqual(excess, []);
 });
 
-test('the indexed lookups answer as the released views did', async () => {
+test('the indexed lookups return the same results as the released views', async () => {
   assert.deepEqual(await claimsDigest(), releasedClaims);
   const claims = async (filter: object) => (await node.post('/v1/query/claims', filter)).body;
   assert.equal((await claims({})).total_claims, CLAIMS);

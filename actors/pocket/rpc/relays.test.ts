@@ -44,7 +44,7 @@ after(async () => {
   await server.stop();
 });
 
-test('sessions, claims and actors are answered, the first two with proofs', async () => {
+test('sessions, claims and actors can be queried, the first two with proofs', async () => {
   const ask = (chain: string, sessionHeight?: number) =>
     node.post('/v1/client/get_session', { app_address: app.hex, chain, session_height: sessionHeight });
   const first = (await ask('0001')).body;

@@ -76,7 +76,7 @@ function raw(url: string, bytes: string | Buffer): Promise<string> {
   });
 }
 
-test('the genesis file is served as it is, with its SHA-256', async () => {
+test('the genesis file is served unchanged, with its SHA-256', async () => {
   const node = await start();
   const { status, text, headers } = await node.get('/v1/genesis');
   assert.deepEqual([status, text], [200, GENESIS]);
@@ -84,7 +84,7 @@ test('the genesis file is served as it is, with its SHA-256', async () => {
   assert.match(headers.get('content-type') ?? '', /^application\/json/);
 });
 
-test('bad bodies get a status and a code, and the node goes on', async () => {
+test('invalid bodies get a status and a code, and the node keeps running', async () => {
   const node = await start();
   refused(await node.post(SINGLE, '{"raw_hex_bytes":'), 400, 'BODY_NOT_JSON');
   refused(await node.post(SINGLE, ''), 400, 'BODY_NOT_JSON');
@@ -120,7 +120,7 @@ test('bad bodies get a status and a code, and the node goes on', async () => {
   assert.deepEqual((await node.get('/v1/version/build')).body, { version: '1.2.3', commit: buildCommit() ?? '' });
 });
 
-test('query parameters are checked before the database is asked', async () => {
+test('query parameters are validated before the database is queried', async () => {
   const node = await start();
   const page = (part: object) => node.post('/v1/query/block_txs', part);
   refused(await page({ page: 0 }), 400, 'INVALID_REQUEST');
@@ -140,7 +140,7 @@ test('query parameters are checked before the database is asked', async () => {
   }
 });
 
-test('bytes that are no HTTP are answered by hand', async () => {
+test('malformed HTTP gets a coded error response', async () => {
   const node = await start();
   const garbage = await raw(node.url, Buffer.from('\x16\x03\x01 garbage\r\n\r\n'));
   assert.match(garbage, /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
@@ -149,13 +149,13 @@ test('bytes that are no HTTP are answered by hand', async () => {
   assert.equal((await node.get('/v1/version')).status, 200);
 });
 
-test('a request that trickles in is cut off', async () => {
+test('a request that is sent too slowly is disconnected', async () => {
   const node = await start(healthyPeers(), { request_timeout_ms: 300, headers_timeout_ms: 200 });
   const answer = await raw(node.url, 'POST / HTTP/1.1\r\nhost: x\r\n');
   assert.match(answer, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
 });
 
-test('transactions reach the mempool in order and the results come back', async () => {
+test('transactions reach the mempool in order, and their results are returned', async () => {
   const peers = healthyPeers();
   const seen: string[] = [];
   peers.utility.submit = async (body) => {
@@ -180,14 +180,14 @@ test('transactions reach the mempool in order and the results come back', async 
   assert.match(await node.metrics.metrics(), /potoroo_rpc_transactions_total\{code="35"\} 1/);
 });
 
-test('a large batch passes', async () => {
+test('a large batch is accepted', async () => {
   const node = await start();
   const answer = await node.post(BATCH, { raw_hex_bytes: Array(1000).fill('ab'.repeat(3_500)) });
   assert.equal(answer.status, 200);
   assert.equal(answer.body.results.length, 1000);
 });
 
-test('the death of another actor is a 503 that says when to come back', async () => {
+test('a crash of another actor returns 503 with a retry delay', async () => {
   const peers = healthyPeers();
   const node = await start(peers);
   peers.utility.submit = async () => {
@@ -204,7 +204,7 @@ test('the death of another actor is a 503 that says when to come back', async ()
   refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 503, 'BACKPRESSURE');
 });
 
-test('what another part has no room or no database for is a 503, not a defect', async () => {
+test('an actor that is overloaded or has no database returns 503, not an internal error', async () => {
   const peers = healthyPeers();
   const node = await start(peers);
   for (const [theirs, ours] of [
@@ -223,7 +223,7 @@ test('what another part has no room or no database for is a 503, not a defect', 
   refused(await node.post('/v1/proof/account', { address: ADDRESS }), 503, 'DATABASE_UNAVAILABLE');
 });
 
-test('consensus that waits for its signer is a 503 that says so, and so does health', async () => {
+test('consensus waiting for its signer returns 503 with that reason, and health reports it too', async () => {
   const peers = healthyPeers();
   const reason = 'Consensus waits for its signer: SIGNER_UNREACHABLE: away';
   peers.consensus.state = async () => {
@@ -237,7 +237,7 @@ test('consensus that waits for its signer is a 503 that says so, and so does hea
   assert.ok(reasons.includes(`consensus: CONSENSUS_STARTING: ${reason}`), reasons.join());
 });
 
-test('a defect is a 500 without its details', async () => {
+test('an internal error returns 500 without details', async () => {
   const peers = healthyPeers();
   peers.utility.submit = async () => {
     throw new TypeError('secret detail');
@@ -252,7 +252,7 @@ test('a defect is a 500 without its details', async () => {
   refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 422, 'DEAD_LETTER');
 });
 
-test('more submissions than allowed are refused at once', async () => {
+test('submissions over the limit are rejected immediately', async () => {
   const peers = healthyPeers();
   const submits = holdSubmits(peers);
   const node = await start(peers, { max_concurrent_submits: 2 });
@@ -264,7 +264,7 @@ test('more submissions than allowed are refused at once', async () => {
   assert.equal((await node.post(SINGLE, { raw_hex_bytes: 'ab' })).status, 200);
 });
 
-test('the limit of requests holds, and aborted requests give their place back', async () => {
+test('the request limit is enforced, and aborted requests release their slot', async () => {
   const peers = healthyPeers();
   let release = () => {};
   const controller = new AbortController();
@@ -297,7 +297,7 @@ test('bodies beyond the memory limit are refused before they are read', async ()
   assert.equal((await first).status, 200);
 });
 
-test('without a database queries say so and everything else works', async () => {
+test('without a database, queries report the outage and everything else works', async () => {
   const node = await start();
   refused(await node.get('/v1/query/height'), 503, 'DATABASE_UNAVAILABLE');
   refused(await node.post('/v1/query/block', { height: 1 }), 503, 'DATABASE_UNAVAILABLE');
@@ -329,7 +329,7 @@ test('without a database queries say so and everything else works', async () => 
   assert.equal((await node.get('/v1/p2p/peers')).body.peers[0].peer_id, 'you');
 });
 
-test('HEAD is answered as GET, without a body: probes and uptime monitors ask so', async () => {
+test('HEAD is answered like GET without a body, for probes and uptime monitors', async () => {
   const node = await start();
   for (const [path, status] of [
     ['/v1/health', 200],
@@ -342,7 +342,7 @@ test('HEAD is answered as GET, without a body: probes and uptime monitors ask so
   }
 });
 
-test('a web page may ask only if its origin is configured', async () => {
+test('a cross-origin request is allowed only from a configured origin', async () => {
   const [page, other] = ['https://explorer.example', 'https://other.example'];
   const allowed = async (node: TestNode, origin: string) =>
     (await call(`${node.url}/v1/version`, { headers: { origin } })).headers.get('access-control-allow-origin');
@@ -381,7 +381,7 @@ test('the OpenAPI document describes every route', async () => {
   assert.equal(balance.properties.balance.type, 'integer');
 });
 
-test('a busy port names the port and the configuration key', async () => {
+test('the error for a busy port names the port and the configuration key', async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const { port } = other.address() as { port: number };
@@ -398,7 +398,7 @@ test('a busy port names the port and the configuration key', async () => {
   });
 });
 
-test('the address is published, and a next life takes the same port', async () => {
+test('the address is published, and the same port is reused after a restart', async () => {
   const addressFile = join(folder, 'rpc.url');
   const first = await startNode(healthyPeers(), { address_file: addressFile });
   const { url } = first;
@@ -408,7 +408,7 @@ test('the address is published, and a next life takes the same port', async () =
   assert.equal(second.url, url);
 });
 
-test('a published port that somebody else took is replaced by a free one', async () => {
+test('a published port that another process has taken is replaced by a free one', async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const taken = `http://127.0.0.1:${(other.address() as { port: number }).port}`;
@@ -421,7 +421,7 @@ test('a published port that somebody else took is replaced by a free one', async
   await new Promise((resolve) => other.close(resolve));
 });
 
-test('connections beyond the limit are closed, counted, and the others go on', async () => {
+test('connections over the limit are closed and counted, and the others keep working', async () => {
   const node = await start(healthyPeers(), { max_connections: 2 });
   const { hostname, port } = new URL(node.url);
   const held = [1, 2].map(() => connect(Number(port), hostname).on('error', () => {}));
@@ -432,7 +432,7 @@ test('connections beyond the limit are closed, counted, and the others go on', a
   await untilServed(node);
 });
 
-test('stop waits for requests in work, but not for ever', async () => {
+test('shutdown waits for in-flight requests, up to a timeout', async () => {
   // A stop that went by the default would cut this request.
   const workMs = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
   const peers = healthyPeers();
@@ -465,7 +465,7 @@ test('stop waits for requests in work, but not for ever', async () => {
   assert.equal(await cut, 'cut');
 });
 
-test('hundreds of clients at once are all answered', async () => {
+test('hundreds of concurrent clients are all served', async () => {
   const node = await start(healthyPeers(), { max_concurrent_requests: 50 });
   const answers = await Promise.all(Array.from({ length: 400 }, () => node.post(BATCH, { raw_hex_bytes: ['ab'] })));
   for (const answer of answers) assert.ok(answer.status === 200 || answer.body.code === 'RPC_BUSY');

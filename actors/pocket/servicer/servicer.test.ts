@@ -115,7 +115,7 @@ async function codesOf(wish: Partial<Wish>): Promise<number[]> {
   return (await send(batchOf(wish))).answers.answers.map(({ code }) => code);
 }
 
-test('relays are served in one batch, signed by the application or its gateway, and all are in the log', async () => {
+test('relays signed by the application or its gateway are served in one batch, and all are logged', async () => {
   const { status, answers } = await send(batchOf({ paths: ['/', '/missing'] }));
   assert.equal(status, 200);
   const [first, second] = answers.answers.map(({ payload }) => decodeHttpResponse(payload));
@@ -134,7 +134,7 @@ test('relays are served in one batch, signed by the application or its gateway, 
   assert.deepEqual([log.relays, log.units], [3, 3n]);
 });
 
-test('every check of a batch has its status and code', async () => {
+test('each batch validation failure has its own status and code', async () => {
   const stranger = testKey(99);
   const { node } = world;
   const cases: [number, string, Uint8Array][] = [
@@ -163,7 +163,7 @@ test('every check of a batch has its status and code', async () => {
   assert.equal((await fetch(`${servicer.url}/elsewhere`)).status, 404);
 });
 
-test('every refusal of a relay has its code, and harms no other relay of its batch', async () => {
+test('each relay rejection has its own code, and does not affect other relays in the batch', async () => {
   assert.deepEqual(await codesOf({ paths: ['/', '/slow', '/huge', '/cut'] }), [
     ...[ANSWER.SERVED, ANSWER.BACKEND_TIMEOUT, ANSWER.ANSWER_TOO_LARGE, ANSWER.BACKEND_TIMEOUT],
   ]);
@@ -201,7 +201,7 @@ test('heights without an open session cost no node query', async () => {
   assert.equal(lookups(), before);
 });
 
-test('invented applications cost a limited number of node queries, and do not lock out a real one', async () => {
+test('unknown applications cause a bounded number of node queries, and do not lock out a real one', async () => {
   const lookups = () => world.node.queries.get('/v1/client/get_session') ?? 0;
   const [before, startMs] = [lookups(), performance.now()];
   const invented = Array.from({ length: 300 }, (_, i) => sha256(Buffer.from(`${i}`)).subarray(0, 20));
@@ -214,7 +214,7 @@ test('invented applications cost a limited number of node queries, and do not lo
   assert.ok(lookups() - before <= 51 + 20 * seconds, `${lookups() - before} lookups in ${seconds} s`);
 });
 
-test('nobody serves beyond what the stake pays for', async () => {
+test('no relays are served beyond what the stake pays for', async () => {
   // A quarter of it, for one service and servicer, is worth two units of 42 uPOKT.
   world.node.stake = String(4 * 42 * 2);
   world.node.height = 35;

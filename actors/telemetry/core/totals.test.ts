@@ -125,7 +125,7 @@ function grows(series: string): boolean {
   return /^(c|h_bucket|h_sum|h_count|s_sum|s_count)\{/.test(series);
 }
 
-test('whatever dies between scrapes, nothing that was shown ever falls, and nothing is counted twice', async () => {
+test('exported counters never decrease or double-count, whatever crashes between scrapes', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
       const model = new Model();
@@ -141,7 +141,7 @@ function counts(actorName: string, incarnation: number, values: Record<string, n
   return { actor: actorName, incarnation, metrics: [metric as unknown as Observation['metrics'][number]] };
 }
 
-test('beyond the bound, series are shown as their actor counts them, and are counted', () => {
+test('series over the limit are exported with the raw values of their actor, and are counted', () => {
   const many = Object.fromEntries(Array.from({ length: 10_001 }, (_, index) => [`x${index}`, 2]));
   const totals = new Totals();
   totals.add([counts('rpc', 1, many)]);
@@ -152,7 +152,7 @@ test('beyond the bound, series are shown as their actor counts them, and are cou
   assert.equal(values.get('x10000'), 1);
 });
 
-test('a note that is too large keeps what former lives have counted before what the present ones have', () => {
+test('an oversized checkpoint keeps totals from previous runs in preference to current ones', () => {
   const totals = new Totals();
   const many = (name: string) => Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`${name}${index}`, 2]));
   totals.add([counts('present', 1, many('p')), counts('former', 1, many('f'))]);

@@ -10,7 +10,7 @@ import { SlotRecord } from './slot-record.ts';
 
 const SIGNER = fileURLToPath(new URL('../testing/advancing-process.js', import.meta.url));
 
-test('a process that is killed has recorded every slot that it went on from', async (t) => {
+test('a killed process has persisted every slot that it reported as recorded', async (t) => {
   const path = join(temporaryDirectory(t), 'forge/record');
   let last = 0n;
   for (let life = 0; life < 3; life++) {
@@ -34,7 +34,7 @@ test('a process that is killed has recorded every slot that it went on from', as
   }
 });
 
-test('a torn write leaves the slot before it', (t) => {
+test('a torn write preserves the previous slot', (t) => {
   const path = join(temporaryDirectory(t), 'record');
   const record = SlotRecord.open(path);
   assert.equal(record.last, undefined);

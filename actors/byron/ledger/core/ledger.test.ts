@@ -78,7 +78,7 @@ function payment(changes: Partial<Payment> = {}, fee = FEE): Payment {
   return { inputs: [RICH_INPUT], outputs, signers: [RICH], ...changes };
 }
 
-test('transactions spend what others of the same block made; the sum falls by the fees', () => {
+test('transactions can spend outputs of the same block, and the total balance falls by the fees', () => {
   const chain = new Chain();
   const first = pay(payment());
   const outputs = [{ address: addressOf(RICH), lovelace: 1_000_000n - FEE }];
@@ -90,7 +90,7 @@ test('transactions spend what others of the same block made; the sum falls by th
   chain.refuses('BYRON_TX_INPUT', chain.next({ transactions: [first] }));
 });
 
-test('a transaction that breaks a rule is refused for that rule', () => {
+test('an invalid transaction is rejected with the rule that it breaks', () => {
   const chain = new Chain();
   const refuses = (code: string, changes: Partial<Payment>, fee?: bigint): void =>
     chain.refuses(code, chain.next({ transactions: [pay(payment(changes, fee))] }));
@@ -109,7 +109,7 @@ test('a transaction that breaks a rule is refused for that rule', () => {
   chain.refuses('BYRON_TX_SIGNATURE', chain.next({ transactions: [{ ...good, witnesses: foreign.witnesses }] }));
 });
 
-test('the least fee is enough, and one lovelace less is not', () => {
+test('the minimum fee is accepted, and one lovelace less is rejected', () => {
   const chain = new Chain();
   const { bytes, witnesses } = pay(payment());
   const least = 155_381n + (43_946n * BigInt(1 + bytes.length + witnesses.length) + 999n) / 1000n;
@@ -117,7 +117,7 @@ test('the least fee is enough, and one lovelace less is not', () => {
   chain.add(chain.next({ transactions: [pay(payment({}, least))] }));
 });
 
-test('a header that breaks a rule is refused for that rule', () => {
+test('an invalid header is rejected with the rule that it breaks', () => {
   const chain = new Chain();
   chain.refuses('BYRON_BOUNDARY', boundaryBlock(chain.ledger.state.tip!.hash, 0n, 0n));
   chain.add(chain.next());
@@ -134,7 +134,7 @@ test('a header that breaks a rule is refused for that rule', () => {
   );
 });
 
-test('a maker that signs too many of the last k blocks is refused until others did', () => {
+test('a producer that signed too many of the last k blocks is rejected until others have signed', () => {
   const chain = new Chain();
   const most = Math.floor(0.22 * K);
   for (let i = 0; i < most; i++) chain.add(chain.next({ maker: delegateOf(0) }));
@@ -143,7 +143,7 @@ test('a maker that signs too many of the last k blocks is refused until others d
   chain.add(chain.next({ maker: delegateOf(0) }));
 });
 
-test('whatever byte of a block is changed, it or the block after it is refused', () => {
+test('changing any byte of a block causes that block or its successor to be rejected', () => {
   const chain = new Chain();
   const certificates = [certificate(0, signer(150), 0n)];
   const good = chain.next({ transactions: [pay(payment())], certificates });
@@ -170,7 +170,7 @@ test('whatever byte of a block is changed, it or the block after it is refused',
     assert(codes.has(code), code);
 });
 
-test('a certificate counts after 2k slots; then the old delegate makes no blocks', () => {
+test('a delegation certificate takes effect after 2k slots, and the old delegate can no longer produce blocks', () => {
   const chain = new Chain();
   const heir = signer(150);
   chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, heir, 2n)] }));
@@ -184,7 +184,7 @@ test('a certificate counts after 2k slots; then the old delegate makes no blocks
   chain.add(chain.next({ maker: heir }));
 });
 
-test('an update is proposed, voted for, endorsed and adopted with the epoch; a saved state goes on in the same way', () => {
+test('an update is proposed, voted on, endorsed and adopted at the epoch boundary, also from a restored state', () => {
   const chain = new Chain();
   const update = proposal(delegateOf(0), [0, 1, 0], 8192n);
   chain.refuses('BYRON_PROPOSAL', chain.next({ proposal: proposal(POOR, [0, 1, 0], 8192n).bytes }));

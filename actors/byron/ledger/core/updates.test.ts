@@ -6,7 +6,7 @@ import { readProposal } from '../../chain/governance.ts';
 import { delegateOf, genesisText, MAGIC, proposal } from '../../chain/testing/fixtures.ts';
 import { initialUpdateState, registerProposal } from './updates.ts';
 
-test('a proposal that changes nothing is refused, but for two that a test network has', () => {
+test('a no-op proposal is rejected, except for two historical ones on a test network', () => {
   const { parameters } = readGenesis(genesisText());
   const updates = { ...initialUpdateState(parameters), applications: { test: 1 } };
   const { bytes, hash } = proposal(delegateOf(0), [0, 0, 0], parameters.maxTxSize);

@@ -29,7 +29,7 @@ const slots = (headers: readonly OfferedHeader[]): number[] => headers.map(({ po
 
 const own: VersionData = { magic: 7, initiatorOnly: false, peerSharing: true, query: false };
 
-test('the highest common version is agreed on, with what both want', () => {
+test('the handshake negotiates the highest common version and the options that both sides support', () => {
   const propose = (network: 'node' | 'client', offer: VersionData) => {
     const message = proposeVersions(network, offer);
     assert(message.type === 'propose');
@@ -67,7 +67,7 @@ test('a candidate follows its peer through rollbacks', () => {
   assert.deepEqual(candidate.after, at(1));
 });
 
-test('a block is fetched by one peer, and by the next one if that stalls', () => {
+test('a block is fetched from one peer, and from the next if that peer stalls', () => {
   const claims = new InFlightBlocks<string>();
   const blocks = [1, 2, 3, 4].map((slot) => header(slot));
   assert.deepEqual(slots(claims.take('a', blocks.slice(1, 3), 0)), [2, 3]);
@@ -80,7 +80,7 @@ test('a block is fetched by one peer, and by the next one if that stalls', () =>
   assert.deepEqual(slots(claims.take('b', blocks, 20_000)), [1, 2, 3, 4]);
 });
 
-test('ranges are bounded in blocks and in bytes, and hold every block once', () => {
+test('ranges are bounded in blocks and bytes, and contain each block once', () => {
   const run = Array.from({ length: 1_200 }, (_, i) => header(i));
   assert.deepEqual(
     splitIntoRanges(run, 2_160).map(({ length }) => length),
@@ -95,7 +95,7 @@ test('ranges are bounded in blocks and in bytes, and hold every block once', () 
   assert.deepEqual(splitIntoRanges([], 2_160), []);
 });
 
-test('topology files of both times are read, and others are refused by the place that is wrong', () => {
+test('legacy and current topology files are parsed, and invalid ones are rejected with the error location', () => {
   const old = '{"Producers": [{"addr": "127.0.0.1", "port": 3001, "valency": 2}]}';
   const places = [{ address: '127.0.0.1', port: 3001 }];
   assert.deepEqual(readTopology(old).local, [{ places, hot: 2, warm: 2, advertise: false }]);
@@ -117,7 +117,7 @@ test('topology files of both times are read, and others are refused by the place
   assert.throws(() => readTopology('{'), { code: 'TOPOLOGY_INVALID' });
 });
 
-test('addresses are told apart by who can dial them', () => {
+test('addresses are classified by reachability', () => {
   const expected = {
     ...{ '127.0.0.1': 0, '::1': 0, '10.1.2.3': 1, '172.31.0.1': 1, '192.168.0.1': 1, 'fd00::1': 1, '203.0.113.7': 2 },
     ...{ '2001:db8::1': 2, '0:0:0:0:0:ffff:7f00:1': 0, '172.32.0.1': 2 },
@@ -136,7 +136,7 @@ test('addresses are told apart by who can dial them', () => {
     assert.equal(reachOf(host), undefined, host);
 });
 
-test('questions of local clients are answered as nodes of the time do', () => {
+test('local state queries are answered as by current Cardano nodes', () => {
   const calendar = { startMs: 1_506_203_091_000, slotMs: 20_000, k: 2_160 };
   const tip = { point: at(3), blockNumber: 300n };
   const ask = (query: string, where = tip): string => toHex(answerQuery(bytesOf(query), where, calendar));
@@ -151,7 +151,7 @@ test('questions of local clients are answered as nodes of the time do', () => {
   assert.throws(() => ask('8109'), { code: 'PEER_PROTOCOL' });
 });
 
-test('a transaction that several peers offer at once comes from one of them, or from the next if that one fails', async () => {
+test('a transaction offered by several peers at once is fetched from one, or from the next if that one fails', async () => {
   const transactions = new KnownTransactions();
   const id = new Uint8Array(32);
   const asked: string[] = [];

@@ -20,7 +20,7 @@ function settle(governor: Governor, nowMs: number): void {
 const phases = (governor: Governor): number[] =>
   (['cold', 'dialling', 'warm', 'hot'] as const).map((phase) => governor.count(phase));
 
-test('as many peers are known, connected and followed as are wanted', () => {
+test('the numbers of known, connected and followed peers reach their targets', () => {
   const governor = new Governor(TARGETS, 0);
   governor.learn(peers(1, 50), 0);
   assert.equal(governor.needsMorePeers, false);
@@ -28,7 +28,7 @@ test('as many peers are known, connected and followed as are wanted', () => {
   assert.deepEqual(phases(governor), [14, 0, 2, 4]);
 });
 
-test("the operator's peers are followed whatever else there is, so many of each group", () => {
+test('the configured number of peers from each local group is always followed', () => {
   const governor = new Governor({ known: 0, established: 0, active: 0 }, 0);
   governor.setLocal(
     [
@@ -42,7 +42,7 @@ test("the operator's peers are followed whatever else there is, so many of each 
   assert.deepEqual(governor.advertised(10, fraction), [peer(9)]);
 });
 
-test('a peer that fails rests longer each time; a stranger is forgotten, one of the operator never', () => {
+test('a failing peer is backed off for longer each time; a discovered peer is forgotten, a configured one never', () => {
   const rests = (isLocal: boolean): number[] => {
     const governor = new Governor(TARGETS, 0);
     if (isLocal) governor.setLocal([{ peers: [peer(1)], hot: 1, warm: 1, advertise: false }], 0);
@@ -61,7 +61,7 @@ test('a peer that fails rests longer each time; a stranger is forgotten, one of 
   assert.deepEqual(rests(true), [0, 5, 10, 20, 40, 80, 160, 160, 160, 160, 160]);
 });
 
-test('a good connection makes up for failures, and a faulty peer is left alone for as long as it must', () => {
+test('a successful connection resets failures, and a faulty peer is avoided for its full penalty period', () => {
   const governor = new Governor(TARGETS, 0);
   governor.setLocal([{ peers: [peer(1)], hot: 1, warm: 1, advertise: false }], 0);
   const dialledAt = (fromMs: number): number => {
@@ -78,7 +78,7 @@ test('a good connection makes up for failures, and a faulty peer is left alone f
   assert.equal(dialledAt(206_000), 180_000);
 });
 
-test('who connects by itself is followed, too, but never in more than half of the places', () => {
+test('inbound peers are also followed, but never fill more than half of the slots', () => {
   const governor = new Governor(TARGETS, 0);
   for (const one of peers(50_000, 10)) governor.onInbound(one, 0);
   settle(governor, 0);
@@ -90,7 +90,7 @@ test('who connects by itself is followed, too, but never in more than half of th
   assert(governor.list().every(({ address }) => address.port !== 50_000));
 });
 
-test('a fifth of the peers is replaced after a while', () => {
+test('a fifth of the peers is replaced periodically', () => {
   const governor = new Governor(TARGETS, 0);
   governor.learn(peers(1, 20), 0);
   settle(governor, 0);
@@ -102,7 +102,7 @@ test('a fifth of the peers is replaced after a while', () => {
   assert.equal(left?.phase, 'cold');
 });
 
-test('every member of a local group gets its turn, however many before it are dead', () => {
+test('every member of a local group is tried, however many earlier members are unreachable', () => {
   const governor = new Governor({ known: 0, established: 0, active: 0 }, 0);
   governor.setLocal([{ peers: peers(1, 30), hot: 1, warm: 1, advertise: false }], 0);
   for (let port = 1; port <= 30; port++) {
@@ -111,7 +111,7 @@ test('every member of a local group gets its turn, however many before it are de
   }
 });
 
-test('an inbound connection from the address of an outbound peer leaves that peer alone', () => {
+test('an inbound connection from the address of an outbound peer does not affect that peer', () => {
   const governor = new Governor(TARGETS, 0);
   governor.learn([peer(1)], 0);
   settle(governor, 0);

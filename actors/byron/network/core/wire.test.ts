@@ -20,7 +20,7 @@ function* pieces(bytes: Uint8Array, lengths: readonly number[]): Generator<Uint8
 
 const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 20 });
 
-test('frames come back whole, however the stream is cut', () => {
+test('frames are reassembled however the stream is split', () => {
   const frame = fc.record({
     protocol: fc.integer({ min: 0, max: 0x7fff }),
     from: fc.constantFrom('initiator' as const, 'responder' as const),
@@ -40,7 +40,7 @@ test('frames come back whole, however the stream is cut', () => {
 
 const shown = ({ payload, ...frame }: Frame): object => ({ ...frame, payload: toHex(payload) });
 
-test('a frame has its time, the bit of its sender, its protocol and its length', () => {
+test('a frame carries a timestamp, a sender bit, a protocol number and a length', () => {
   const payload = Uint8Array.of(0x81, 0x00);
   assert.equal(toHex(encodeFrame({ protocol: 2, from: 'initiator', payload }, 2 ** 32 + 1)), '00000001000200028100');
   assert.equal(toHex(encodeFrame({ protocol: 2, from: 'responder', payload }, 1)), '00000001800200028100');
@@ -64,7 +64,7 @@ const value = fc.letrec<{ any: Uint8Array }>((tie) => {
   };
 }).any;
 
-test('messages are cut where each of them ends, however they come', () => {
+test('messages are split at their boundaries however the bytes arrive', () => {
   fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 10 }), cuts, (messages, lengths) => {
       const cutter = new MessageSplitter();
@@ -80,7 +80,7 @@ test('messages are cut where each of them ends, however they come', () => {
   );
 });
 
-test('a message that is too long is refused by what it announces; so is what is no CBOR', () => {
+test('an oversized message is rejected by its declared length, and invalid CBOR is rejected', () => {
   const next = (bytes: Uint8Array) => () => {
     const cutter = new MessageSplitter();
     cutter.push(bytes);
@@ -95,7 +95,7 @@ test('a message that is too long is refused by what it announces; so is what is 
   assert.equal(next(Uint8Array.of(0x9f))(), undefined);
 });
 
-test('protocols take turns, and short messages share a frame', () => {
+test('protocols are multiplexed round-robin, and short messages share a frame', () => {
   const outbox = new EgressQueue();
   outbox.push(3, 'responder', new Uint8Array(2 * FRAME_PAYLOAD_BYTES + 5).fill(3));
   outbox.push(2, 'responder', Uint8Array.of(1));

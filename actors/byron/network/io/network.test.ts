@@ -34,11 +34,11 @@ const hotPeers = async ({ network }: TestNode): Promise<number> =>
 const blocksOf = (one: TestNode, direction: string) => one.counted('potoroo_byron_network_blocks_total', { direction });
 const endsOf = (one: TestNode, reason: string) => one.counted('potoroo_byron_network_ended_total', { reason });
 
-describe('nodes of the Byron network', () => {
+describe('Byron network nodes', () => {
   const chain = [FIRST, ...grow(FIRST, 300)];
   const blocks = bytesOf(chain);
 
-  it('fetch a chain, follow it, and go over to a longer one', async () => {
+  it('fetch a chain, follow it, and switch to a longer one', async () => {
     const a = await node({ blocks: blocks.slice(0, 281) });
     const b = await node({ peers: [a.port] });
     await until('the chain', hasTip(b, chain[280]!));
@@ -49,7 +49,7 @@ describe('nodes of the Byron network', () => {
     await until('the other branch', hasTip(b, branch.at(-1)!));
   });
 
-  it('ask for no block twice, though all peers have it', async () => {
+  it('request each block once, even if all peers have it', async () => {
     const servers = await Promise.all([1, 2, 3].map(() => node({ blocks })));
     const client = await node({ peers: servers.map(({ port }) => port) });
     await until('the chain', hasTip(client, chain.at(-1)!));
@@ -58,7 +58,7 @@ describe('nodes of the Byron network', () => {
     assert.equal(sent[0]! + sent[1]! + sent[2]!, blocks.length);
   });
 
-  it('come back to a peer that was gone, and get the blocks of who dialled them', async () => {
+  it('reconnect to a restarted peer, and fetch blocks from inbound peers', async () => {
     const a = await node({ blocks: blocks.slice(0, 11) });
     const b = await node({ peers: [a.port], blocks: blocks.slice(0, 21) });
     await until('the blocks of b at a', hasTip(a, chain[20]!));
@@ -67,7 +67,7 @@ describe('nodes of the Byron network', () => {
     await until('the blocks of a at b', hasTip(b, chain[30]!));
   });
 
-  it('take back a peer that went on alone, and let it catch up', async () => {
+  it('accept a peer that built its own fork, and let it catch up', async () => {
     const a = await node({ blocks });
     const alone = [...blocks.slice(0, 51), ...bytesOf(grow(chain[50]!, 2, 1))];
     const b = await node({ peers: [a.port], blocks: alone });
@@ -79,7 +79,7 @@ describe('nodes of the Byron network', () => {
     assert.equal((await endsOf(a, 'PEER_CHAIN')) + (await endsOf(b, 'PEER_CHAIN')), 0);
   });
 
-  it('pass on a transaction, over every connection once', async () => {
+  it('forward a transaction once per connection', async () => {
     const [a, c] = [await node({ blocks: blocks.slice(0, 2) }), await node({ blocks: blocks.slice(0, 2) })];
     const b = await node({ peers: [a.port, c.port], blocks: blocks.slice(0, 2) });
     await until(
@@ -98,7 +98,7 @@ describe('nodes of the Byron network', () => {
     assert.deepEqual(await Promise.all(received), [0, 1, 1]);
   });
 
-  it('refuse each other where they are of two networks', async () => {
+  it('reject peers from a different network', async () => {
     const a = await node();
     const b = await node({ peers: [a.port], genesis: genesisText(MAGIC + 1) });
     await until(
@@ -107,7 +107,7 @@ describe('nodes of the Byron network', () => {
     );
   });
 
-  it('go on, whatever comes to their ports', async () => {
+  it('keep running whatever arrives on their ports', async () => {
     const a = await node({ blocks: blocks.slice(0, 51) });
     const handshake = (...payload: readonly number[]): Uint8Array =>
       encodeFrame({ protocol: 0, from: 'initiator', payload: Uint8Array.from(payload) }, 0);

@@ -39,7 +39,7 @@ import {
 } from '../testing/four-validators.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
 
-test('a replica votes step by step, once each, and commits on DECIDE', () => {
+test('a replica votes once per step, and commits on DECIDE', () => {
   const node = new Harness(replica!);
   const proposed = block();
   node.take(prepare(proposed));
@@ -59,14 +59,14 @@ test('a repeated proposal is answered with the same vote', () => {
   assert.ok(votes.every((one) => one === votes[0]));
 });
 
-test('a second, different proposal gets no vote and is reported', () => {
+test('a second, conflicting proposal gets no vote and is reported', () => {
   const node = new Harness(replica!);
   node.take(prepare(block()), prepare(block({ timestamp_ms: BigInt(NOW_MS + 1) })));
   assert.equal(node.votes(STEP_PREPARE).length, 1);
   assert.ok(node.facts.some(({ fact }) => fact === 'equivocation'));
 });
 
-test('a later step may overtake an earlier one: what is missing is fetched before the vote', () => {
+test('a later step may arrive before an earlier one: missing data is fetched before voting', () => {
   const node = new Harness(replica!);
   const proposed = block();
   node.take(certified(STEP_PRECOMMIT, proposed.hash));
@@ -78,7 +78,7 @@ test('a later step may overtake an earlier one: what is missing is fetched befor
   assert.equal(node.votes(STEP_PRECOMMIT).length, 1);
 });
 
-test('what a validator signed in this round is not forgotten for what it says of others', () => {
+test('messages for other rounds do not evict what a validator signed in the current round', () => {
   const node = new Harness(replica!);
   node.take(vote(other!, STEP_PREPARE, block().hash));
   for (let round = 1; round <= 40; round++) node.take(vote(other!, STEP_PREPARE, block().hash, round));
@@ -95,7 +95,7 @@ const BAD_BLOCKS: [string, Partial<Block['header']>][] = [
   ['time_ahead', { timestamp_ms: BigInt(NOW_MS + 5_001) }],
 ];
 for (const [reason, changes] of BAD_BLOCKS) {
-  test(`a proposal is rejected and the round left: ${reason}`, () => {
+  test(`a proposal is rejected and the round is abandoned: ${reason}`, () => {
     const node = new Harness(replica!);
     node.take(prepare(block(changes)));
     assert.ok(node.reasons().includes(reason), node.reasons().join());
@@ -104,7 +104,7 @@ for (const [reason, changes] of BAD_BLOCKS) {
   });
 }
 
-test('a block that is not the one named, is too large, or does not execute is rejected', () => {
+test('a block that does not match its hash, is too large, or fails execution is rejected', () => {
   const other = block({ timestamp_ms: BigInt(NOW_MS - 1) });
   const wrong = new Harness(replica!);
   wrong.take(message({ step: STEP_PREPARE, block: block().bytes, blockHash: other.hash }));
@@ -120,7 +120,7 @@ test('a block that is not the one named, is too large, or does not execute is re
   assert.equal(invalid.state.view.round, 1);
 });
 
-test('certificates that are stale, of another block or step, too small or forged are refused', () => {
+test('certificates that are stale, for another block or step, below quorum or forged are rejected', () => {
   const { hash } = block();
   const foreign = new Uint8Array(32).fill(9);
   const forged = decodeQc(certificate(STEP_PREPARE, hash));
@@ -144,7 +144,7 @@ test('certificates that are stale, of another block or step, too small or forged
   }
 });
 
-test('who is not the leader cannot propose', () => {
+test('only the leader can propose', () => {
   const node = new Harness(replica!);
   node.take(message({ from: next, step: STEP_PREPARE, block: block().bytes, blockHash: block().hash }));
   assert.ok(node.reasons().includes('not_leader'));
@@ -157,7 +157,7 @@ function lockedOn(hash: Uint8Array) {
   return { height: 1n, round: 0, step: STEP_COMMIT, prepareQc, lockedQc: certificate(STEP_PRECOMMIT, hash) };
 }
 
-test('a lock is restored from the record, reported in NEWROUND, and keeps from voting for another block', () => {
+test('a lock is restored from the safety record, reported in NEWROUND, and prevents voting for another block', () => {
   const mine = block();
   const node = new Harness(replica!, lockedOn(mine.hash));
   assert.equal(node.state.view.round, 1, 'the round of the record may not be contradicted');
@@ -197,7 +197,7 @@ test('a locked validator votes for its block again, and for another with a newer
   );
 });
 
-test('the leader waits for a quorum and the interval, counts each validator once, and proposes on', () => {
+test('the leader waits for a quorum and the block interval, counts each validator once, and proposes the next step', () => {
   const node = new Harness(leader);
   const entered = (from: Uint8Array) => message({ from, step: STEP_NEWROUND });
   node.take(entered(replica!), entered(replica!));
@@ -215,7 +215,7 @@ test('the leader waits for a quorum and the interval, counts each validator once
   assert.equal(decodeQc(node.state.tip.commitQc!).signatures.length, 3);
 });
 
-test('a leader whose clock is put back waits no longer, and dates its block by the new time', () => {
+test('a leader whose clock moves backward waits no longer than usual, and timestamps its block with the new time', () => {
   const node = new Harness(leader);
   const { blockIntervalMs, emptyBlockIntervalMs } = node.state.settings;
   node.state.tip = { ...node.state.tip, timestamp_ms: BigInt(NOW_MS) };
@@ -231,7 +231,7 @@ test('a leader whose clock is put back waits no longer, and dates its block by t
   assert.equal(asked?.timestamp_ms, BigInt(NOW_MS + 1), 'after its parent, which is later than the clock');
 });
 
-test('a refusal of the signer is silence in that step and nothing more', () => {
+test('a signer refusal only skips the message for that step', () => {
   const node = new Harness(replica!);
   node.refuse = ({ type }) => (type === MESSAGE_VOTE ? 'SIGN_CONFLICT' : null);
   node.take(prepare(block()));
@@ -240,7 +240,7 @@ test('a refusal of the signer is silence in that step and nothing more', () => {
   assert.equal(node.facts.filter(({ fact }) => fact === 'refused').length, 1);
 });
 
-test('a failure of another kind is tried again at the next tick', () => {
+test('any other failure is retried at the next tick', () => {
   const node = new Harness(replica!);
   let failures = 1;
   node.refuse = ({ type }) => (type === MESSAGE_VOTE && failures-- > 0 ? 'SIGNER_RECORD_IO' : null);
@@ -250,7 +250,7 @@ test('a failure of another kind is tried again at the next tick', () => {
   assert.equal(node.votes(STEP_PREPARE).length, 1);
 });
 
-test('one validator ahead moves nobody, two do; a timeout needs a quorum in the view', () => {
+test('one validator in a later round does not advance the round, but two do; a timeout needs a quorum in the view', () => {
   const node = new Harness(replica!);
   node.take(message({ from: next, step: STEP_NEWROUND, round: 5 }));
   assert.equal(node.state.view.round, 0);
@@ -260,7 +260,7 @@ test('one validator ahead moves nobody, two do; a timeout needs a quorum in the 
   assert.ok(node.state.timers.has('view'));
 });
 
-test('two heights that took long give the next one as much time, one alone does not', () => {
+test('two slow heights extend the timeout of the next height, but one does not', () => {
   const node = new Harness(replica!);
   const decidedMs = NOW_MS + 5_000;
   const first = block();
@@ -276,7 +276,7 @@ test('two heights that took long give the next one as much time, one alone does 
   assert.ok(node.state.paceMs > 5_000, `${node.state.paceMs} ms`);
 });
 
-test('a later height without proof is not followed; with proof, blocks are fetched from its sender', () => {
+test('a later height is ignored without proof; with proof, blocks are fetched from the sender', () => {
   const node = new Harness(replica!);
   node.take(message({ from: other!, step: STEP_NEWROUND, height: 9n }));
   assert.ok(!node.asks.some(({ kind }) => kind === 'fetchBlocks'));
@@ -288,7 +288,7 @@ test('a later height without proof is not followed; with proof, blocks are fetch
   assert.ok(equalBytes(fetch.from, other!));
 });
 
-test('who has left with the last block has no say, whatever it said of this height before', () => {
+test('a validator removed by the last block is not counted, even if it already sent messages for this height', () => {
   const leaver = set.list[3]!.address;
   const left = validatorSet(set.list.slice(0, 3));
   const self = leaderOf(left, 2n, 1).address;
@@ -306,7 +306,7 @@ test('who has left with the last block has no say, whatever it said of this heig
   verifyTimeoutCertificate(decodeTimeoutCertificate(proposal!.timeout!), left, NETWORK);
 });
 
-test('a validator cannot make another look at certificates without end; what others show counts', () => {
+test('certificate verifications are limited per validator, and certificates from others still count', () => {
   const node = new Harness(replica!);
   const { hash } = block();
   for (let variant = 0; variant < 40; variant++) {
@@ -319,7 +319,7 @@ test('a validator cannot make another look at certificates without end; what oth
   assert.equal(node.state.height, 2n);
 });
 
-test('who shows a forged certificate is accused, and shows no more of them at this height; a doubtful one is no offence', () => {
+test('the sender of a forged certificate is reported and its certificates are ignored for the height; an inconclusive one is no offence', () => {
   const { hash } = block();
   const entered = (justify: Uint8Array, round = 1) => message({ from: other!, step: STEP_NEWROUND, round, justify });
   const forged = decodeQc(certificate(STEP_PREPARE, hash));
@@ -348,7 +348,7 @@ test('who shows a forged certificate is accused, and shows no more of them at th
   assert.deepEqual(node.accused, []);
 });
 
-test('who has missed the last decision is told it once between two ticks', () => {
+test('a validator that missed the last decision is sent it once per tick', () => {
   const node = new Harness(replica!);
   const proposed = block();
   node.take(prepare(proposed), certified(STEP_DECIDE, proposed.hash));
@@ -366,7 +366,7 @@ test('who has missed the last decision is told it once between two ticks', () =>
   assert.equal(told(), 4, 'nobody who is not connected');
 });
 
-test('a large block goes again to who is silent after 1, 2, 4 and 8 ticks, and at once where it was lost', () => {
+test('a large block is resent to a silent validator after 1, 2, 4 and 8 ticks, and immediately if it was lost', () => {
   const node = new Harness(leader);
   node.proposed = block(
     {},
@@ -385,7 +385,7 @@ test('a large block goes again to who is silent after 1, 2, 4 and 8 ticks, and a
   assert.equal(node.proposals(STEP_PREPARE).length, before + 1);
 });
 
-test('answers to nobody change nothing', () => {
+test('responses that match no pending request are ignored', () => {
   const node = new Harness(replica!);
   const before = node.sent.length;
   node.input({ kind: 'signed', id: 9_999, signature: new Uint8Array(64) });

@@ -12,7 +12,7 @@ after(() => rmSync(folder, { recursive: true }));
 const text = (name: string) => readFileSync(join(folder, name), 'latin1');
 const bytes = (content: string) => Buffer.from(content, 'latin1');
 
-test('what is appended is in the file at once, and a later life reads it and goes on behind it', () => {
+test('appended data is written immediately, and a reopened journal reads it and appends after it', () => {
   const first = JournalFile.open(join(folder, 'deep/er/journal'));
   first.append(bytes('one'));
   assert.equal(text('deep/er/journal'), 'one', 'before the file is closed');
@@ -25,7 +25,7 @@ test('what is appended is in the file at once, and a later life reads it and goe
   for (const file of [first, second]) file.close();
 });
 
-test('a cut takes the end away; what is appended then follows what is left', () => {
+test('truncation removes the tail, and later appends follow the remaining data', () => {
   const file = JournalFile.open(join(folder, 'cut'));
   file.append(bytes('whole torn'));
   file.cut(5);
@@ -35,7 +35,7 @@ test('a cut takes the end away; what is appended then follows what is left', () 
   file.close();
 });
 
-test('a replaced file has the new content alone, and grows from there', () => {
+test('a replaced file holds only the new content, and appends follow it', () => {
   const file = JournalFile.open(join(folder, 'replaced'));
   file.append(bytes('a long former content'));
   file.replace(bytes('new'));
@@ -45,7 +45,7 @@ test('a replaced file has the new content alone, and grows from there', () => {
   file.close();
 });
 
-test('a file that is restarted has the new content alone', () => {
+test('a reset file holds only the new content', () => {
   const file = JournalFile.open(join(folder, 'restarted'));
   file.append(bytes('a long former content'));
   file.restart(bytes('new'));
@@ -54,7 +54,7 @@ test('a file that is restarted has the new content alone', () => {
   file.close();
 });
 
-test('a life that died while it replaced the file leaves the former content, and its rest is overwritten', () => {
+test('a crash during replacement preserves the old content, and the leftover file is overwritten', () => {
   writeFileSync(join(folder, 'died'), 'former');
   writeFileSync(join(folder, 'died.new'), 'half of the ne');
   const file = JournalFile.open(join(folder, 'died'));
@@ -64,7 +64,7 @@ test('a life that died while it replaced the file leaves the former content, and
   file.close();
 });
 
-test('a place that cannot be used is named, with what to do', () => {
+test('an unusable path is reported with a suggested fix', () => {
   writeFileSync(join(folder, 'a-file'), '');
   const path = join(folder, 'a-file', 'journal');
   assert.throws(
@@ -77,7 +77,7 @@ test('a place that cannot be used is named, with what to do', () => {
   );
 });
 
-test('a replacement that fails leaves the file as it was', () => {
+test('a failed replacement leaves the file unchanged', () => {
   const file = JournalFile.open(join(folder, 'kept'));
   file.append(bytes('kept'));
   mkdirSync(join(folder, 'kept.new'));

@@ -91,7 +91,7 @@ function assertPrefix(read: Uint8Array, written: { head: Head; inputs: readonly 
   return payloads.length;
 }
 
-test('what is written is read again: bigints, bytes, maps and sets are what they were', () => {
+test('records round-trip, including bigints, bytes, maps and sets', () => {
   fc.assert(
     fc.property(journal, (one) => {
       const written = encode(one);
@@ -101,7 +101,7 @@ test('what is written is read again: bigints, bytes, maps and sets are what they
   );
 });
 
-test('a journal that ends anywhere gives the records before its end, and says where they end', () => {
+test('a journal truncated at any offset yields the complete records and their end offset', () => {
   fc.assert(
     fc.property(journal, fc.nat(), fc.uint8Array({ maxLength: 40 }), (one, at, garbage) => {
       const written = encode(one);
@@ -117,7 +117,7 @@ test('a journal that ends anywhere gives the records before its end, and says wh
   );
 });
 
-test('a bit that flips anywhere ends the journal before its record', () => {
+test('a bit flip at any offset ends the journal before the affected record', () => {
   fc.assert(
     fc.property(journal, fc.nat(), fc.nat(7), (one, at, bit) => {
       const written = encode(one);
@@ -130,7 +130,7 @@ test('a bit that flips anywhere ends the journal before its record', () => {
   );
 });
 
-test('records of another place do not count: a repeated, a missing or an exchanged one ends the journal', () => {
+test('a duplicated, missing or reordered record ends the journal', () => {
   const inputs = [1, 2, 3].map(
     (number): JournaledInput => ({ nowMs: 5, number, input: { kind: 'executed', id: number } }),
   );
@@ -143,6 +143,6 @@ test('records of another place do not count: a repeated, a missing or an exchang
   );
 });
 
-test('any bytes at all are read without an error', () => {
+test('arbitrary bytes are read without an error', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => scanRecords(any).whole <= any.length));
 });

@@ -18,7 +18,7 @@ function withTwoPeers() {
   return { earshot, hasQuorumAt };
 }
 
-test('a validator that is heard through others counts until it has been silent for long', () => {
+test('a validator seen through forwarders is reachable until it has been silent for too long', () => {
   const { earshot, hasQuorumAt } = withTwoPeers();
   assert.equal(hasQuorumAt(0), false);
   earshot.onForwardedMessage(member(4).address);
@@ -26,7 +26,7 @@ test('a validator that is heard through others counts until it has been silent f
   assert.equal(hasQuorumAt(10_001), false);
 });
 
-test('a node that has just become a validator misses the others only when they had time to be heard', () => {
+test('a new validator reports others as unreachable only after a grace period', () => {
   const { earshot, hasQuorumAt } = withTwoPeers();
   earshot.markFullNode();
   assert.equal(hasQuorumAt(10_000), true);

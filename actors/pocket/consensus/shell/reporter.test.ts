@@ -8,7 +8,7 @@ import { consensusMetrics } from '../metrics.ts';
 import type { SyncStatus } from '../protocol.ts';
 import { Reporter } from './reporter.ts';
 
-test('a signer that has stopped signing is an error when it begins and once a minute, not twice for each signature', async () => {
+test('a signer outage is logged as an error at its start and once a minute, not twice per signature', async () => {
   const lines: { level: number; code: string }[] = [];
   const clock = new VirtualClock();
   const metrics = consensusMetrics(new Registry());
@@ -37,7 +37,7 @@ test('a signer that has stopped signing is an error when it begins and once a mi
   );
 });
 
-test('no block for a minute, or for ten intervals of blocks where these are longer, is a standstill', () => {
+test('no block for a minute, or for ten block intervals if that is longer, is reported as a stall', () => {
   const { reporter, clock } = reporting();
   clock.moveTo(60_000);
   assert.equal(reporter.stalledSeconds(1_000), 0);
@@ -48,7 +48,7 @@ test('no block for a minute, or for ten intervals of blocks where these are long
   assert.equal(reporter.stalledSeconds(1_000), 0);
 });
 
-test('a request that fails again and again is told once a minute', () => {
+test('a repeatedly failing request is logged once a minute', () => {
   const { reporter, clock, said } = reporting();
   for (let tick = 0; tick < 240; tick++) {
     reporter.report({ fact: 'failed', ask: 'commit', code: '53100', message: 'no space left' });
@@ -58,7 +58,7 @@ test('a request that fails again and again is told once a minute', () => {
   assert.deepEqual(said, Array(3).fill('request failed'));
 });
 
-test('the log says what a validator waits for, and that nothing comes', () => {
+test('the log shows what a validator is waiting for, and that nothing arrives', () => {
   const { reporter, clock, said } = reporting();
   for (const has of [false, false, true, true, false]) reporter.quorum(has, { peers: 1, validators: 4 });
   reporter.reportStall(1_000);
@@ -69,7 +69,7 @@ test('the log says what a validator waits for, and that nothing comes', () => {
   assert.deepEqual(said, [waiting, 'enough validators are online: block production resumes', waiting, standstill]);
 });
 
-test('a node without a peer for a minute is alone, counted from when it lost the last one', () => {
+test('a node is reported as isolated one minute after it loses its last peer', () => {
   const { reporter, clock } = reporting();
   clock.moveTo(61_500);
   assert.equal(reporter.aloneSeconds, 61);
@@ -84,7 +84,7 @@ test('a node without a peer for a minute is alone, counted from when it lost the
   assert.equal(reporter.aloneSeconds, 62);
 });
 
-test('the target and the rate of syncing are those of the moment, whatever was reported last', async () => {
+test('the sync target and rate metrics show current values, not the last reported ones', async () => {
   const registry = new Registry();
   const status = { state: 'synced', target: 7n, rate_blocks_per_s: 0.5, eta_s: 0, peers: 1, snapshot: null } as const;
   let now: SyncStatus | null = null;
@@ -96,7 +96,7 @@ test('the target and the rate of syncing are those of the moment, whatever was r
   assert.match(await registry.metrics(), /^potoroo_consensus_sync_blocks_per_second 0.5$/m);
 });
 
-test('peers without number do not make figures without number', async () => {
+test('per-peer metrics have bounded cardinality', async () => {
   const { reporter } = reporting();
   for (let peer = 0; peer < 1_000; peer++) {
     reporter.report({ fact: 'fetched', address: `${peer}`, blocks: 2, outcome: 'ok' });
@@ -119,7 +119,7 @@ function reporting() {
   return { reporter, said, gauge, clock };
 }
 
-test('a signer that is away or refuses for good is said once, and until it signs', async () => {
+test('an unavailable or permanently refusing signer is reported once, and stays flagged until it signs', async () => {
   for (const code of ['SIGNER_UNREACHABLE', 'SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR']) {
     const { reporter, said, gauge } = reporting();
     assert.equal(await gauge('signs'), 1);
@@ -139,7 +139,7 @@ test('a signer that is away or refuses for good is said once, and until it signs
   }
 });
 
-test('a safety rule that forbids one message, or an actor that restarts, is no refusal to sign', async () => {
+test('a safety rule that forbids one message, or an actor restart, does not count as a refusal to sign', async () => {
   const { reporter, said, gauge } = reporting();
   for (const code of ['SIGN_BEHIND', 'SIGN_CONFLICT', 'SIGN_LOCKED', 'ACTOR_RESTARTED'])
     reporter.recordSignerError(new CodedError(code, 'of a moment'));

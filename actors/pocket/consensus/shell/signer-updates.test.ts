@@ -76,7 +76,7 @@ function told() {
   return { news, signer, persistence, shown, pass };
 }
 
-test('certificates wait for a signer that is away in a bounded number, the newest, and are shown in their order', async () => {
+test('a bounded number of the newest certificates is queued for an unavailable signer, and delivered in order', async () => {
   const { news, signer, shown, pass } = told();
   signer.fails = 'SIGNER_UNREACHABLE';
   for (let height = 1; height <= 1_000; height++) {
@@ -93,7 +93,7 @@ test('certificates wait for a signer that is away in a bounded number, the newes
   );
 });
 
-test('a start shows the certificates with which the chain ends, newest first', async () => {
+test('the last certificates of the chain are sent to the signer at startup, newest first', async () => {
   const { news, persistence, shown, pass } = told();
   persistence.fails = 'DATABASE_UNREACHABLE';
   void news.lookBack({ height: 40n, commitQc: certificate(40) });
@@ -111,7 +111,7 @@ test('a start shows the certificates with which the chain ends, newest first', a
   assert.deepEqual(shown, [3, 2, 1]);
 });
 
-test('a fresh record that could not look at the certificate of the tip does not take from an older one where the chain is', async () => {
+test('a fresh safety record that cannot verify the tip certificate is not initialized from an older one', async () => {
   const { news, signer, shown } = told();
   signer.fails = 'QC_UNKNOWN_SIGNER';
   await news.lookBack({ height: 40n, commitQc: certificate(40) });
@@ -119,7 +119,7 @@ test('a fresh record that could not look at the certificate of the tip does not 
   assert.deepEqual([signer.asked, shown], [1, []]);
 });
 
-test('changes of the validators wait for a database that is away, and are read once for all who wait', async () => {
+test('validator set changes wait for an unavailable database, and are read once for all waiters', async () => {
   const { news, signer, persistence, pass } = told();
   persistence.fails = 'DATABASE_UNREACHABLE';
   const first = news.follow();

@@ -44,7 +44,7 @@ async function asked(codes: string[], heights = 1_000): Promise<number> {
   return asks;
 }
 
-test('evidence is handed over again while the ledger is busy or away, and as long as it counts', async () => {
+test('evidence is resubmitted while the ledger is busy or unavailable, until it expires', async () => {
   assert.equal(await asked([]), 1);
   assert.equal(await asked(['ACTOR_RESTARTED', 'INTAKE_FULL', 'JOURNAL_FULL', 'DATABASE_UNREACHABLE']), 5);
   assert.equal(await asked(Array(20).fill('INTAKE_FULL'), 3), 3);

@@ -10,7 +10,7 @@ const request = (method: string, body: unknown = '') => ({
 });
 const response = (status: number, body: unknown) => ({ status, headers: [], body: Buffer.from(JSON.stringify(body)) });
 
-test('calls that write are known by their method', () => {
+test('write calls are identified by their method', () => {
   const repeatable: [boolean, string, unknown?][] = [
     [true, 'GET'],
     [false, 'DELETE'],
@@ -33,7 +33,7 @@ test('calls that write are known by their method', () => {
   }
 });
 
-test('an answer must be one to the calls that were made', () => {
+test('a response must match the calls in the request', () => {
   const call = (id: unknown) => ({ id, method: 'a' });
   const one = classifyRequest(request('POST', call(1)));
   const many = classifyRequest(request('POST', [call(1), call('x'), { method: 'notified' }]));
@@ -69,7 +69,7 @@ test('no JSON from a client or a servicer makes the validation throw', () => {
   );
 });
 
-test('who fails rests, longer each time, and is asked when nobody else is left', () => {
+test('a failed servicer is skipped with increasing backoff, and is used when no other is left', () => {
   const standing = new ServicerBackoff();
   const choose = (nowMs: number, chance = 0) => standing.choose(['a', 'b'], (one) => one, nowMs, chance);
   assert.deepEqual([choose(0), choose(0, 0.9)], ['a', 'b']);
@@ -84,7 +84,7 @@ test('who fails rests, longer each time, and is asked when nobody else is left',
   assert.equal(choose(3_100), 'a');
 });
 
-test('a key pays from its own application, within its rate', () => {
+test('an API key is charged to its own application, within its rate limit', () => {
   const [alice, bob] = ['a'.repeat(40), 'b'.repeat(40)];
   const clients = new Clients([
     { address: alice, api_keys: [], requests_per_s: 0 },

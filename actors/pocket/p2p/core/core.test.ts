@@ -19,11 +19,11 @@ const items = fc.array(item, { minLength: 1, maxLength: 40 });
 const plain = (list: readonly Uint8Array[]): string[] => list.map((bytes) => Buffer.from(bytes).toString('hex'));
 
 describe('lists', () => {
-  it('come back as they went', () => {
+  it('round-trip', () => {
     fc.assert(fc.property(items, (list) => assert.deepEqual(plain(decodeList(encodeList(list), LIMITS)), plain(list))));
   });
 
-  it('have one encoding: what decodes encodes to the same bytes, whatever the bytes', () => {
+  it('have a canonical encoding: any bytes that decode re-encode identically', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         let list: Uint8Array[];
@@ -38,7 +38,7 @@ describe('lists', () => {
     );
   });
 
-  it('are refused when empty, truncated, or over a limit', () => {
+  it('are rejected when empty, truncated, or over a limit', () => {
     const good = encodeList([Uint8Array.of(1, 2, 3), Uint8Array.of(4)]);
     const bad = [new Uint8Array(0), good.subarray(0, -1), good.subarray(0, 9), encodeList([new Uint8Array(0)])];
     for (const bytes of bad) assert.throws(() => decodeList(bytes, LIMITS), { code: 'LIST_MALFORMED' });
@@ -47,7 +47,7 @@ describe('lists', () => {
   });
 });
 
-describe('the outbox', () => {
+describe('the send queue', () => {
   const unpack = (outbox: SendQueue): Uint8Array[] => {
     const all: Uint8Array[] = [];
     for (let frame = outbox.nextFrame(); frame.length > 0; frame = outbox.nextFrame()) {
@@ -59,7 +59,7 @@ describe('the outbox', () => {
     return all;
   };
 
-  it('keeps the newest within its bounds, in order, and counts the rest', () => {
+  it('keeps the newest messages in order within its limits, and counts the dropped ones', () => {
     fc.assert(
       fc.property(
         items,
@@ -77,7 +77,7 @@ describe('the outbox', () => {
     );
   });
 
-  it('fills frames, and sends what is larger alone', () => {
+  it('packs messages into frames, and sends an oversized message alone', () => {
     const outbox = new SendQueue({ maxMessages: 10_000, maxBytes: 100_000_000 });
     for (let n = 0; n < 1_000; n++) outbox.push(new Uint8Array(300).fill(n));
     outbox.push(new Uint8Array(4_000_000));
@@ -91,18 +91,18 @@ describe('the outbox', () => {
   });
 });
 
-describe('a block in the outbox', () => {
+describe('a block in the send queue', () => {
   const block = new Uint8Array(4_000_000);
   const limits = { maxMessages: 4_096, maxBytes: 10_000_000 };
 
-  it('is not copied: it waits for many peers', () => {
+  it('is shared between peers, not copied', () => {
     const outbox = new SendQueue(limits);
     outbox.push(block);
     const [, message] = outbox.nextFrame();
     assert.equal(message, block);
   });
 
-  it('that waits or is on the line is not sent once more before what comes after it, until the line breaks', () => {
+  it('is not queued again while queued or in flight, unless the connection is interrupted', () => {
     const outbox = new SendQueue(limits);
     for (let repeat = 0; repeat < 3; repeat++) outbox.push(block);
     assert.equal(outbox.size, 1);
@@ -117,8 +117,8 @@ describe('a block in the outbox', () => {
   });
 });
 
-describe('a block in parts', () => {
-  it('lets small messages between them, and comes back whole', () => {
+describe('a fragmented block', () => {
+  it('is interleaved with small messages, and is reassembled', () => {
     const outbox = new SendQueue({ maxMessages: 10, maxBytes: 10_000_000 });
     const block = Uint8Array.from({ length: 300_000 }, (_, at) => at % 251);
     for (const message of [block, Uint8Array.of(1), Uint8Array.of(2)]) outbox.push(message);
@@ -136,14 +136,14 @@ describe('a block in parts', () => {
     assert.deepEqual(whole, block);
   });
 
-  it('is refused where it is larger than any message may be', () => {
+  it('is rejected if it exceeds the maximum message size', () => {
     const parts = new MessageReassembler(FRAME_FILL_BYTES);
     const full = new Uint8Array(FRAME_FILL_BYTES - FRAME_HEADER_BYTES).fill(1);
     assert.equal(parts.add(full), undefined);
     assert.throws(() => parts.add(full), { code: 'FRAME_TOO_LARGE' });
   });
 
-  it('is refused in parts of another kind or size: many small ones would take more memory than any message', () => {
+  it('is rejected if its fragments have the wrong kind or size, since many small ones would exceed the memory limit', () => {
     for (const payload of [Uint8Array.of(7, 1), Uint8Array.of(1, 1), Uint8Array.of(0)]) {
       assert.throws(() => new MessageReassembler(10).add(payload), { code: 'FRAME_MALFORMED' });
     }
@@ -151,7 +151,7 @@ describe('a block in parts', () => {
 });
 
 describe('the batcher', () => {
-  it('hands over every transaction once, in order, in batches that peers accept', () => {
+  it('emits every transaction once, in order, in batches that peers accept', () => {
     const limits = batchLimits(16_384);
     const sizes = fc.array(fc.integer({ min: 1, max: 16_384 }), { maxLength: 60 });
     fc.assert(
@@ -173,7 +173,7 @@ describe('the batcher', () => {
     );
   });
 
-  it('lets the first one wait no longer than its delay', () => {
+  it('holds the first transaction no longer than the batch delay', () => {
     const batcher = new Batcher();
     assert.equal(batcher.dueMs, undefined);
     batcher.add(Uint8Array.of(1), 100);
@@ -186,7 +186,7 @@ describe('the batcher', () => {
 });
 
 describe('duplicate connections', () => {
-  it('are resolved alike by both ends', () => {
+  it('are resolved identically by both ends', () => {
     const dial = fc.record({ byA: fc.boolean(), gapMs: fc.integer({ min: 1, max: 30_000 }) });
     fc.assert(
       fc.property(fc.array(dial, { minLength: 1, maxLength: 5 }), fc.boolean(), (dials, aIsSmaller) => {
@@ -206,7 +206,7 @@ describe('duplicate connections', () => {
     );
   });
 
-  it('keep the dial of the smaller id when both dialled at once, else the newer', () => {
+  it('keep the connection dialled by the smaller peer ID on a simultaneous dial, otherwise the newer one', () => {
     const out = { id: 'out', outbound: true, openedMs: 0 };
     const soon = { id: 'in', outbound: false, openedMs: 500 };
     assert.equal(chooseConnection('a', 'b', [out, soon]), 'out');
@@ -215,8 +215,8 @@ describe('duplicate connections', () => {
   });
 });
 
-describe('scores', () => {
-  it('ban after repeated offences, for a while', () => {
+describe('peer scores', () => {
+  it('ban a peer temporarily after repeated offences', () => {
     const scores = new PeerScores(10);
     assert.ok(!scores.penalize('peer', 'frame_malformed', -1));
     assert.ok(scores.penalize('peer', 'frame_malformed', 0));
@@ -225,7 +225,7 @@ describe('scores', () => {
     assert.ok(!scores.isBanned('other', 0));
   });
 
-  it('ban for a lie that is repeated within a minute, and forgive one now and then', () => {
+  it('ban a peer that sends false data twice within a minute, but tolerate an occasional offence', () => {
     for (const betweenMs of [0, 1, 30_000, 60_000]) {
       const scores = new PeerScores(10);
       assert.ok(!scores.penalize('liar', 'sync_lie', 1_000));
@@ -235,7 +235,7 @@ describe('scores', () => {
     for (let minute = 0; minute < 100; minute += 2) assert.ok(!scores.penalize('other', 'sync_lie', minute * 60_000));
   });
 
-  it('forget with time, never ban for what is no malice, and stay bounded', () => {
+  it('decay over time, never ban for non-malicious faults, and stay bounded', () => {
     const scores = new PeerScores(2);
     for (let minute = 0; minute < 100; minute++) assert.ok(!scores.penalize('slow', 'frame_timeout', minute * 60_000));
     for (let n = 0; n < 1_000; n++) assert.ok(!scores.penalize('other', 'wrong_network', 0));
@@ -247,7 +247,7 @@ describe('scores', () => {
 });
 
 describe('handshakes', () => {
-  it('come back as they went', () => {
+  it('round-trip', () => {
     const certificate = fc.uint8Array({ maxLength: 500 });
     const networkId = fc.stringMatching(/^[!-~]{1,64}$/);
     fc.assert(
@@ -261,7 +261,7 @@ describe('handshakes', () => {
     assert.deepEqual(decodeVerdict(encodeVerdict(verdict)), verdict);
   });
 
-  it('never throw anything but a code, whatever the bytes', () => {
+  it('throw only coded errors on arbitrary bytes', () => {
     const coded = (run: () => unknown): void => {
       try {
         run();
@@ -278,10 +278,10 @@ describe('handshakes', () => {
   });
 });
 
-describe('an address of the configuration', () => {
+describe('a configured address', () => {
   const key = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
 
-  it('that can be dialled is accepted, whatever form it has', () => {
+  it('is accepted in any dialable form', () => {
     for (const address of [
       '/ip4/203.0.113.7/tcp/42069',
       `/ip6/2001:db8::1/tcp/1/p2p/${key}`,
@@ -296,7 +296,7 @@ describe('an address of the configuration', () => {
     assert.match(findAddressProblem(`/dns4/${'a'.repeat(600)}/tcp/1`, 'dial') ?? '', /longer than 512/);
   });
 
-  it('that never can is refused with its fault', () => {
+  it('is rejected with the reason if it can never be dialled', () => {
     for (const [address, fault] of [
       ['203.0.113.7:42069', /not a multiaddr/],
       ['/ip4/203.0.113.7', /no port/],

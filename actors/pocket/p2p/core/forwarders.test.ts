@@ -5,12 +5,12 @@ import { selectForwarders } from './forwarders.ts';
 const near = { wants: new Set<string>() };
 const far = { wants: new Set(['leader']) };
 
-test('a vote takes the long ways, too: the short ones may be those of liars and of nodes that pass nothing on', () => {
+test('a vote also takes longer routes, since peers on the short ones may be dishonest or may not forward', () => {
   const peers = [near, near, near, far];
   assert.deepEqual(selectForwarders(peers, 'leader', false), peers);
 });
 
-test('a large proposal goes to a few peers that are connected with who needs it', () => {
+test('a large proposal goes to a few peers that are connected to the recipient', () => {
   assert.deepEqual(selectForwarders([far, near, near, near, near], 'leader', true), [near, near, near]);
   assert.deepEqual(selectForwarders([far], 'leader', true), []);
 });

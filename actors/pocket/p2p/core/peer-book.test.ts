@@ -12,10 +12,10 @@ const entry = (peerId: string, change: Partial<PeerEntry> = {}): PeerEntry => {
 };
 const heard = (peer: PeerEntry, source: string, metMs = 0) => ({ entry: peer, dialable: [HOME], source, metMs });
 
-describe('the book of peers', () => {
+describe('the peer book', () => {
   const book = (): PeerBook => new PeerBook((address) => address.startsWith('validator'));
 
-  it('has little room for what one peer tells, and drives out nobody who was here', () => {
+  it('limits the entries learned from one peer, and never evicts a previously connected peer', () => {
     const peers = book();
     for (let n = 0; n < 100; n++) peers.learn(heard(entry(`met ${n}`), `met ${n}`, 5), 0);
     for (let liar = 0; liar < 20; liar++) {
@@ -28,7 +28,7 @@ describe('the book of peers', () => {
     assert.ok(peers.isValidator('a validator'), 'who has proven to be one always has a place');
   });
 
-  it('keeps two peers of one key, those whose certificates are the latest', () => {
+  it('keeps the two peers with the newest certificates for each key', () => {
     const peers = book();
     for (const expiresMs of [3, 1, 2, 4]) {
       peers.learn(heard(entry(`node ${expiresMs}`, { address: 'validator 1', expiresMs }), 'x'), 0);
@@ -81,7 +81,7 @@ describe('the book of peers', () => {
     assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
   });
 
-  it('tells only of peers that were here lately, and forgets those that never answer', () => {
+  it('shares only recently connected peers, and forgets those that never respond', () => {
     const peers = book();
     peers.learn(heard(entry('met'), 'met', 1_000), 0);
     peers.learn(heard(entry('rumour'), 'met'), 0);
@@ -110,7 +110,7 @@ describe('addresses', () => {
   const PRIVATE = '/ip4/192.168.0.3/tcp/1';
   const PUBLIC = '/dns4/node.example.org/tcp/1';
 
-  it('serve those who can dial them', () => {
+  it('are shared with peers that can dial them', () => {
     const from = (reach: 0 | 1 | 2, ...texts: string[]) => dialableFrom(reach, of(...texts)).map(String);
     assert.deepEqual(from(0, LOOPBACK), [LOOPBACK]);
     assert.deepEqual(from(0, LOOPBACK, PRIVATE), [PRIVATE]);

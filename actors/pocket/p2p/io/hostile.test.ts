@@ -107,7 +107,7 @@ async function provoke(victim: TestNode, bytes: Uint8Array, reason: string): Pro
   await until(async () => (await victim.metric(VIOLATIONS, { reason })) === before + 1, `the count of ${reason}`);
 }
 
-describe('peers that cannot be of this network', () => {
+describe('incompatible peers', () => {
   const cases: [string, Parameters<typeof testNode>[0], string, string][] = [
     ['another network', { genesis: parseGenesis(testGenesis(4, 'other')) }, 'HELLO_WRONG_NETWORK', 'wrong_network'],
     [
@@ -130,7 +130,7 @@ describe('peers that cannot be of this network', () => {
     ],
   ];
   for (const [what, options, code, reason] of cases) {
-    it(`are refused: ${what}`, async () => {
+    it(`are rejected: ${what}`, async () => {
       const victim = await node({ index: 0 });
       const peer = await node({ ...options, peers: [victim.address] });
       await until(async () => (await victim.metric(VIOLATIONS, { reason })) > 0, code);
@@ -147,7 +147,7 @@ describe('peers that cannot be of this network', () => {
     });
   }
 
-  it('learn why', async () => {
+  it('are told the reason', async () => {
     const victim = await node();
     const { stream } = await openConsensus(await attacker(), victim);
     const verdict = verdictOn(stream);
@@ -159,7 +159,7 @@ describe('peers that cannot be of this network', () => {
     });
   });
 
-  it('leave room: observers are admitted up to a limit, and cannot speak', async () => {
+  it('do not use up slots: observers are admitted up to a limit, and cannot send consensus messages', async () => {
     const victim = await node({ maxObservers: 1 });
     const first = await openConsensus(await attacker(), victim);
     first.stream.send(hello());
@@ -177,8 +177,8 @@ describe('peers that cannot be of this network', () => {
   });
 });
 
-describe('a certificate', () => {
-  it('ends with its time, unless it is renewed on the stream', async () => {
+describe('a stream certificate', () => {
+  it('expires unless it is renewed on the stream', async () => {
     const victim = await node();
     const peer = await attacker();
     const { stream } = await openConsensus(peer, victim);
@@ -196,8 +196,8 @@ describe('a certificate', () => {
   });
 });
 
-describe('garbage', () => {
-  it('on the port is closed and counted, and harms nobody', async () => {
+describe('invalid input', () => {
+  it('on the port closes the connection, is counted, and affects no other peer', async () => {
     const random = seededRandom(1n);
     const victim = await node({ index: 0 });
     const peer = await node({ index: 1, peers: [victim.address] });
@@ -213,7 +213,7 @@ describe('garbage', () => {
     await until(() => victim.network.provenValidators === 1 && peer.network.provenValidators === 1, 'the peer');
   });
 
-  it('that says nothing is given up, and one host has few such connections', async () => {
+  it('in the form of idle connections times out, and such connections are limited per host', async () => {
     const victim = await node();
     const sockets = Array.from({ length: 30 }, () => connect(victim.port, '127.0.0.1'));
     for (const socket of sockets) socket.on('error', () => {});
@@ -222,7 +222,7 @@ describe('garbage', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('on a stream, too large frames and unexpected ones reset it and are counted', async () => {
+  it('in the form of oversized or unexpected frames resets the stream and is counted', async () => {
     const victim = await node();
     const large = Buffer.alloc(5);
     large.writeUInt32BE(4_000_000_000);
@@ -241,7 +241,7 @@ describe('garbage', () => {
     assert.equal(victim.received.length, 0);
   });
 
-  it('random, on all streams, ends no node; a peer that goes on is shut out', async () => {
+  it('of random bytes on all streams crashes no node, and a persistent sender is banned', async () => {
     const random = seededRandom(3n);
     const victim = await node();
     const peer = await attacker();
@@ -268,7 +268,7 @@ describe('garbage', () => {
     );
   });
 
-  it('in gossip is counted and not passed on', async () => {
+  it('in gossip is counted and not forwarded', async () => {
     const victim = await node({ index: 0 });
     const honest = await node({ index: 1, peers: [victim.address] });
     const peer = await attacker();
@@ -296,7 +296,7 @@ describe('gossip', () => {
     return peer;
   }
 
-  it('goes on with a peer that asks for several batches at once', async () => {
+  it('continues with a peer that requests several batches at once', async () => {
     const victim = await node({ index: 0 });
     const peer = await gossiper(victim);
     const heard: Uint8Array[] = [];
@@ -315,7 +315,7 @@ describe('gossip', () => {
     await until(() => heard.at(-1)?.length === 5, 'the next batch');
   });
 
-  it('that one peer brings too fast is heard from another', async () => {
+  it('that is rate-limited from one peer is accepted from another', async () => {
     // Time stands still, so that what was used up stays so.
     const nowMs = Date.now();
     const victim = await node({ index: 0, clock: { ...systemClock, now: () => nowMs } });
@@ -337,7 +337,7 @@ describe('gossip', () => {
 });
 
 describe('limits', () => {
-  it('hold the number of connections', async () => {
+  it('cap the number of connections', async () => {
     const victim = await node({ maxConnections: 8 });
     const attackers = await Promise.all(Array.from({ length: 12 }, () => attacker()));
     // One after the other, and again: on a busy machine, twelve handshakes at once all outlast their time.
@@ -348,7 +348,7 @@ describe('limits', () => {
     await until(() => victim.network.connections <= 8, 'the limit');
   });
 
-  it('leave places to validators, whoever came first and however many say nothing', async () => {
+  it('reserve slots for validators, regardless of earlier or idle connections', async () => {
     const victim = await node({ index: 0, maxConnections: 8 });
     // Some of them are sent away while they come.
     const open = () =>
@@ -370,7 +370,7 @@ describe('limits', () => {
     await until(() => victim.network.provenValidators === 3, 'one more validator');
   });
 
-  it('leave places to others: one key has a few of them, whatever it is the key of', async () => {
+  it('allow only a few slots per key, whatever its role', async () => {
     const victim = await node();
     const verdicts = [];
     for (let number = 0; number < 6; number++) {
@@ -383,7 +383,7 @@ describe('limits', () => {
     assert.deepEqual(verdicts, ['', '', '', '', 'HELLO_ADDRESS_FULL', 'HELLO_ADDRESS_FULL']);
   });
 
-  it('keep places of the sync server for validators, and shut out who holds some and asks nothing', async () => {
+  it('reserve sync server slots for validators, and ban a peer that holds slots without sending requests', async () => {
     const clock = {
       ...systemClock,
       after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 5, run),
@@ -429,7 +429,7 @@ describe('limits', () => {
     });
   });
 
-  it('name an address that this machine does not have, and where the public one belongs', async () => {
+  it('name an address that is not local to this machine, and the setting for the public address', async () => {
     await assert.rejects(node({ listen: '/ip4/192.0.2.55/tcp/42069' }), (error: Error & { code: string }) => {
       assert.equal(error.code, 'LISTEN_FAILED');
       assert.match(
@@ -440,7 +440,7 @@ describe('limits', () => {
     });
   });
 
-  it('part with a validator that takes no gossip, so that both start anew', async () => {
+  it('disconnect a validator that accepts no gossip, so that both sides reconnect', async () => {
     const clock = {
       ...systemClock,
       after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 20, run),
@@ -453,7 +453,7 @@ describe('limits', () => {
     assert.equal(await victim.metric(VIOLATIONS), 0);
   });
 
-  it('bound the queue to a peer that does not read, and drop the oldest', async () => {
+  it('bound the queue to a peer that does not read, and drop the oldest messages', async () => {
     const victim = await node({ index: 0 });
     const peer = await attacker();
     await proveAs(1, peer, victim, (stream) => stream.pause());

@@ -19,14 +19,14 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const listened = (address: string): string => address.replace(/\/p2p\/.*$/, '');
 const texts = (node: TestNode): string[] => node.received.map(({ message }) => new TextDecoder().decode(message));
 
-describe('four validators that dial each other at once', () => {
+describe('four validators that dial each other simultaneously', () => {
   let nodes: TestNode[];
   before(async () => {
     nodes = await testMesh(4);
   });
   after(() => Promise.all(nodes.map((node) => node.stop())));
 
-  it('end with one connection to each peer', async () => {
+  it('end up with one connection per peer', async () => {
     const counts = (): number[] => nodes.map(({ network }) => network.connections);
     await until(() => counts().every((count) => count === 3), 'one connection per pair');
     for (const { network } of nodes) {
@@ -38,7 +38,7 @@ describe('four validators that dial each other at once', () => {
     assert.ok(nodes.every(({ connected }) => connected.at(-1) === 3));
   });
 
-  it('get every broadcast once and in order, from a proven sender', async () => {
+  it('receive every broadcast once and in order, from an authenticated sender', async () => {
     for (let n = 0; n < 200; n++) nodes[0]!.network.broadcast(bytes(`message ${n}`));
     await until(() => nodes.slice(1).every(({ received }) => received.length >= 200), 'the broadcast');
     const expected = Array.from({ length: 200 }, (_, n) => `message ${n}`);
@@ -49,7 +49,7 @@ describe('four validators that dial each other at once', () => {
     assert.equal(nodes[0]!.received.length, 0);
   });
 
-  it('get what is sent to one, and a proposal of 4 MB', async () => {
+  it('receive direct messages and a 4 MB proposal', async () => {
     for (const { received } of nodes) received.length = 0;
     const proposal = new Uint8Array(4_000_000).fill(7);
     nodes[1]!.network.send([addressOfValidator(2)], proposal);
@@ -63,7 +63,7 @@ describe('four validators that dial each other at once', () => {
     assert.equal(nodes[0]!.received.length + nodes[3]!.received.length, 0);
   });
 
-  it('tell where each other can be dialled, whoever opened the connection', async () => {
+  it('report the dialable address of each peer, whichever side opened the connection', async () => {
     const told = (node: TestNode): string[] => node.network.peers().peers.flatMap(({ addresses }) => addresses);
     await until(() => nodes.every((node) => told(node).length >= 3), 'the addresses');
     for (const node of nodes) {
@@ -92,7 +92,7 @@ describe('four validators that dial each other at once', () => {
     assert.equal(heard, batch + 2 * (LENGTH_BYTES + 1), 'nobody hands on what all have from its author');
   });
 
-  it('are joined again by a node that was killed', async () => {
+  it('are rejoined by a node that was killed', async () => {
     const old = nodes[3]!;
     await old.stop();
     await until(() => nodes.slice(0, 3).every(({ network }) => network.provenValidators === 2), 'the loss');
@@ -110,16 +110,16 @@ describe('four validators that dial each other at once', () => {
   });
 });
 
-describe('a node that starts', () => {
-  it('says that nobody is connected: who listens may know the peers of a former life', async (t) => {
+describe('a starting node', () => {
+  it('publishes an empty peer list, since subscribers may hold peers from before a restart', async (t) => {
     const node = await testNode({ discover: false });
     t.after(() => node.stop());
     assert.deepEqual(node.connected, [0]);
   });
 });
 
-describe('a node that knows nobody yet', () => {
-  it('keeps transactions for the first peer that takes them', async (t) => {
+describe('a node with no peers yet', () => {
+  it('holds transactions for the first peer that accepts them', async (t) => {
     const first = await testNode({ index: 0 });
     t.after(() => first.stop());
     first.network.gossip([bytes('early')]);
@@ -130,7 +130,7 @@ describe('a node that knows nobody yet', () => {
 });
 
 describe('a node whose signer restarts', () => {
-  it('is proven once the signer answers, by the one address of three that is right', async (t) => {
+  it('is authenticated once the signer responds, using the one correct address out of three', async (t) => {
     const first = await testNode({ index: 0 });
     t.after(() => first.stop());
     // The first two lead nowhere: nobody listens there, and another peer answers.
@@ -144,7 +144,7 @@ describe('a node whose signer restarts', () => {
   });
 });
 
-describe('validators on a line, each connected with its neighbours', () => {
+describe('validators in a line topology, each connected to its neighbours', () => {
   let nodes: TestNode[];
   /** What the consensus actor does with a message: it checks it, and has it passed on. Here the first byte is the author. */
   const passOn = (node: TestNode, index: number): void => {
@@ -179,7 +179,7 @@ describe('validators on a line, each connected with its neighbours', () => {
   });
   after(() => Promise.all(nodes.map((node) => node.stop())));
 
-  it('hear what the farthest says to everyone, once', async () => {
+  it('receive a broadcast from the farthest validator once', async () => {
     nodes[0]!.network.broadcast(say(0, 'to all'));
     await heardBy(3, '0: to all');
     assert.deepEqual(
@@ -194,12 +194,12 @@ describe('validators on a line, each connected with its neighbours', () => {
     await until(() => nodes[3]!.batches.length === 1, 'the transaction');
   });
 
-  it('get what is sent to one of them, through the others', async () => {
+  it('receive direct messages forwarded by the others', async () => {
     nodes[3]!.network.send([addressOfValidator(0)], say(3, 'for the first'));
     await heardBy(0, '3: for the first');
   });
 
-  it('are told when a line is there again: nobody passes anything on', async () => {
+  it('stop forwarding when a direct connection is restored', async () => {
     nodes[0]!.network.stop();
     await until(() => nodes[1]!.network.provenValidators === 1, 'the loss');
     const { key, port } = nodes[0]!;
@@ -210,7 +210,7 @@ describe('validators on a line, each connected with its neighbours', () => {
 });
 
 describe('a peer that becomes a validator', () => {
-  it('passes on what its peers want now, and not what they wanted when it came', async (t) => {
+  it('forwards what its peers currently request, not what they requested when it connected', async (t) => {
     const late = await testNode({ index: 4, discover: false });
     t.after(() => late.stop());
     const first = await testNode({ index: 0, peers: [late.address], discover: false });

@@ -12,7 +12,7 @@ const LINE = 250_000;
 const BLOCK_BYTES = 1_500_000;
 const CHUNK_BYTES = 750_000;
 
-it('on a slow line votes and transactions arrive while a block is on its way, and then the block', async (t) => {
+it('on a slow link, votes and transactions arrive while a block is in transit, and then the block arrives', async (t) => {
   const genesis = testPersistence(parseGenesis(testGenesis(4)));
   const ask = async (type: string) =>
     type === 'chunk' ? { chunk: new Uint8Array(CHUNK_BYTES) } : genesis.ask(type as 'tip', {});

@@ -8,7 +8,7 @@ import { toJson } from './json.ts';
 import { Limiter } from './limiter.ts';
 import { paginate } from './paging.ts';
 
-test('JSON is that of JSON.stringify for everything without a bigint', () => {
+test('JSON output matches JSON.stringify for values without a bigint', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.equal(toJson(value), JSON.stringify(value));
@@ -17,7 +17,7 @@ test('JSON is that of JSON.stringify for everything without a bigint', () => {
   assert.equal(toJson({ a: undefined, b: [undefined], c: Number.NaN }), '{"b":[null],"c":null}');
 });
 
-test('a bigint of any size is an exact JSON integer', () => {
+test('a bigint of any size is encoded as an exact JSON integer', () => {
   fc.assert(
     fc.property(fc.bigInt(), (value) => {
       assert.equal(toJson({ value, list: [value] }), `{"value":${value},"list":[${value}]}`);
@@ -43,7 +43,7 @@ test('pages cover every item once', () => {
   );
 });
 
-test('a gate never admits more than its limit, except one piece that is larger alone', () => {
+test('a limiter never exceeds its limit, except for a single oversized item', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(12), fc.boolean()), { maxLength: 60 }), (steps) => {
       const gate = new Limiter(10, 'some.limit');
@@ -67,13 +67,13 @@ test('a gate never admits more than its limit, except one piece that is larger a
   );
 });
 
-test('a gate is left also when the work fails', async () => {
+test('a limiter slot is released even when the work fails', async () => {
   const gate = new Limiter(1, 'some.limit');
   await assert.rejects(gate.run(() => Promise.reject(new Error('no'))));
   assert.equal(await gate.run(async () => 1), 1);
 });
 
-test('a cached answer is fetched once for all who ask, and again when it is old or failed', async () => {
+test('a cached response is fetched once for all callers, and again after it expires or fails', async () => {
   const clock = new VirtualClock();
   let fetches = 0;
   let fails = false;

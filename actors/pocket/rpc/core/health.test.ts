@@ -28,13 +28,13 @@ function verdict(change: Partial<ProbeResults>) {
   return { ready, degraded, reasons };
 }
 
-test('a well node is ready and not degraded', () => {
+test('a healthy node is ready and not degraded', () => {
   const health = { live: true, ready: true, degraded: false, reasons: [], height: 7n, peers: 1, syncing: false };
   const blockTime = '2023-11-14T22:13:20.123Z';
   assert.deepEqual(computeHealth(WELL), { ...health, block_time: blockTime, sync_state: 'pacemaker' });
 });
 
-test('a node that catches up is not ready, but nothing of it is broken', () => {
+test('a syncing node is not ready, but is not degraded', () => {
   const expected = { ready: false, degraded: false, reasons: ['consensus: SYNCING'] };
   assert.deepEqual(
     verdict({
@@ -53,7 +53,7 @@ test('a node that catches up is not ready, but nothing of it is broken', () => {
   );
 });
 
-test('without enough validators nothing is decided, though the node serves', () => {
+test('without enough validators no block is decided, but the node still serves requests', () => {
   assert.deepEqual(
     verdict({
       consensus: {
@@ -68,7 +68,7 @@ test('without enough validators nothing is decided, though the node serves', () 
   );
 });
 
-test('a validator whose signer signs nothing is degraded, though it follows the chain', () => {
+test('a validator whose signer is not signing is degraded, even though it follows the chain', () => {
   const signer = 'SIGNER_RECORD_STALE: import the newer record';
   const consensus = {
     answer: { syncing: false, quorum: true, sync: PACEMAKER, signer, stalledSeconds: 0, aloneSeconds: 0 },
@@ -78,7 +78,7 @@ test('a validator whose signer signs nothing is degraded, though it follows the 
   assert.deepEqual(verdict({ consensus, supervisor: actors(dead) }).reasons, ['signer: RESTARTING ACTOR_STALLED']);
 });
 
-test('a node without a new block for long is not ready, whatever it thinks of itself; one that fetches blocks is not degraded', () => {
+test('a node with no recent block is not ready, whatever its sync status; one that is fetching blocks is not degraded', () => {
   const stalled = { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalledSeconds: 75, aloneSeconds: 0 };
   const reasons = ['consensus: NO_BLOCK_FOR 75 s'];
   assert.deepEqual(verdict({ consensus: { answer: stalled } }), { ready: false, degraded: true, reasons });
@@ -93,19 +93,19 @@ test('a node without a new block for long is not ready, whatever it thinks of it
   });
 });
 
-test('a node that is cut off is not ready, though blocks may be rare', () => {
+test('an isolated node is not ready, even if blocks are infrequent', () => {
   const alone = { syncing: false, quorum: false, sync: PACEMAKER, signer: '', stalledSeconds: 0, aloneSeconds: 61 };
   const reasons = ['p2p: NO_PEERS_FOR 61 s', 'validators: NO_QUORUM'];
   assert.deepEqual(verdict({ consensus: { answer: alone } }), { ready: false, degraded: true, reasons });
 });
 
-test('a database that cannot write is said at once, though it still reads', () => {
+test('a database that rejects writes is reported immediately, even if reads still work', () => {
   const fault = '53100: its disk is full';
   const reasons = [`persistence: ${fault}`];
   assert.deepEqual(verdict({ persistence: { fault } }), { ready: false, degraded: true, reasons });
 });
 
-test('an actor that does not run is named once, with the code of its death; only telemetry may be missing', () => {
+test('a stopped actor is listed once with its exit code; only telemetry is optional', () => {
   for (const name of NAMES.filter((one) => one !== 'rpc')) {
     const dead: ActorHealth = { name, phase: 'waiting', reason: 'ACTOR_STALLED', restarts: 2 };
     const asked = name === 'p2p' || name === 'consensus' ? { [name]: { code: 'ACTOR_RESTARTED' } } : {};
@@ -117,7 +117,7 @@ test('an actor that does not run is named once, with the code of its death; only
   }
 });
 
-test('what an actor does while it does not run', () => {
+test('the phase of an actor that is not running is reported', () => {
   const cause = (phase: ActorHealth['phase'], reason: string, restarts: number) =>
     verdict({ supervisor: actors({ name: 'telemetry', phase, reason, restarts }) }).reasons;
   assert.deepEqual(cause('readying', '', 0), ['telemetry: STARTING']);
@@ -128,12 +128,12 @@ test('what an actor does while it does not run', () => {
   assert.deepEqual(cause('ended', '', 0), ['telemetry: ENDED']);
 });
 
-test('rpc answers, so it runs', () => {
+test('rpc counts as running because it is responding', () => {
   const getting: ActorHealth = { name: 'rpc', phase: 'readying', reason: 'ACTOR_EXITED', restarts: 1 };
   assert.deepEqual(verdict({ supervisor: actors(getting) }), { ready: true, degraded: false, reasons: [] });
 });
 
-test('every part that does not answer is a reason; without the supervisor the node still follows the chain', () => {
+test('every unresponsive actor is listed as a reason; without the supervisor the node still follows the chain', () => {
   assert.deepEqual(verdict({ supervisor: { code: 'DEADLINE_EXCEEDED' } }), {
     ready: true,
     degraded: true,

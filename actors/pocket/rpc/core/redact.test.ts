@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redactText, redactValue } from './redact.ts';
 
-test('what could be a password or a key is cut out of a text, and nothing else', () => {
+test('possible passwords and keys are redacted from text, and nothing else is', () => {
   const cases = {
     'postgresql://me:hunter2@db:5432/x is away': 'postgresql://me@db:5432/x is away',
     'https://eth.example/v3/0123456789abcdef0123456789abcdef says 502': 'https://eth.example/v3/*** says 502',
@@ -22,7 +22,7 @@ test('what could be a password or a key is cut out of a text, and nothing else',
   }
 });
 
-test('what is called a secret is hidden, whatever it is', () => {
+test('a field named as a secret is redacted, whatever its value', () => {
   const value = { privateKey: [1, 2], list: [{ token: 7, text: 'secret=x' }], height: 3 };
   assert.deepEqual(redactValue(value), { privateKey: '***', list: [{ token: '***', text: 'secret=***' }], height: 3 });
 });

@@ -25,7 +25,7 @@ function rendered(bytes: Uint8Array) {
 const signed = (message: Message) =>
   signTransaction({ message, nonce: 'n', networkId: 'testnet', validUntilHeight: 9n }, bytesOf(32, 7)).bytes;
 
-test('messages of validators are shown with the names of the earlier node, and with their own fee', () => {
+test('validator messages are rendered with the field names of the original Pocket node, and with their own fee', () => {
   const { message, fee } = rendered(
     signed({ type: 'utility.MessageStake', publicKey: bytesOf(32, 0x11), output: bytesOf(20, 0x22), ...staked }),
   );
@@ -47,7 +47,7 @@ test('messages of validators are shown with the names of the earlier node, and w
   assert.equal(pause.fee.amount, '20');
 });
 
-test('evidence shows who said what twice, and costs nothing', () => {
+test('evidence is rendered with the double-signer and its messages, and has no fee', () => {
   const statement = (block: number) => ({
     ...{ type: MESSAGE_PROPOSE, height: 5n, round: 1, step: STEP_PREPARE },
     ...{ blockHash: bytesOf(32, block), justifyHash: new Uint8Array(), signature: bytesOf(64, block) },

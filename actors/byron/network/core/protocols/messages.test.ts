@@ -33,7 +33,7 @@ function decode(protocol: MiniProtocol<Message>, bytes: Uint8Array): Message {
   return message;
 }
 
-test('messages of other programs are read, and written as they were', () => {
+test('messages from third-party implementations decode and re-encode to the same bytes', () => {
   const types = new Set<string>();
   for (const { number, message: name, cbor } of messages) {
     const protocol = protocols.find((one) => one.number === number);
@@ -49,7 +49,7 @@ test('messages of other programs are read, and written as they were', () => {
   assert(types.size >= 45, `${types.size} kinds of messages`);
 });
 
-test('no message is accepted in a state that it does not belong to, nor from the side that has to wait', () => {
+test('a message is rejected in the wrong protocol state, or from the side without agency', () => {
   let refused = 0;
   for (const protocol of protocols) {
     const types = new Set(Object.values(protocol.states).flatMap(({ next }) => Object.keys(next)));
@@ -71,7 +71,7 @@ test('no message is accepted in a state that it does not belong to, nor from the
   assert(refused > 60);
 });
 
-test('requests that are sent ahead count once the answers before them came', () => {
+test('pipelined requests take effect once the earlier responses have arrived', () => {
   const client = new ProtocolStateMachine(chainSync, 'client');
   for (let i = 0; i < 3; i++) client.sent('next');
   assert.equal(client.unanswered, 3);

@@ -36,14 +36,14 @@ function wantedBy(...authors: Uint8Array[]): Harness {
   return node;
 }
 
-test('what nobody wants is not passed on, and costs no memory', () => {
+test('a message that no peer wants is not forwarded and uses no memory', () => {
   const node = wantedBy(next);
   node.take(prepare(block()), vote(other!, STEP_PREPARE, block().hash));
   assert.deepEqual(node.relayed, []);
   assert.equal(node.state.relay.taken.size, 0);
 });
 
-test('what a peer wants is passed on once, whoever brings it, and again when it is said again', () => {
+test('a wanted message is forwarded once whichever peer delivers it, and again when it is resent', () => {
   const node = wantedBy(leader);
   const said = prepare(block());
   node.take(said);
@@ -52,7 +52,7 @@ test('what a peer wants is passed on once, whoever brings it, and again when it 
   assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resendMs), 'said again');
 });
 
-test('who is a round ahead still passes on that another is in the round before, but not what that one has left behind', () => {
+test('a node one round ahead forwards a NEWROUND for the previous round, but not one that its author has superseded', () => {
   const node = new Harness(replica!, { height: 1n, round: 2, step: STEP_NEWROUND });
   const said = message({ step: STEP_NEWROUND, round: 1 });
   assert.ok(isStale(node.state, said), 'nobody wants it');
@@ -63,14 +63,14 @@ test('who is a round ahead still passes on that another is in the round before, 
   assert.ok(isStale(node.state, message({ step: STEP_NEWROUND, round: 0 })));
 });
 
-test('a vote counts and a proposal is voted for when others bring them', () => {
+test('forwarded votes are counted, and forwarded proposals are voted on', () => {
   const node = wantedBy();
   node.take(brought(prepare(block())));
   assert.equal(node.votes(STEP_PREPARE).length, 1);
   assert.deepEqual(node.accused, []);
 });
 
-test('what a connected validator says itself is not taken from others', () => {
+test('forwarded copies are ignored if their author is directly connected', () => {
   const node = wantedBy();
   const said = brought(message({ step: STEP_NEWROUND }));
   assert.ok(!isRedundant(node.state, said, NOW_MS));
@@ -84,7 +84,7 @@ const ALTERED: Record<string, (said: ConsensusMessage) => ConsensusMessage> = {
   'a proof where leaders take turns': (said) => ({ ...said, proof: new Uint8Array(80) }),
 };
 for (const [what, alter] of Object.entries(ALTERED)) {
-  test(`who changes ${what} on the way is blamed, not the author`, () => {
+  test(`a forwarder that alters ${what} is blamed, not the author`, () => {
     const node = wantedBy(leader);
     const said = prepare(block());
     node.take(brought(alter(said)));
@@ -97,7 +97,7 @@ for (const [what, alter] of Object.entries(ALTERED)) {
   });
 }
 
-test('a false timeout certificate is the fault of who brings it', () => {
+test('an invalid timeout certificate is blamed on the peer that delivers it', () => {
   const node = wantedBy();
   const said = prepare(block({ proposerAddress: next }), 1);
   const timeout = Uint8Array.from(said.timeout!);
@@ -110,7 +110,7 @@ test('a false timeout certificate is the fault of who brings it', () => {
   assert.equal(node.state.view.round, 1);
 });
 
-test('the flood of one author does not become ours', () => {
+test('a flood from one author is not forwarded in full', () => {
   const node = wantedBy(other!);
   for (let round = 0; round < 200; round++) node.take(message({ from: other!, step: STEP_NEWROUND, round }));
   const { length } = node.relayed;
@@ -120,7 +120,7 @@ test('the flood of one author does not become ours', () => {
   assert.equal(node.relayed.length, length + 1);
 });
 
-test('a false body of a block that is known here is found out before it is passed on', () => {
+test('a forged body for a known block is detected before it is forwarded', () => {
   const node = wantedBy(next);
   const known = block();
   node.take(prepare(known));
@@ -132,7 +132,7 @@ test('a false body of a block that is known here is found out before it is passe
   assert.equal(node.relayed.length, 1);
 });
 
-test('who has altered something cannot make the words of others count as heard', () => {
+test('a peer that altered a message cannot get other messages marked as already seen', () => {
   const node = wantedBy(leader);
   const known = block();
   const said = prepare(known);
@@ -145,7 +145,7 @@ test('who has altered something cannot make the words of others count as heard',
   assert.equal(node.votes(STEP_PRECOMMIT).length, 1);
 });
 
-test('where leaders are drawn, a message that has lost its proof on the way is not taken', () => {
+test('with leader election by lottery, a forwarded message that lacks its proof is rejected', () => {
   const { state } = wantedBy(leader);
   const drawing: State = { ...state, settings: { ...state.settings, election: 'sortition' } };
   const bare = brought(message({ step: STEP_NEWROUND }));
@@ -153,7 +153,7 @@ test('where leaders are drawn, a message that has lost its proof on the way is n
   assert.ok(!isRedundant(drawing, bare, NOW_MS));
 });
 
-test('an author who is never silent is passed on in each view', () => {
+test('messages from a continuously active author are forwarded in every view', () => {
   const node = wantedBy(other!);
   for (let round = 0; round < 200; round++) {
     node.take(
@@ -164,7 +164,7 @@ test('an author who is never silent is passed on in each view', () => {
   assert.equal(node.relayed.length, 200);
 });
 
-test('a life that replays a journal passes on what the one before it did, and so knows the same blocks', () => {
+test('journal replay forwards the same messages as the previous run, and so restores the same known blocks', () => {
   const node = wantedBy(other!);
   const { settings, rules, tip, nextNumber: number } = node.state;
   const memory = structuredClone(takeCheckpoint(node.state));

@@ -35,8 +35,8 @@ function addressesOf(peers: readonly ScriptedPeer[], ...behaviours: Behaviour[])
   return new Set(peers.filter(({ behaviour }) => behaviours.includes(behaviour)).map(({ address }) => toHex(address)));
 }
 
-describe('catching up with blocks', () => {
-  it('takes them from several peers at once, within its bounds, and says how far it is', () => {
+describe('block sync', () => {
+  it('fetches from several peers in parallel, within its limits, and reports progress', () => {
     const chain = new Chain(600);
     const one = world({ chain });
     one.run(2_100);
@@ -59,7 +59,7 @@ describe('catching up with blocks', () => {
     assert.equal(getSyncStatus(one.state).eta_s, 0);
   });
 
-  it('goes on asking when the clock is put back', () => {
+  it('keeps requesting blocks when the clock moves backward', () => {
     const chain = new Chain(20);
     const peers = peersOf('honest', 'empty');
     const one = world({ chain, peers });
@@ -74,7 +74,7 @@ describe('catching up with blocks', () => {
     }
   });
 
-  it('executes small blocks one on the other, and commits them together', () => {
+  it('executes small blocks in sequence, and commits them together', () => {
     const chain = new Chain(200);
     const one = world({ chain });
     assert.ok(one.run(60_000, () => one.height > 0n));
@@ -85,7 +85,7 @@ describe('catching up with blocks', () => {
     assert.ok(one.commits < 25, `${one.commits} commits`);
   });
 
-  it('executes again what persistence has lost with its life', () => {
+  it('re-executes blocks that persistence lost in a restart', () => {
     const chain = new Chain(200);
     const one = world({ chain });
     for (const height of [20n, 80n, 140n]) {
@@ -96,14 +96,14 @@ describe('catching up with blocks', () => {
     assert.deepEqual([...one.badPeers()], []);
   });
 
-  it('goes on across changes of the validators', () => {
+  it('continues across validator set changes', () => {
     const chain = new Chain(120, [1, 17, 18, 60, 119]);
     const one = world({ chain });
     catchesUp(one, chain);
     assert.deepEqual([...one.badPeers()], []);
   });
 
-  it('completes whatever the mix of peers, as long as one is honest, and accuses liars only', () => {
+  it('completes with any mix of peers if one is honest, and reports only dishonest peers', () => {
     const behaviours = fc.array(fc.constantFrom(...LIES, ...OTHERS), { maxLength: 6 });
     const changes = fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 3 });
     fc.assert(
@@ -124,7 +124,7 @@ describe('catching up with blocks', () => {
   });
 
   for (const lie of LIES) {
-    it(`reports a peer that ${lie}, and leaves it alone for a while`, () => {
+    it(`reports a peer that ${lie}, and backs off from it`, () => {
       const chain = new Chain(150);
       const peers = peersOf(lie, 'honest');
       const one = world({ chain, peers });
@@ -136,7 +136,7 @@ describe('catching up with blocks', () => {
     });
   }
 
-  it('gives up a peer that stalls, and one that serves nothing of what it claims', () => {
+  it('abandons a peer that stalls, and one that serves none of the blocks it advertises', () => {
     for (const behaviour of ['stalls', 'boasts'] as const) {
       const chain = new Chain(150);
       const peers = peersOf(behaviour, 'honest');
@@ -146,7 +146,7 @@ describe('catching up with blocks', () => {
     }
   });
 
-  it('prefers quick peers to slow ones', () => {
+  it('prefers fast peers to slow ones', () => {
     const chain = new Chain(800);
     const peers = peersOf('slow', 'honest');
     const one = world({ chain, peers });
@@ -160,8 +160,8 @@ describe('catching up with blocks', () => {
   });
 });
 
-describe('claims', () => {
-  it('stop no rounds: only proofs do', () => {
+describe('peer advertisements', () => {
+  it('do not interrupt rounds without a proof', () => {
     const chain = new Chain(20);
     const self = chain.genesisSet.list[0]!.address;
     const peers = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'boasts' }));
@@ -175,7 +175,7 @@ describe('claims', () => {
     assert.ok(requests < 3 * 120 * 2, `${requests} requests in two minutes`);
   });
 
-  it('of a snapshot do not make a validator in its rounds look behind', () => {
+  it('of a snapshot do not make an active validator appear to be behind', () => {
     const chain = new Chain(20);
     const self = chain.genesisSet.list[0]!.address;
     const honest = chain.genesisSet.list
@@ -189,7 +189,7 @@ describe('claims', () => {
     assert.deepEqual(one.phases(), ['pacemaker']);
   });
 
-  it('a validator that was away learns from them that it is behind, and comes back to its rounds', () => {
+  it('tell a validator that was offline that it is behind, so that it syncs and rejoins consensus', () => {
     const chain = new Chain(80);
     const self = chain.genesisSet.list[0]!.address;
     const peers = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'honest' }));
@@ -203,7 +203,7 @@ describe('claims', () => {
 });
 
 describe('a validator that has caught up', () => {
-  it('takes part again, whatever blocks of heights to come a liar has brought', () => {
+  it('rejoins consensus, whatever future blocks a dishonest peer has sent', () => {
     const chain = new Chain(40);
     const self = chain.genesisSet.list[0]!.address;
     const honest = chain.genesisSet.list
@@ -219,8 +219,8 @@ describe('a validator that has caught up', () => {
   });
 });
 
-describe('a node that is no validator', () => {
-  it('follows the tip, a second or two behind', () => {
+describe('a full node', () => {
+  it('follows the tip with a lag of one or two seconds', () => {
     const chain = new Chain(10);
     const one = world({ chain });
     catchesUp(one, chain);
@@ -233,7 +233,7 @@ describe('a node that is no validator', () => {
     assert.deepEqual(one.phases(), ['sync_mode', 'synced'], 'it is not behind for a block of the last second');
   });
 
-  it('knows that it knows nothing while nobody answers', () => {
+  it('reports itself unsynced while no peer responds', () => {
     const chain = new Chain(10);
     const one = world({ chain, peers: peersOf('away', 'away') });
     one.run(30_000);
@@ -242,10 +242,10 @@ describe('a node that is no validator', () => {
   });
 });
 
-describe('catching up with a snapshot', () => {
+describe('snapshot sync', () => {
   const options = { snapshotThresholdBlocks: 100, snapshotAt: 300n };
 
-  it('is for who is far behind; the blocks after it are fetched', () => {
+  it('is used when the node is far behind, and is followed by block sync', () => {
     const chain = new Chain(320);
     const one = world({ chain, ...options });
     catchesUp(one, chain, 20_000);
@@ -260,7 +260,7 @@ describe('catching up with a snapshot', () => {
     assert.equal(never.restores, 0);
   });
 
-  it('is the way where nobody has the blocks any more', () => {
+  it('is used when no peer has the blocks any more', () => {
     const chain = new Chain(320);
     const peers = peersOf('pruned', 'pruned');
     const one = world({ chain, peers, snapshotAt: 300n });
@@ -268,7 +268,7 @@ describe('catching up with a snapshot', () => {
     assert.equal(one.restores, 1);
   });
 
-  it('is proven by a chain of headers across changes of the validators', () => {
+  it('is verified by a header chain across validator set changes', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 6 }), (changes) => {
         const chain = new Chain(310, changes);
@@ -284,7 +284,7 @@ describe('catching up with a snapshot', () => {
     );
   });
 
-  it('completes whatever peers lie about, as long as one is honest', () => {
+  it('completes despite dishonest peers if one is honest', () => {
     const kinds = [
       'forges snapshots',
       'forges rows',
@@ -311,7 +311,7 @@ describe('catching up with a snapshot', () => {
     );
   });
 
-  it('whose rows are false costs all who showed it, and another one is taken', () => {
+  it('reports every peer that offered a snapshot with forged rows, and uses another snapshot', () => {
     const chain = new Chain(320);
     const peers = peersOf('forges rows', 'forges rows', 'honest');
     const one = world({ chain, peers, ...options });
@@ -319,7 +319,7 @@ describe('catching up with a snapshot', () => {
     assert.deepEqual(one.accused, addressesOf(peers, 'forges rows'));
   });
 
-  it('whose certificate nobody signed is not taken, though its chunks are right: others would be shown it', () => {
+  it('rejects a snapshot with a forged certificate even if its chunks are valid, since it would be served to others', () => {
     const chain = new Chain(320);
     const peers = peersOf('forges seals', 'forges seals', 'honest');
     const one = world({ chain, peers, ...options });
@@ -329,7 +329,7 @@ describe('catching up with a snapshot', () => {
     assert.deepEqual(reasons, ['manifest_forged', 'manifest_forged']);
   });
 
-  it('that drips from a liar keeps neither from the blocks nor from the rounds', () => {
+  it('does not block sync or consensus when a dishonest peer trickles chunks', () => {
     const chain = new Chain(320);
     const peers = peersOf('drips', 'plain');
     const one = world({ chain, peers, ...options, snapshotChunks: 60 });
@@ -339,7 +339,7 @@ describe('catching up with a snapshot', () => {
     assert.equal(one.state.sync.snapshot, null, 'given up once the blocks are there');
   });
 
-  it('that the tip has reached meanwhile is given up, whatever is still on its way', () => {
+  it('is abandoned once the tip reaches the snapshot, even with requests in flight', () => {
     const chain = new Chain(300);
     const self = chain.genesisSet.list[0]!.address;
     const honest = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'plain' }));
@@ -360,7 +360,7 @@ describe('catching up with a snapshot', () => {
     assert.deepEqual(one.wrong, []);
   });
 
-  it('is found although others claim higher ones that they have not got, and nobody has the blocks', () => {
+  it('finds a snapshot when other peers falsely advertise higher ones and no peer has the blocks', () => {
     const chain = new Chain(320);
     const one = world({ chain, peers: peersOf('claims a summit'), snapshotAt: 300n });
     // The liar is there first.
@@ -370,7 +370,7 @@ describe('catching up with a snapshot', () => {
     assert.equal(one.restores, 1);
   });
 
-  it('goes on when persistence is replaced while its chunks are fetched', () => {
+  it('continues when persistence restarts while chunks are being fetched', () => {
     const chain = new Chain(320);
     const one = world({ chain, peers: peersOf('pruned', 'pruned'), snapshotAt: 300n });
     assert.ok(one.run(60_000, () => one.state.sync.snapshot?.stage === 'chunks'));
@@ -381,7 +381,7 @@ describe('catching up with a snapshot', () => {
     assert.ok(requests < 100, `${requests} requests`);
   });
 
-  it('that is only claimed keeps nobody from the tip', () => {
+  it('does not keep a node from the tip when a snapshot is advertised but never served', () => {
     const chain = new Chain(20);
     const one = world({ chain, peers: peersOf('plain', 'plain', 'plain'), snapshotThresholdBlocks: 1_000 });
     catchesUp(one, chain, 20_000);

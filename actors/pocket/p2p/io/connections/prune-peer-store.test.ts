@@ -5,7 +5,7 @@ import { stranger } from '../../../../../test/support/faults/stranger.ts';
 import { until } from '../../testing/network.ts';
 import { prunePeerStore } from './prune-peer-store.ts';
 
-it('forgets who came and went, and whom it could not reach; not who is connected', async () => {
+it('prunes disconnected and unreachable peers, and keeps connected ones', async () => {
   const own = await stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] });
   const [guest, friend, absent] = [await stranger(), await stranger(), await stranger()];
   try {

@@ -10,7 +10,7 @@ import { CertificateManager } from './certificate-manager.ts';
 
 const TTL_MS = 3_600_000;
 
-test('a certificate that ends early because the clock is put forward is soon replaced', async () => {
+test('a certificate that expires early because the clock jumps forward is renewed promptly', async () => {
   const clock = new VirtualClock();
   const ask = (kind: string, body: { expires_ms?: number }) =>
     Promise.resolve(

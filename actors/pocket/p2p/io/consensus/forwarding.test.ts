@@ -6,7 +6,7 @@ import { addressOfValidator } from '../../testing/network.ts';
 import type { Session } from '../connections/session.ts';
 import { Forwarding, type ForwardingOptions } from './forwarding.ts';
 
-test('a peer that changes its wishes all the time, and wants strangers, costs consensus next to nothing', () => {
+test('a peer that keeps changing its forwarding requests and names unknown validators adds almost no load to consensus', () => {
   const clock = new VirtualClock(0);
   const current = [0, 1, 2].map((index) => toHex(addressOfValidator(index))).sort();
   const peer = { proven: true, address: toHex(addressOfValidator(1)), wants: new Set() } as unknown as Session;

@@ -51,7 +51,7 @@ class Tips {
   } as unknown as Peer<PersistenceProtocol>;
 }
 
-describe('the validators, as the chain goes on', () => {
+describe('validator set tracking', () => {
   const nodes: TestNode[] = [];
   after(() => Promise.all(nodes.map((node) => node.stop())));
   const node = async (options: TestNodeOptions): Promise<TestNode> => {
@@ -61,7 +61,7 @@ describe('the validators, as the chain goes on', () => {
   };
   const isKnown = (one: TestNode, index: number) => one.known().includes(toHex(addressOfValidator(index)));
 
-  it('an observer that becomes a validator is one without connecting again, and the other way round', async () => {
+  it('promotes an observer to validator, and demotes a validator, without reconnecting', async () => {
     const member = await node({ index: 0 });
     const newcomer = await node({ index: NEWCOMER, peers: [member.address] });
     await until(() => isKnown(member, NEWCOMER) && isKnown(newcomer, 0), 'the proven addresses');
@@ -94,7 +94,7 @@ describe('the validators, as the chain goes on', () => {
     assert.equal(member.received.length, 2);
   });
 
-  it('any peer with a proven address is asked for blocks, and may be accused', async () => {
+  it('allows any peer with a proven address to be asked for blocks and to be reported', async () => {
     const tips = new Tips();
     const server = await node({ index: NEWCOMER, persistence: tips.peer });
     const client = await node({ index: 0, peers: [server.address] });
@@ -111,7 +111,7 @@ describe('the validators, as the chain goes on', () => {
     });
   });
 
-  it('are asked for at the start until persistence answers, and again where blocks went unheard', async () => {
+  it('requests the set at startup until persistence responds, and again after missed blocks', async () => {
     const tips = new Tips();
     tips.failures = 2;
     tips.tip = { ...testTip(GENESIS, 5n), validators: validators(0, 1, NEWCOMER) };

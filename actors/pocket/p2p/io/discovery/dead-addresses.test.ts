@@ -21,7 +21,7 @@ async function listenSilently(t: TestContext): Promise<{ address: string; accept
   return { address: `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`, accepted: () => accepted };
 }
 
-describe('two silent addresses before a working one', { concurrency: true }, () => {
+describe('two unresponsive addresses before a working one', { concurrency: true }, () => {
   it('do not hide a discovered peer', async (t) => {
     const silent = [await listenSilently(t), await listenSilently(t)];
     const port = await freePort();

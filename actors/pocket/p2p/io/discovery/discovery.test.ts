@@ -19,7 +19,7 @@ import { openEntry } from './peer-entry.ts';
 /** Peers in such a file. */
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
 
-describe('nodes that are told of one peer', () => {
+describe('nodes configured with one peer', () => {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
   const file = (index: number): string => join(folder, `${index}.json`);
   let nodes: TestNode[];
@@ -35,11 +35,11 @@ describe('nodes that are told of one peer', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('find all others', async () => {
+  it('discover all other nodes', async () => {
     await until(() => proven().every((count) => count === 3), 'the mesh');
   });
 
-  it('find each other again where the configured peer is gone for good, and tell a new node', async () => {
+  it('rediscover each other after the configured peer is permanently gone, and share peers with a new node', async () => {
     await until(() => kept(file(3)) === 3, 'the file');
     await nodes[0]!.stop();
     // Both ends forget what they had in memory.
@@ -53,14 +53,14 @@ describe('nodes that are told of one peer', () => {
     await until(() => observer.network.provenValidators === 3, 'the observer');
   });
 
-  it('ignore a damaged file', async () => {
+  it('ignore a corrupt peer file', async () => {
     writeFileSync(file(8), '{"version":1,"peers":[{"record":"AAAA","certificate":"AAAA"}]');
     const node = await testNode({ seed: seedOf(8), peersFile: file(8), peers: [nodes[0]!.address] });
     nodes.push(node);
     await until(() => node.network.provenValidators === 3, 'the others');
   });
 
-  it('dial a node behind a proxy where it announces itself', async () => {
+  it('dial a node behind a proxy at its announced address', async () => {
     const port = await freePort();
     const proxy = await slowLine(port, 10_000_000);
     const announce = [`/ip4/127.0.0.1/tcp/${proxy.port}`];
@@ -75,7 +75,7 @@ describe('nodes that are told of one peer', () => {
   });
 });
 
-it('a peer is known however late it proves who it is', async () => {
+it('a peer is recorded however late it proves its identity', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
   const file = join(folder, 'peers.json');
   const signer = testSigner(seedOf(1), 'test');

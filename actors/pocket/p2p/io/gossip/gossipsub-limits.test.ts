@@ -19,7 +19,7 @@ function delayStreams(pubsub: GossipSub, opened: Promise<void>): void {
   };
 }
 
-test('what was published before there was a stream to a peer reaches it, though others leave it to the author', async (t) => {
+test('a message published before the stream to a peer opens still reaches it, although only the author sends it', async (t) => {
   const [author, peer] = await Promise.all([stranger(), stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] })]);
   t.after(() => Promise.all([author.stop(), peer.stop()]));
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();

@@ -71,7 +71,7 @@ describe('sync', () => {
   const ask = (request: Uint8Array, timeoutMs = 5_000) =>
     client.network.request(addressOfValidator(0), request, timeoutMs);
 
-  it('brings blocks, of several megabytes, with the limits of the server', async () => {
+  it('fetches multi-megabyte blocks within the limits of the server', async () => {
     const block = new Uint8Array(700_000).fill(1);
     store.answer = async () => ({ blocks: Array.from({ length: 6 }, () => ({ block, commitQc: Uint8Array.of(1) })) });
     const response = decodeSyncResponse(await ask(blocks(200)));
@@ -82,7 +82,7 @@ describe('sync', () => {
     });
   });
 
-  it('brings one block, or the word that there is none', async () => {
+  it('fetches a single block, or reports that it is missing', async () => {
     const request = encodeSyncRequest({ kind: 'block', blockHash: HASH });
     store.answer = async () => ({ block: BLOCK });
     const found = decodeSyncResponse(await ask(request));
@@ -92,7 +92,7 @@ describe('sync', () => {
     assert.ok((await server.metric('potoroo_p2p_sync_requests_total', { side: 'served', outcome: 'ok' })) >= 3);
   });
 
-  it('brings what the peer has, headers, and parts of snapshots', async () => {
+  it('fetches the status of a peer, headers and snapshot chunks', async () => {
     const { blockHash: tipHash } = testTip(GENESIS);
     const headers = [{ header: HASH, commitQc: HASH, validators: new Uint8Array() }];
     const snapshots = Array.from({ length: MAX_SYNC_SNAPSHOTS + 2 }, (_, index) => BigInt(index + 1));
@@ -129,7 +129,7 @@ describe('sync', () => {
     await assert.rejects(ask(encodeSyncRequest({ kind: 'headers', from: 4n, count: 1 })), { code: 'PEER_PROTOCOL' });
   });
 
-  it('fails in time, and goes on afterwards', async () => {
+  it('times out, and keeps working afterwards', async () => {
     const slow = Promise.withResolvers<object>();
     store.answer = () => slow.promise;
     await assert.rejects(ask(blocks(1), 300), { code: 'DEADLINE_EXCEEDED' });
@@ -154,7 +154,7 @@ describe('sync', () => {
     assert.deepEqual(decodeSyncResponse(await ask(blocks(1))), { kind: 'blocks', blocks: [] });
   });
 
-  it('has a bound on requests in work, at the client and at the server', async () => {
+  it('limits in-flight requests on both the client and the server', async () => {
     const release: (() => void)[] = [];
     store.answer = () => new Promise((resolve) => release.push(() => resolve({ blocks: [] })));
     const results = Array.from({ length: 6 }, () =>
@@ -169,8 +169,8 @@ describe('sync', () => {
   });
 });
 
-describe('sync with a peer that does not keep to it', () => {
-  it('serves nobody without a handshake', async (t) => {
+describe('sync with a peer that violates the protocol', () => {
+  it('serves no peer without a handshake', async (t) => {
     const store = new FakePersistence();
     const server = await testNode({ index: 0, persistence: store.peer });
     t.after(() => server.stop());
@@ -183,7 +183,7 @@ describe('sync with a peer that does not keep to it', () => {
     assert.equal(store.asked.length, 0);
   });
 
-  it('limits the rate of one peer, and tells it so', async (t) => {
+  it('rate-limits a peer, and notifies it', async (t) => {
     const store = new FakePersistence();
     const nowMs = Date.now();
     // Its clock stands, so that no tokens come back.
@@ -203,7 +203,7 @@ describe('sync with a peer that does not keep to it', () => {
     assert.equal(store.asked.length, 200);
   });
 
-  it('takes no answer that does not fit, and counts it', async (t) => {
+  it('rejects and counts a response that does not match the request', async (t) => {
     const client = await testNode({ index: 1 });
     t.after(() => client.stop());
     const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });

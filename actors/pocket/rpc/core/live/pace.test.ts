@@ -9,7 +9,7 @@ const blocks = [3, 2, 1, 0].map((height) => ({
 }));
 const commit = { height: 3n, seenAtMs: 103_200, isLive: true };
 
-test('pace is measured without the genesis block', () => {
+test('the block rate is measured without the genesis block', () => {
   const expected = { transactions_per_s: 50, block_interval_ms: 1_000, commit_ms: 200 };
   assert.deepEqual(measurePace(blocks, commit, 103_500), expected);
   assert.deepEqual(measurePace([], commit, 0), { transactions_per_s: null, block_interval_ms: null, commit_ms: null });
