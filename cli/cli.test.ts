@@ -54,7 +54,7 @@ describe('potoroo', () => {
     }
   });
 
-  it('ends with 0 after help, 2 after wrong usage, 1 after failure', () => {
+  it('exits with 0 after help, 2 after a usage error, 1 after a failure', () => {
     assert.equal(potoroo('--help').status, 0);
     assert.equal(potoroo('localnet', 'node', '--help').status, 0);
     for (const wrong of [
@@ -127,7 +127,7 @@ describe('a lock', () => {
 });
 
 describe('signals', () => {
-  it('stop once, ignore the echo of npm, and force later', () => {
+  it('stop once, ignore the duplicate forwarded by npm, and force the exit later', () => {
     let now = 0;
     const events: string[] = [];
     const signals = new StopSignals({
@@ -164,7 +164,7 @@ describe('a node client', () => {
     server.close();
   });
 
-  it('passes the node’s errors on and names its own', async () => {
+  it('forwards the node’s errors and identifies its own', async () => {
     assert.deepEqual(await client.getJson('/x'), { a: 1 });
     const behindProxy = new NodeClient(client.url.replace('//', '//me:secret@'));
     assert.deepEqual(await behindProxy.getJson('/x'), { a: 1 });

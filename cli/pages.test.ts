@@ -41,7 +41,7 @@ function faultOrError(line: string): Promise<string | null> {
   return fault(line).catch((error: Error) => error.message);
 }
 
-test('every command on a page is one that there is, with options that it has', async () => {
+test('every command in the documentation exists and has the options shown', async () => {
   const lines = pages().flatMap((page) => commandLines(page).map((line) => ({ page, line })));
   assert.ok(lines.length > 60, `${lines.length} were found`);
   const faults: string[] = [];
@@ -52,7 +52,7 @@ test('every command on a page is one that there is, with options that it has', a
   assert.deepEqual(faults, []);
 });
 
-test('a command that there is not, is found', async () => {
+test('a nonexistent command is detected', async () => {
   assert.equal(await fault('potoroo signer stats'), 'there is no command stats');
   assert.equal(await fault('bin/potoroo start --hom X'), 'there is no option --hom');
   assert.equal(await fault('potoroo validator stake "$A" 1 --wait > log &'), null);

@@ -27,14 +27,14 @@ function refusal(content: unknown): CodedError {
 }
 
 describe('configuration', () => {
-  it('needs no key at all', () => {
+  it('requires no keys', () => {
     const config = parseConfig('{}');
     assert.equal(config.rpc.port, 50_832);
     assert.equal(config.database.url, '');
     assert.equal(config.p2p.key_file, 'keys/node.key');
   });
 
-  it('names key, value and fix of a wrong value', () => {
+  it('names the key, the value and the fix for an invalid value', () => {
     const { code, message } = refusal({ rpc: { port: 'abc' } });
     assert.equal(code, 'CONFIG_INVALID');
     assert.match(message, /rpc\.port is "abc": .*number.*TCP port of the HTTP API/);
@@ -50,7 +50,7 @@ describe('configuration', () => {
     assert.match(refusal({ consensus: { timeout_cap_ms: 200 } }).message, /consensus\.timeout_cap_ms is 200/);
   });
 
-  it('names the one peer of several that can never be dialled, and why', () => {
+  it('names the one peer among several that can never be dialled, and the reason', () => {
     const peers = ['/ip4/203.0.113.7/tcp/42069', '/ip4/203.0.113.8'];
     const { code, message } = refusal({ p2p: { peers } });
     assert.equal(code, 'CONFIG_INVALID');
@@ -60,16 +60,16 @@ describe('configuration', () => {
     );
   });
 
-  it('refuses a schema that Postgres would change', () => {
+  it('rejects a schema name that PostgreSQL would alter', () => {
     assert.equal(refusal({ database: { schema: 'Node-1' } }).code, 'CONFIG_INVALID');
   });
 
-  it('says that a file is not JSON', () => {
+  it('reports that a file is not JSON', () => {
     assert.equal(refusal('{').code, 'CONFIG_UNREADABLE');
     assert.equal(refusal('[]').code, 'CONFIG_INVALID');
   });
 
-  it('names the place of what is wrong', () => {
+  it('names the location of an error', () => {
     assert.match(refusal('{\n  "rpc": {\n    "port": "abc"\n  }\n}').message, /line 3: rpc\.port/);
     assert.match(refusal('{\n  "rpc": {"port": 1,}\n}').message, /^config\.json: line 2, column 21 .*comma/);
     assert.match(refusal('{"rpc": {}, "rpc": {"port": 1}}').message, /line 1, column 13 repeats the key "rpc"/);
@@ -101,7 +101,7 @@ describe('configuration', () => {
 });
 
 describe('home', () => {
-  it('is made once, with secrets that only the owner reads', () => {
+  it('is created once, with secrets that only the owner can read', () => {
     const home = join(directory, 'home');
     const parts = { config: { rpc: { port: 1234 } }, genesis: '{}', validatorKey: '{"seed":""}' };
     const layout = createHome(home, parts);
@@ -131,7 +131,7 @@ describe('home', () => {
     assert.equal(config.rpc.address_file, '');
   });
 
-  it('that is none is refused', () => {
+  it('is rejected if the directory is not a home', () => {
     assert.throws(
       () => loadConfig(join(directory, 'absent')),
       (error) => hasCode(error, 'HOME_MISSING'),

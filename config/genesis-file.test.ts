@@ -8,7 +8,7 @@ import { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from './genesis-file.ts';
 
-test('a genesis file is the same genesis however it was saved, and what is wrong is named with the file', (context) => {
+test('a genesis file gives the same genesis however it was saved, and errors name the file', (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
   context.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'genesis.json');

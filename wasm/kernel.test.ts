@@ -94,7 +94,7 @@ for (const build of ['plain', vectorBuild()] as const) {
   });
 }
 
-test('a trap says where', () => {
+test('a trap reports its location', () => {
   const beyond = 1 << 30;
   assert.throws(
     () => new HashKernel('plain').hashEqual(1, beyond, beyond),
@@ -105,7 +105,7 @@ test('a trap says where', () => {
   );
 });
 
-test('a missing build says what to do', () => {
+test('a missing build is reported with a suggested fix', () => {
   assert.throws(
     () => readModule(new URL('./absent.wasm', import.meta.url)),
     (error) => hasCode(error, 'KERNEL_MISSING') && /npm run build/.test((error as Error).message),
@@ -123,7 +123,7 @@ test('a thread started later uses the module compiled here', async () => {
   await worker.terminate();
 });
 
-test('the code that Node has compiled before fits the flags of V8 once the kernels are there', () => {
+test('the code cache of Node still matches the V8 flags after the kernels are loaded', () => {
   const tag = cachedDataVersionTag();
   shareKernels();
   assert.equal(cachedDataVersionTag(), tag);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { LruMap } from './lru.ts';
 
-test('what was used last is there, as it was set last, and never more than twice as much', () => {
+test('recently used entries keep their latest values, and the size never exceeds twice the capacity', () => {
   const use = fc.tuple(fc.integer({ min: 0, max: 30 }), fc.option(fc.integer()));
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 }), fc.array(use, { maxLength: 200 }), (capacity, uses) => {

@@ -24,7 +24,7 @@ function samples(count: number, at: (atSeconds: number, index: number) => Partia
   });
 }
 
-test('a process that lives on is looked at once it is warm', () => {
+test('a long-lived process is measured after its warm-up', () => {
   const hour = samples(361, (atSeconds) => {
     const rssMb = atSeconds < 1_200 ? atSeconds * 10 : 300 + atSeconds / 360;
     return { processes: [look('driver', 1, atSeconds, { rss_mb: rssMb, pss_mb: 1, threads: 12 })] };
@@ -35,7 +35,7 @@ test('a process that lives on is looked at once it is warm', () => {
   assert.deepEqual(driver?.counts.threads, { begin: 12, end: 12, most: 12 });
 });
 
-test('a young chain, and an actor that chaos made grow, are no slope', () => {
+test('early growth of the chain and memory spikes caused by chaos do not count as a slope', () => {
   const hour = samples(361, (atSeconds, index) => {
     const rssMb = index % 50 === 40 ? 2_000 + atSeconds : Math.min(500, 300 + atSeconds / 5);
     return { processes: [look('driver', 1, atSeconds, { rss_mb: rssMb })] };
@@ -45,7 +45,7 @@ test('a young chain, and an actor that chaos made grow, are no slope', () => {
   assert.ok(driver!.memory_mb.most > 2_000);
 });
 
-test('lives are compared at equal age: a start that is small each time is no fall, and growth is found', () => {
+test('process runs are compared at equal uptime: low memory after each start is not a decline, and growth is detected', () => {
   const lifeSeconds = 100;
   const hour = (perHourMb: number): Sample[] =>
     samples(361, (atSeconds) => {
@@ -59,7 +59,7 @@ test('lives are compared at equal age: a start that is small each time is no fal
   assert.ok(Math.abs(slope(50).slope - slope(0).slope - 50) < 1e-6);
 });
 
-test('a database counts with the share of each of its processes', () => {
+test('database memory is the proportional share of each of its processes', () => {
   const few = samples(20, (atSeconds) => ({
     processes: [look('database 1', 1, 100 + atSeconds, { rss_mb: 500, pss_mb: 40, processes: 12, ports: [1, 2] })],
   }));
@@ -68,7 +68,7 @@ test('a database counts with the share of each of its processes', () => {
   assert.equal(database?.counts.ports.end, 2);
 });
 
-test('restarts are added up over the lives of a node, and a storm is seen', () => {
+test('restarts are summed across the runs of a node, and a restart storm is detected', () => {
   // Two in a minute; then another process, whose counter begins anew, with a hundred in its last minute.
   const restarts = [0, 1, 1, 2, 2, 2, 3, 3, null, 0, 1, 1, 1, 101];
   const look = samples(restarts.length, (_atSeconds, index) => ({
@@ -82,7 +82,7 @@ test('restarts are added up over the lives of a node, and a storm is seen', () =
   assert.equal(summary.nodes[0]?.height.most, 13);
 });
 
-test('nothing can be said of no samples', () => {
+test('no samples give an empty summary', () => {
   const summary = summarize([], STORM);
   assert.deepEqual(summary.processes, []);
   assert.equal(summary.restarts.actors, 0);

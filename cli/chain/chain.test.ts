@@ -53,12 +53,12 @@ describe('the chain of a stopped node', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is missing before the first start, and then not made by looking', async () => {
+  it('is missing before the first start, and inspecting it does not create it', async () => {
     for (const home of [own, other])
       await refused(/^error CHAIN_MISSING: .* has no chain yet/m, 'db', 'check', '--home', home);
   });
 
-  it('is checked and copied while its node runs, but not taken back', async () => {
+  it('can be checked and copied while its node runs, but not rolled back', async () => {
     const release = await lockHome(homeLayout(own));
     const embedded = await startEmbedded({ home: own, log: silent });
     try {
@@ -79,7 +79,7 @@ describe('the chain of a stopped node', () => {
     }
   });
 
-  it('is taken back by whole blocks', async () => {
+  it('is rolled back by whole blocks', async () => {
     await refused(/^error ROLLBACK_SOLE_VALIDATOR/m, 'rollback', '--home', own, '--blocks', '2');
     const { height, removed_blocks, journaled } = json(
       await potoroo('rollback', '--home', own, '--blocks', '2', '--yes', '--json'),
@@ -90,7 +90,7 @@ describe('the chain of a stopped node', () => {
     await refused(/^error ROLLBACK_BEYOND_GENESIS: .*at most 4/m, 'rollback', '--home', own, '--blocks', '5', '--yes');
   });
 
-  it('begins on another machine with what was carried there, if it is whole and decided', async () => {
+  it('is restored on another machine from a copy, if the copy is intact and committed', async () => {
     const genesis = homeLayout(own).genesis;
     const { verified, height, block_hash } = json(
       await potoroo('snapshot', 'verify', carried, '--genesis', genesis, '--json'),
@@ -117,7 +117,7 @@ describe('the chain of a stopped node', () => {
     await refused(/^error SNAPSHOT_MISSING/m, 'snapshot', 'verify', join(folder, 'empty'), '--genesis', genesis);
   });
 
-  it('is told with what to do where it is damaged', async () => {
+  it('is reported with a suggested fix when it is corrupt', async () => {
     const embedded = await startEmbedded({ home: own, log: silent });
     const sql = connect(embedded.url);
     await sql`update account set amount = amount + 1 where height = 3`;

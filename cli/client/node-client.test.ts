@@ -31,7 +31,7 @@ AiEA8J9Rp77LeSJf2HFw9KvAMLap99RTaylD57qFLHZMhcACIGDkd29pEqTJpwIz
 xvOoprQ3uV14V31qoETmQWyJfuYX
 -----END CERTIFICATE-----`;
 
-describe('a node behind a proxy with TLS', () => {
+describe('a node behind a TLS proxy', () => {
   let server: Server;
   let url: string;
   let directory: string;
@@ -51,7 +51,7 @@ describe('a node behind a proxy with TLS', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  it('is refused with a certificate that nobody vouches for', async () => {
+  it('is rejected if its certificate is untrusted', async () => {
     const client = new NodeClient(url);
     await assert.rejects(
       client.get('/v1/query/height'),
@@ -71,8 +71,8 @@ describe('a node behind a proxy with TLS', () => {
   });
 });
 
-describe('a kept connection', () => {
-  it('is closed by the client when idle, so that no request meets the server closing it', {
+describe('a keep-alive connection', () => {
+  it('is closed by the client when idle, so that no request races with the server closing it', {
     timeout: 30_000,
   }, async (t) => {
     // It announces a limit, but never closes a connection itself.

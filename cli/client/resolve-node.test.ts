@@ -9,7 +9,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from '../commands/localnet/files.ts';
 import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 
-describe('the node that a command means', () => {
+describe('resolving the target node of a command', () => {
   let directory: string;
   /** A local network of two, of which the second runs. */
   let dir: string;
@@ -53,19 +53,19 @@ describe('the node that a command means', () => {
     );
   };
 
-  it('is one on the standard port while there is no home', () => {
+  it('defaults to the standard port when there is no home', () => {
     assert.deepEqual(resolveNode({}), { url: 'http://127.0.0.1:50832', home: null });
     refused({}, 'HOME_MISSING');
   });
 
-  it('is not called missing where it cannot be looked at', () => {
+  it('does not report an inaccessible home as missing', () => {
     // Root may enter the homes of all users, and follows no circle either.
     const circle = join(directory, 'circle');
     symlinkSync(circle, circle);
     refused({ home: circle }, 'ELOOP');
   });
 
-  it('is the one of the home, where it says or is told to answer', () => {
+  it('uses the node of the home, at its published or configured address', () => {
     makeHome(own, { rpc: { port: 4711 } });
     assert.equal(resolveHome({}).home, own);
     assert.equal(resolveNodeUrl({}), 'http://127.0.0.1:4711');
@@ -74,7 +74,7 @@ describe('the node that a command means', () => {
     assert.equal(resolveNodeUrl({ home: localnetLayout(dir).home(2) }), 'http://127.0.0.1:20002');
   });
 
-  it('is named by URL or by number, for its files and for its answers', () => {
+  it('accepts a URL or a node number, for both the home and the API', () => {
     const { home } = localnetLayout(dir);
     assert.equal(resolveNodeUrl({ node: '1', dir }), 'http://127.0.0.1:20001');
     assert.equal(resolveNodeUrl({ node: 'https://rpc.example.org/pocket' }), 'https://rpc.example.org/pocket');
@@ -87,13 +87,13 @@ describe('the node that a command means', () => {
     refused({ node: '1', home: own }, 'USAGE');
   });
 
-  it('is a running one of a local network that is named alone', () => {
+  it('picks a running node when only a local network is given', () => {
     assert.equal(resolveNodeUrl({ dir }), 'http://127.0.0.1:20002');
     assert.equal(resolveHome({ dir }).home, localnetLayout(dir).home(2));
     assert.equal(resolveNodeUrl({ dir, home: own }), 'http://127.0.0.1:4712');
   });
 
-  it('has its keys in its home, or with the accounts of the local network', async () => {
+  it('finds keys in the home, or with the accounts of the local network', async () => {
     assert.equal(keysDirectory({}), join(own, 'keys'));
     assert.equal(keysDirectory({ home: '/other' }), '/other/keys');
     assert.equal(keysDirectory({ dir, home: own }), localnetLayout(dir).accounts);

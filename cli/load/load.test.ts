@@ -13,8 +13,8 @@ import { TransactionSource } from './transactions.ts';
 const SEED = new Uint8Array(32).fill(7);
 const NETWORK = { seed: SEED, networkId: 'test', txWindowBlocks: 1_000 };
 
-describe('the books of a load', () => {
-  it('count a transaction once, from first sending to the receiver’s block', () => {
+describe('load statistics', () => {
+  it('count a transaction once, from its first submission to the receiver’s block', () => {
     const ledger = new TransactionTracker({ remember: true });
     ledger.sending('a', 1_000);
     ledger.accepted('a', 1);
@@ -30,7 +30,7 @@ describe('the books of a load', () => {
     assert.equal(ledger.open, 0);
   });
 
-  it('know a block that came before the answer', () => {
+  it('handle a block that arrives before the response', () => {
     const ledger = new TransactionTracker({ remember: false });
     ledger.sending('a', 0);
     ledger.seen('a', 0, 400);
@@ -40,7 +40,7 @@ describe('the books of a load', () => {
     assert.deepEqual(ledger.acceptedHashes(), []);
   });
 
-  it('do not count what was refused, and never forget what was accepted', () => {
+  it('do not count rejected transactions, and never lose accepted ones', () => {
     const ledger = new TransactionTracker({ remember: true });
     ledger.sending('a', 0);
     ledger.sending('b', 0);
@@ -52,7 +52,7 @@ describe('the books of a load', () => {
   });
 });
 
-describe('the transactions of a load', () => {
+describe('load transactions', () => {
   it('are valid, bound, and all different', () => {
     const source = new TransactionSource(NETWORK);
     const made = Array.from({ length: 50 }, () => source.next(10n));
@@ -142,7 +142,7 @@ describe('a load driver', () => {
   after(() => chain.close());
 
   for (const rate of [400, 'max'] as const) {
-    it(`at ${rate} repeats what is unanswered, identical, until all is committed`, async (t) => {
+    it(`at ${rate} resends unanswered transactions unchanged until all are committed`, async (t) => {
       const driver = new LoadDriver({ ...NETWORK, urls, rate, remember: true });
       t.after(() => driver.close());
       await driver.start();

@@ -23,7 +23,7 @@ function logging(paint = plain) {
   return { lines, text, say, block };
 }
 
-test('a block is a line; many in a second are one line now and then, and nothing overtakes them', (context) => {
+test('each block is one line; bursts of blocks are summarized periodically, and lines stay in order', (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
   const now = mock.method(performance, 'now', () => 0);
   try {
@@ -49,7 +49,7 @@ test('a block is a line; many in a second are one line now and then, and nothing
   }
 });
 
-test('a line has what is to be known in words, and the rest once', () => {
+test('a line states the key fields in words, and the other fields once', () => {
   const { lines, say } = logging();
   const death = {
     child: 'rpc',
@@ -71,7 +71,7 @@ test('a line has what is to be known in words, and the rest once', () => {
   );
 });
 
-test('what a peer has chosen does not steer the terminal', () => {
+test('text from a peer cannot control the terminal', () => {
   const { lines, say } = logging(colorize);
   say('info', 'p2p', 'hello\x1b[2J', { agent: '\x1b]0;title\x07\nsecond line' });
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours of our own are taken out, and no other may be left
@@ -79,7 +79,7 @@ test('what a peer has chosen does not steer the terminal', () => {
   assert.equal(text, '12-18 03:05:09 p2p: hello\\u001b[2J  agent=\\u001b]0;title\\u0007\\u000asecond line\n');
 });
 
-test('a defect is shown with its place', () => {
+test('an internal error is shown with its source location', () => {
   const { lines, say } = logging();
   say('fatal', 'rpc', 'actor died', {
     err: { type: 'TypeError', message: 'x is null', stack: 'TypeError: x is null\n    at f (a.js:1:1)' },

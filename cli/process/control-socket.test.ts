@@ -60,8 +60,8 @@ async function send(text: string): Promise<string> {
   return answer;
 }
 
-describe('an order socket', () => {
-  it('is for its owner only, and nothing else lies beside it', () => {
+describe('a control socket', () => {
+  it('is accessible only to its owner, and leaves no other files beside it', () => {
     assert.equal(statSync(server.path).mode & 0o777, 0o600);
     assert.deepEqual(readdirSync(directory), ['x.sock']);
   });
@@ -72,14 +72,14 @@ describe('an order socket', () => {
     await assert.rejects(say('fail'), (error) => hasCode(error, 'REFUSED') && /not now/.test(String(error)));
   });
 
-  it('answers others while one order takes its time', async () => {
+  it('answers other clients while a slow command runs', async () => {
     const slow = say('wait');
     assert.deepEqual(await Promise.all(['a', 'b', 'c'].map(say)), [{ heard: 'a' }, { heard: 'b' }, { heard: 'c' }]);
     release();
     assert.deepEqual(await slow, { heard: 'wait' });
   });
 
-  it('goes on whatever is sent', async () => {
+  it('survives any input', async () => {
     for (const nonsense of ['\n', 'x\n', '{}\n', '[]\n', '{"say":1}\n', '{"say":"a","more":1}\n', '\u0000\n']) {
       assert.match(await send(nonsense), /^\{"ok":false,"code":"ORDER_MALFORMED"/, JSON.stringify(nonsense));
     }
@@ -89,11 +89,11 @@ describe('an order socket', () => {
     assert.deepEqual(await say('hello'), { heard: 'hello' });
   });
 
-  it('ends a connection on which nothing comes', async () => {
+  it('closes an idle connection', async () => {
     assert.match(await send(''), /"ORDER_TIMEOUT"/);
   });
 
-  it('refuses more clients than it has room for, and has room again', async () => {
+  it('rejects clients above its limit, and accepts them again later', async () => {
     const silent = await Promise.all(Array.from({ length: 40 }, open));
     await assert.rejects(say('hello'), (error) => hasCode(error, 'ORDER_UNANSWERED'));
     for (const socket of silent) socket.destroy();
@@ -107,10 +107,10 @@ describe('an order socket', () => {
   });
 });
 
-describe('the place of an order socket', () => {
+describe('the path of a control socket', () => {
   const echo = (wanted: string) => serveControlSocket({ wanted, schema, obey: async (order) => order });
 
-  it('is elsewhere where the path is too long, the same each time, and gone afterwards', async () => {
+  it('falls back to a stable alternative when it is too long, which is removed afterwards', async () => {
     const deep = join(directory, 'd'.repeat(90));
     mkdirSync(deep);
     const first = await echo(join(deep, 'x.sock'));
@@ -125,7 +125,7 @@ describe('the place of an order socket', () => {
     assert.equal(existsSync(dirname(first.path)), false);
   });
 
-  it('is missed with the error of the caller', async () => {
+  it('fails with the error that the caller chose when no socket is there', async () => {
     const one = await echo(join(directory, 'y.sock'));
     one.close();
     await assert.rejects(sendControlRequest(one.path, { say: 'a' }, options), (error) => hasCode(error, 'ABSENT'));

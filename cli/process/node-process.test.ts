@@ -37,8 +37,8 @@ function startNode(home: string, ...parameters: string[]) {
   return { node, said, says, ended: once(node, 'close') };
 }
 
-describe('the process of a node', () => {
-  it('stops in order while it starts and waits for its database; a hangup before does not end it', async () => {
+describe('the node process', () => {
+  it('shuts down gracefully while it waits for its database at startup; an earlier SIGHUP does not stop it', async () => {
     const network = await prepareNetwork(localnetLayout(directory), { validators: 1, databaseUrl: NO_DATABASE });
     const { node, said, says, ended } = startNode(network.nodes[0]!.home);
     await says(/the database does not answer/);
@@ -49,7 +49,7 @@ describe('the process of a node', () => {
     assert.match(said.output, /stopped while it was starting/);
   });
 
-  it('goes on in a new log file after SIGHUP, with the level and the peers that are configured then', async () => {
+  it('opens a new log file after SIGHUP, and reloads the log level and the peers', async () => {
     const layout = localnetLayout(join(directory, 'hangup'));
     const home = homeLayout(
       (await prepareNetwork(layout, { validators: 1, databaseUrl: undefined, relays: false })).nodes[0]!.home,

@@ -37,7 +37,7 @@ describe('the script of an actor', () => {
     process.setSourceMapsEnabled(false);
   });
 
-  it('runs with what was compiled for an earlier thread', () => {
+  it('runs with the code cache of an earlier thread', () => {
     start();
     const { ino } = statSync(kept());
     start();
@@ -45,7 +45,7 @@ describe('the script of an actor', () => {
     assert.deepEqual(seen, ['actor.cjs', 'actor.cjs']);
   });
 
-  it('runs where that is damaged, and has it written anew', () => {
+  it('runs when the code cache is corrupt, and rewrites it', () => {
     start();
     const whole = readFileSync(kept());
     const flipped = Buffer.from(whole);
@@ -69,7 +69,7 @@ describe('the script of an actor', () => {
     assert.match(seen[0]!, /mapped\.cjs\n.*original\.ts:1:1/);
   });
 
-  it('runs where nothing can be kept', () => {
+  it('runs when the code cache cannot be written', () => {
     writeFileSync(compiled, '');
     start();
     assert.deepEqual(seen, ['actor.cjs']);

@@ -13,7 +13,7 @@ const body = fc.record({
   list: fc.array(fc.uint8Array({ maxLength: 16 }), { maxLength: 10 }),
 });
 
-test('equal content has an equal name, whatever holds the bytes', () => {
+test('equal content has the same fingerprint, whatever holds the bytes', () => {
   fc.assert(
     fc.property(body, (one) => {
       const copy = { ...one, hash: Buffer.from(one.hash), list: one.list.map((bytes) => Buffer.from(bytes)) };
@@ -24,7 +24,7 @@ test('equal content has an equal name, whatever holds the bytes', () => {
   );
 });
 
-test('different content has another name', () => {
+test('different content has a different fingerprint', () => {
   const names = new Map<number, string>();
   fc.assert(
     fc.property(body, (one) => {
@@ -37,7 +37,7 @@ test('different content has another name', () => {
   );
 });
 
-test('kind and number of the message are a part of it', () => {
+test('the kind and number of the message are part of the fingerprint', () => {
   const names = [0, 1, 2].flatMap((op) => [0, 1, 2].map((type) => fingerprint(op, type, { text: 'x' })));
   assert.equal(new Set(names).size, 9);
 });

@@ -11,7 +11,7 @@ function boxed(): { memory: SharedArrayBuffer; box: FlightRecorder } {
   return { memory, box: new FlightRecorder(memory, NAMES) };
 }
 
-test('figures of a life are there before its first beat and after each', () => {
+test('actor statistics are available before the first heartbeat and after each one', () => {
   const { memory, box } = boxed();
   assert.equal(readThreadStats(memory).beats, 0);
   box.beat(5_000, 1.5);
@@ -21,7 +21,7 @@ test('figures of a life are there before its first beat and after each', () => {
   assert.ok(figures.heapBytes > 0 && figures.heapLimitBytes > figures.heapBytes);
 });
 
-test('memory outside of the heap is counted: buffers, and what WebAssembly has', () => {
+test('off-heap memory is counted: buffers and WebAssembly memory', () => {
   const { memory, box } = boxed();
   box.beat(0, 0);
   const before = readThreadStats(memory).externalBytes;
@@ -32,7 +32,7 @@ test('memory outside of the heap is counted: buffers, and what WebAssembly has',
   assert.equal(held.length, 2);
 });
 
-test('the last messages are remembered in order, and which were in hand', () => {
+test('the last messages are recorded in order, with those in progress marked', () => {
   const { memory, box } = boxed();
   for (let type = 0; type < 40; type++) {
     const entry = box.begin(message(type), type);
@@ -45,7 +45,7 @@ test('the last messages are remembered in order, and which were in hand', () => 
   assert.deepEqual(messages.at(-1), { ...message(39), atMs: 39, inHand: true });
 });
 
-test('the message whose handler runs is to blame for what nobody foresaw', () => {
+test('an unexpected failure is attributed to the message whose handler is running', () => {
   const { memory, box } = boxed();
   box.waits(box.begin(message(1), 0));
   box.begin(message(2, 'p2p'), 0);
@@ -54,13 +54,13 @@ test('the message whose handler runs is to blame for what nobody foresaw', () =>
   assert.equal(readBlamed(memory, NAMES, true)?.from, 'p2p');
 });
 
-test('one that only waits is not to blame', () => {
+test('a message that is only waiting is not blamed', () => {
   const { memory, box } = boxed();
   box.waits(box.begin(message(1), 0));
   assert.equal(readBlamed(memory, NAMES, true), null);
 });
 
-test('what the thread itself named is to blame', () => {
+test('the message that the thread itself named is blamed', () => {
   const { memory, box } = boxed();
   const entry = box.begin(message(1), 0);
   box.begin(message(2), 0);
@@ -69,7 +69,7 @@ test('what the thread itself named is to blame', () => {
   assert.equal(readBlamed(memory, NAMES, true)?.type, 1);
 });
 
-test('a death that was ordered is the fault of no message', () => {
+test('a requested kill is not attributed to any message', () => {
   const { memory, box } = boxed();
   box.begin(message(1), 0);
   box.absolve();

@@ -10,7 +10,7 @@ const contextOf = (fail: (error: unknown) => void) => ({ fail, clock: systemCloc
 
 const unexpected = (error: unknown): void => assert.fail(String(error));
 
-test('an actor that can be missed dies of what it cannot open after the node is up; another keeps it from starting', async () => {
+test('an optional actor that cannot open a resource crashes after the node is up; a required one fails the start', async () => {
   const busy = new Error('the port is busy');
   let isReady = false;
   const died = new Promise((resolve, reject) => {
@@ -26,14 +26,14 @@ test('an actor that can be missed dies of what it cannot open after the node is 
   await needed.stop();
 });
 
-test('what is stopped at once is not opened', async () => {
+test('a resource that is stopped immediately is not opened', async () => {
   const one = openResources(contextOf(unexpected), true, () => assert.fail('it was opened'));
   await one.ready();
   await one.stop();
   await new Promise((resolve) => systemClock.after(1, () => resolve(null)));
 });
 
-test('whoever asks early waits for what is opened once, and closed once', async () => {
+test('early requests wait for the resource, which is opened once and closed once', async () => {
   const calls: string[] = [];
   const open = async () => {
     calls.push('open');

@@ -25,13 +25,13 @@ test('a lock is held until it is released, and leaves nothing else behind', () =
   );
 });
 
-test('this process takes over from its own former life', () => {
+test('a process takes over the lock of its own previous run', () => {
   const path = lock('again');
   const [former, present] = [takeFileLock(path), takeFileLock(path)];
   assert.ok(former.taken && present.taken);
 });
 
-test('a living process keeps its lock; once it is killed the lock is stale, even before it is reaped', async () => {
+test('a live process keeps its lock; once it is killed the lock is stale, even before it is reaped', async () => {
   const path = lock('other');
   const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
   writeFileSync(path, JSON.stringify(identityOf(child.pid!)));
@@ -41,7 +41,7 @@ test('a living process keeps its lock; once it is killed the lock is stale, even
   assert.ok(takeFileLock(path).taken);
 });
 
-test('an id that is used again by another process, or another boot, does not hold', () => {
+test('a PID reused by another process or after a reboot does not hold the lock', () => {
   const own = identityOf(process.pid);
   assert.equal(isAlive(own), true);
   assert.equal(isAlive({ ...own, started: '1' }), own.started === '1');
@@ -50,7 +50,7 @@ test('an id that is used again by another process, or another boot, does not hol
   assert.equal(isAlive({ ...own, pid: ended }), false);
 });
 
-test('where ps tells the start date, a reused id does not hold a lock', {
+test('where ps reports the start time, a reused PID does not hold a lock', {
   skip: !existsSync('/bin/ps') && 'needs ps',
 }, () => {
   const path = lock('dated');
@@ -62,7 +62,7 @@ test('where ps tells the start date, a reused id does not hold a lock', {
   assert.ok(takeFileLock(path).taken);
 });
 
-test('a lock file with garbage is no lock', () => {
+test('a lock file that contains garbage is not a lock', () => {
   const path = lock('garbage');
   for (const text of ['', '{', '[]', 'null', '{"pid":"1"}', '{"pid":-1,"started":"","boot":""}']) {
     writeFileSync(path, text);

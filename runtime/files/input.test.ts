@@ -8,7 +8,7 @@ import { decodeText, lineOf, parseJson } from './text.ts';
 
 const source = { name: 'a.json', code: 'A_INVALID' };
 
-test('a text is the same in every encoding that editors and shells save', () => {
+test('text decodes identically from every encoding that editors and shells write', () => {
   const text = '{"name": "Kängurū 🦘"}\r\n';
   for (const marked of [text, `\ufeff${text}`]) {
     const little = Buffer.from(marked, 'utf16le');
@@ -23,7 +23,7 @@ test('a text is the same in every encoding that editors and shells save', () => 
   });
 });
 
-test('what is no JSON is named by line, column and cause, and not quoted', () => {
+test('invalid JSON is reported by line, column and cause, and is not quoted', () => {
   const cases: [string, string][] = [
     ['', 'line 1, column 1 is empty'],
     [' \n', 'line 1, column 1 is empty'],
@@ -60,7 +60,7 @@ test('what is no JSON is named by line, column and cause, and not quoted', () =>
   assert.deepEqual(parseJson('{"a": [{"b": 1}, {"b": 1}]}', source), { a: [{ b: 1 }, { b: 1 }] });
 });
 
-test('the line of a value, or of what should hold it', () => {
+test('finds the line of a value, or of its parent if it is missing', () => {
   const text = '{\n  "a": {\n    "b": [1,\n 2]\n  }\n}';
   assert.equal(lineOf(text, ['a', 'b', 1]), 4);
   assert.equal(lineOf(text, ['a', 'c']), 2);

@@ -29,7 +29,7 @@ async function changed(path: string): Promise<string> {
   }
 }
 
-test('a holder out of sight keeps its lease as long as its stamp moves', async () => {
+test('a holder in another PID namespace keeps its lease while it renews its stamp', async () => {
   const path = lock('moving');
   let stamp = 0;
   writeFileSync(path, hidden(stamp));
@@ -47,7 +47,7 @@ test('a holder out of sight keeps its lease as long as its stamp moves', async (
   assert.equal(readFileSync(path, 'utf8'), hidden(1));
 });
 
-test('whoever only looks hears of a holder out of sight while its stamp moves, and of one in sight at once', async () => {
+test('a read-only check reports a holder in another PID namespace while it renews its stamp, and a local one immediately', async () => {
   const path = lock('looked-at');
   assert.equal(await leaseHolder(path, PERIOD_MS), null);
   writeFileSync(path, hidden(1));
@@ -63,7 +63,7 @@ test('whoever only looks hears of a holder out of sight while its stamp moves, a
   attempt.release();
 });
 
-test('one whose stamp stands still is replaced, by one process only', async () => {
+test('a holder that stops renewing its stamp is replaced, by one process only', async () => {
   const path = lock('still');
   writeFileSync(path, hidden(7));
   const attempts = await Promise.all([take(path), take(path), take(path)]);
@@ -72,7 +72,7 @@ test('one whose stamp stands still is replaced, by one process only', async () =
   assert.equal(existsSync(path), false);
 });
 
-test('one that is released meanwhile is taken', async () => {
+test('a lease that is released during the wait is acquired', async () => {
   const path = lock('released');
   writeFileSync(path, hidden(7));
   const attempt = await take(path, { onWait: () => rmSync(path) });
@@ -80,7 +80,7 @@ test('one that is released meanwhile is taken', async () => {
   attempt.release();
 });
 
-test('nobody waits for a process in sight: it holds, or is dead; its lock may be of an earlier version', async () => {
+test('there is no wait for a local process, which is either alive or dead; its lock may be from an earlier version', async () => {
   const onWait = (): never => assert.fail('it waits');
   for (const isEarlier of [false, true]) {
     const path = lock(`seen-${isEarlier}`);
@@ -111,7 +111,7 @@ test('the holder renews its stamp, also after the file was deleted', async () =>
   assert.equal(existsSync(path), false);
 });
 
-test('a holder whose lease was taken over is told, and leaves it to the other', async () => {
+test('a holder whose lease was taken over is notified, and leaves it to the new holder', async () => {
   const path = lock('lost');
   let lose!: () => void;
   const lost = new Promise<void>((resolve) => {

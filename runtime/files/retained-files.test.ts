@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileTime, RetainedFiles } from './retained-files.ts';
 
-test('the newest files are kept, and only their owner reads them', () => {
+test('the newest files are kept, and only their owner can read them', () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-kept-'));
   try {
     const folder = join(directory, 'crashes');

@@ -60,7 +60,7 @@ const pass = async (clock: VirtualClock, durationMs: number): Promise<void> => {
 };
 
 describe('a framed stream', () => {
-  it('gives up on a frame that trickles in, and only on that', async () => {
+  it('times out on a frame that trickles in, and only then', async () => {
     const { stream, heard, clock } = framed();
     const frame = encodeFrame(1, new Uint8Array(500));
     for (let at = 0; at < 500; at += 100) {
@@ -78,7 +78,7 @@ describe('a framed stream', () => {
     assert.equal(stream.status, 'aborted');
   });
 
-  it('writes a large frame as the stream takes it', async () => {
+  it('writes a large frame with backpressure', async () => {
     const { stream, heard, framed: writer } = framed();
     writer.write(new Uint8Array(5 * 65_536 + 10));
     assert.equal(stream.sent.length, 3);
@@ -95,7 +95,7 @@ describe('a framed stream', () => {
     assert.equal(writer.writable, true);
   });
 
-  it('is reset, and throws nothing, when its owner cannot take a frame', () => {
+  it('is reset without throwing when its owner cannot handle a frame', () => {
     const { stream, heard } = framed();
     stream.receive(encodeFrame(99, new Uint8Array(1)));
     assert.deepEqual(heard, ['frame 99', 'closed', 'frame_malformed']);

@@ -8,7 +8,7 @@ import { RateLimiter } from './rate-limiter.ts';
 describe('frames', () => {
   const frame = fc.record({ kind: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 500 }) });
 
-  it('come back whole, however the stream is cut', () => {
+  it('are reassembled however the stream is split', () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(fc.array(frame, { minLength: 1, maxLength: 8 }), cuts, (frames, lengths) => {
@@ -29,14 +29,14 @@ describe('frames', () => {
     );
   });
 
-  it('are refused by their announced length, before their bytes come', () => {
+  it('are rejected by their declared length, before their bytes arrive', () => {
     const reader = new FrameReader(100);
     const header = encodeFrame(1, new Uint8Array(101)).subarray(0, FRAME_HEADER_BYTES);
     assert.throws(() => reader.push(header, () => assert.fail()), { code: 'FRAME_TOO_LARGE' });
     assert.throws(() => new FrameReader(100).push(new Uint8Array(5), () => assert.fail()), { code: 'FRAME_MALFORMED' });
   });
 
-  it('can change the limit for what follows in the same piece', () => {
+  it('can change the limit for later frames in the same chunk', () => {
     const reader = new FrameReader(10);
     const sizes: number[] = [];
     const piece = Buffer.concat([encodeFrame(1, new Uint8Array(10)), encodeFrame(2, new Uint8Array(50))]);
@@ -48,8 +48,8 @@ describe('frames', () => {
   });
 });
 
-describe('back-off', () => {
-  it('stays between an eighth of a second and fifteen, and grows', () => {
+describe('backoff', () => {
+  it('grows, and stays between 125 ms and 15 s', () => {
     fc.assert(
       fc.property(fc.nat(100), fc.double({ min: 0, max: 0.999, noNaN: true }), (failures, fraction) => {
         const delay = backoffMs(failures, fraction);
@@ -60,8 +60,8 @@ describe('back-off', () => {
   });
 });
 
-describe('rates', () => {
-  it('let no key have more than its burst and its share of time', () => {
+describe('rate limits', () => {
+  it('allow no key more than its burst plus its rate over time', () => {
     const takes = fc.array(fc.record({ waitMs: fc.nat(500), amount: fc.integer({ min: 1, max: 5 }) }), {
       maxLength: 100,
     });
@@ -79,7 +79,7 @@ describe('rates', () => {
     );
   });
 
-  it('forget the quietest key when there are too many', () => {
+  it('evict the least active key when there are too many', () => {
     const limiter = new RateLimiter({ perSecond: 0, burst: 1 }, 2);
     assert.ok(limiter.take('a', 1, 0));
     assert.ok(!limiter.take('a', 1, 0));

@@ -12,7 +12,7 @@ after(() => rmSync(folder, { recursive: true }));
 const random = seededRandom(1n);
 
 describe('the node key', () => {
-  it('is made on first start, readable by its owner only, and stays', async () => {
+  it('is created on first start, is readable only by its owner, and persists', async () => {
     const file = join(folder, 'sub', 'node.key');
     const first = await loadNodeKey(file, random, 'p2p.key_file');
     assert.equal(statSync(file).mode & 0o777, 0o600);
@@ -25,7 +25,7 @@ describe('the node key', () => {
     assert.ok((await loadNodeKey(file, random, 'p2p.key_file')).equals(first), 'as an editor saved it');
   });
 
-  it('is refused when damaged or exposed, and never replaced', async () => {
+  it('is rejected when corrupt or exposed, and never replaced', async () => {
     const file = join(folder, 'bad.key');
     writeFileSync(file, 'not a key', { mode: 0o600 });
     await assert.rejects(loadNodeKey(file, random, 'p2p.key_file'), { code: 'NODE_KEY_INVALID' });

@@ -10,7 +10,7 @@ import { createLog, reopenLog } from './logging.ts';
 /** A device whose disk is always full. */
 const FULL = '/dev/full';
 
-test('while its disk is full a log keeps the oldest megabyte, and tells how much is lost', {
+test('while the disk is full, the log buffers the oldest megabyte and reports how much was lost', {
   skip: !existsSync(FULL),
 }, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-log-'));
@@ -36,7 +36,7 @@ test('while its disk is full a log keeps the oldest megabyte, and tells how much
   }
 });
 
-test('lines that the main thread has no time for are left out and counted', () => {
+test('lines that the main thread cannot keep up with are dropped and counted', () => {
   const shown: [string, number][] = [];
   const sent: string[] = [];
   const relay = new LogForwarder((line, lost) => shown.push([line, lost]));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shownValue, withoutPassword } from './secrets.ts';
 
-test('a database URL loses its password and stays of use', () => {
+test('a database URL is shown without its password and stays useful', () => {
   const cases = [
     ['postgresql://me:secret@db:5432/chain', 'postgresql://me@db:5432/chain'],
     ['postgres://me:se@cret@db/chain', 'postgres://me@db/chain'],
@@ -26,7 +26,7 @@ test('a database URL loses its password and stays of use', () => {
   for (const [url, shown] of cases) assert.equal(withoutPassword(url), shown);
 });
 
-test('nothing is shown where it cannot be told what is the password', () => {
+test('nothing is shown when the password cannot be identified', () => {
   for (const password of ['1/secret', '1#secret', '1?secret', 'a/secret', '1#sec@ret', 'a/se@cret,secret']) {
     for (const scheme of ['postgres://', 'PostgreSQL://']) {
       assert.equal(withoutPassword(`${scheme}me:${password}@db:5432/chain`), `${scheme}***`, password);
@@ -36,7 +36,7 @@ test('nothing is shown where it cannot be told what is the password', () => {
   assert.equal(withoutPassword('host=db user=me password=secret'), '***');
 });
 
-test('a message quotes what is known, and of the rest no text', () => {
+test('a message quotes the values of known keys, and masks all other text', () => {
   assert.equal(shownValue('abc', true), '"abc"');
   assert.equal(shownValue('postgres://me:secret@db/chain', true), '"postgres://me@db/chain"');
   assert.equal(shownValue('secret', false), '"***"');

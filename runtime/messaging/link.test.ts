@@ -48,7 +48,7 @@ function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weigh
 
 const tell = (link: Link, bytes: number) => link.tell(OP.tell, 0, LANE, { text: '', data: new Uint8Array(bytes) }, '');
 
-test('credit comes back in full though the handler changes the message', () => {
+test('credit is returned in full even if the handler modifies the message', () => {
   let heard = 0;
   const { a, drain, dropped } = pair(({ body }, weight, finished) => {
     heard++;
@@ -64,7 +64,7 @@ test('credit comes back in full though the handler changes the message', () => {
   assert.equal(dropped(), 0);
 });
 
-test('what waits for a slow peer is bounded in bytes, not only in number', () => {
+test('the queue for a slow peer is bounded in bytes, not only in messages', () => {
   const { a, drain, dropped } = pair(() => undefined);
   drain();
   const large = WINDOW[LANE].bytes / 4;
@@ -75,7 +75,7 @@ test('what waits for a slow peer is bounded in bytes, not only in number', () =>
   assert.equal(a.ready, false);
 });
 
-test('both windows full, and neither end hears the other until it has finished: all arrives in the end', () => {
+test('everything is delivered when both windows are full and neither end receives until it has finished sending', () => {
   const backlog: (() => void)[] = [];
   const { a, drain } = pair((_, weight, finished) => backlog.push(() => finished(weight)));
   let accepted = 0;
@@ -91,7 +91,7 @@ test('both windows full, and neither end hears the other until it has finished: 
   assert.equal(a.ready, true);
 });
 
-test('an open ask fails when the link closes, and its timer with it', async () => {
+test('a pending request fails when the link closes, and its timer is cleared', async () => {
   const { a, b, drain, clock } = pair(() => undefined);
   const asked = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
   drain();
@@ -101,7 +101,7 @@ test('an open ask fails when the link closes, and its timer with it', async () =
   assert.equal(clock.next(), undefined);
 });
 
-test('an end knows which of its events the other handles once that has said hello', () => {
+test('after the handshake, each end knows which of its events the other handles', () => {
   const { a, b, drain } = pair(() => undefined);
   assert.deepEqual([a.hears(0), a.hears(1)], [true, true]);
   drain();

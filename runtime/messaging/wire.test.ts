@@ -19,7 +19,7 @@ function frame(bodies: unknown[]): Frame {
   return { from: 1, to: 2, hello: null, handled: [0, 1, 2, 3], weight: [0, 0, 0, 0], envelopes };
 }
 
-test('both ends derive the same records, whatever the order they name the protocols in', () => {
+test('both ends derive the same records, in whatever order they list the protocols', () => {
   assert.deepEqual(linkRecords([echoProtocol, callerProtocol]), linkRecords([callerProtocol, echoProtocol]));
 });
 
@@ -69,7 +69,7 @@ test('a link may declare any number of shapes: all of them survive a hop, and un
   }
 });
 
-test('declared shapes cost no field names', () => {
+test('declared shapes are encoded without field names', () => {
   const [sender] = codecs();
   const declared = sender.encode(frame([{ text: 'a', amount: 1n }])).byteLength;
   const undeclared = sender.encode(frame([{ texts: 'a', amount_: 1n }])).byteLength;
@@ -82,7 +82,7 @@ test('an encoded frame owns its buffer, so that it can be transferred', () => {
   assert.equal(bytes.byteLength, bytes.buffer.byteLength);
 });
 
-test('garbage is an error with a code', () => {
+test('garbage gives a coded error', () => {
   const [, receiver] = codecs();
   assert.throws(() => receiver.decode(new Uint8Array([0xc1, 1, 2])), { code: 'FRAME_MALFORMED' });
 });
@@ -95,7 +95,7 @@ test('the weight of a message is the same before and after the hop', () => {
   assert.ok(estimateSize(body) > 1532);
 });
 
-test('a link may speak of any number of shapes, over and over', () => {
+test('a link can use any number of shapes repeatedly', () => {
   for (const count of [31, 32, 33, 64, 65, 200]) {
     const records = Array.from({ length: count }, (_, index) => [`a${index}`, 'b']);
     const protocol = { ...echoProtocol, name: 'wide', records };

@@ -99,13 +99,13 @@ async function blocked(supervisor: Supervisor, beats = 3): Promise<void> {
 
 const say = (caller: Peer<typeof callerProtocol>) => () => caller.ask('call', { text: 'hi', amount: 2n ** 100n });
 
-test('asks cross two threads and come back with their types', async () => {
+test('requests cross two threads and responses keep their types', async () => {
   const { caller } = await start();
   const reply = await say(caller)();
   assert.deepEqual(reply, { text: 'hi', amount: 2n ** 100n, incarnation: 1, code: '' });
 });
 
-test('a coded error of a handler survives two hops and ends nobody', async () => {
+test('a coded error from a handler survives two hops and crashes no actor', async () => {
   const { caller, supervisor } = await start();
   assert.deepEqual(await caller.ask('provoke', { how: 'throw' }), { code: 'ECHO_REFUSED' });
   assert.deepEqual(
@@ -114,13 +114,13 @@ test('a coded error of a handler survives two hops and ends nobody', async () =>
   );
 });
 
-test('an ask without an answer ends at its deadline', async () => {
+test('an unanswered request fails at its deadline', async () => {
   const { caller } = await start();
   assert.deepEqual(await caller.ask('provoke', { how: 'silent' }), { code: 'DEADLINE_EXCEEDED' });
 });
 
 for (const how of ['die', 'exit']) {
-  test(`an actor that ends itself (${how}) is replaced, its asker told, its peer bound anew`, async () => {
+  test(`an actor that terminates itself (${how}) is restarted, its caller is notified, and its peer is reconnected`, async () => {
     const { caller, supervisor } = await start();
     assert.deepEqual(await caller.ask('provoke', { how }), { code: 'ACTOR_RESTARTED' });
     const reply = await until(say(caller), ({ code }) => code === '');
@@ -132,7 +132,7 @@ for (const how of ['die', 'exit']) {
   });
 }
 
-test('declared dependents are replaced with the one that died', async () => {
+test('declared dependents are restarted with the actor that crashed', async () => {
   const { caller, supervisor } = await start([child('echo', { dependents: ['caller'] }), child('caller')]);
   await supervisor.kill('echo');
   const state = await until(
@@ -143,7 +143,7 @@ test('declared dependents are replaced with the one that died', async () => {
   assert.equal((await say(caller)()).incarnation, 2);
 });
 
-test('a blocked thread can be killed and is replaced', async () => {
+test('a blocked thread can be killed and is restarted', async () => {
   const { caller, supervisor } = await start();
   const provoked = caller.ask('provoke', { how: 'hang' });
   // Before its asker gives up.
@@ -153,7 +153,7 @@ test('a blocked thread can be killed and is replaced', async () => {
   assert.equal((await until(say(caller), ({ code }) => code === '')).incarnation, 2);
 });
 
-test('a flood is held by the window and the waiting room; the rest is refused and counted', async () => {
+test('a flood is bounded by the window and the queue; the excess is rejected and counted', async () => {
   const { caller, context } = await start();
   const { sent } = await caller.ask('flood', { messages: 5_000, bytes: 1_000 }, { timeoutMs: 20_000 });
   assert.ok(sent >= 1_280 && sent < 5_000, `${sent} accepted of 5000`);
@@ -179,7 +179,7 @@ test('messages larger than a window go through one by one', async () => {
   assert.equal(heard.length, 3);
 });
 
-test('too many deaths in the period: the supervisor gives up and says of whom', async () => {
+test('after too many crashes in the period, the supervisor gives up and names the actor', async () => {
   const { caller, supervisor } = await start();
   for (let death = 1; death <= 4; death++) {
     await until(say(caller), ({ code }) => code === '');
@@ -190,7 +190,7 @@ test('too many deaths in the period: the supervisor gives up and says of whom', 
   assert.equal(failure.data.actor, 'echo');
 });
 
-test('more ordered kills than it would forgive do not count as crashes', async () => {
+test('requested kills do not count as crashes, even above the restart limit', async () => {
   const { caller, supervisor } = await start();
   for (let kill = 1; kill <= 5; kill++) {
     await supervisor.kill('echo');
@@ -208,7 +208,7 @@ test('an actor whose module is missing fails the start and leaves no thread behi
 const restarts = (supervisor: Supervisor) => supervisor.status().map((status) => status.restarts);
 const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 
-test('an actor that waits in `ready` for a peer that dies meanwhile does not hold up its replacement', async () => {
+test('an actor that waits in `ready` for a peer that crashes does not delay the restart of that peer', async () => {
   const { caller, supervisor } = await start([
     child('echo'),
     child('caller', { config: { assassinIn: 2, patient: true } }),
@@ -219,7 +219,7 @@ test('an actor that waits in `ready` for a peer that dies meanwhile does not hol
   assert.deepEqual((await caller.ask('state', {})).rebound, ['echo'], 'it hears of it once it is ready');
 });
 
-test('an actor that dies while the others started with it get ready is replaced', async () => {
+test('an actor that crashes while the others started with it are becoming ready is restarted', async () => {
   const { caller, supervisor } = await start([
     child('echo', { dependents: ['caller'] }),
     child('caller', { config: { assassinIn: 2 } }),
@@ -228,7 +228,7 @@ test('an actor that dies while the others started with it get ready is replaced'
   assert.equal((await until(say(caller), ({ code, incarnation }) => code === '' && incarnation > 2)).incarnation, 3);
 });
 
-test('an actor replaced with another one while its back-off is pending is not replaced again', async () => {
+test('an actor restarted with another one during its backoff is not restarted again', async () => {
   const { caller, supervisor } = await start([child('echo'), child('caller', { dependents: ['echo'] })]);
   for (const _ of [1, 2]) {
     await until(say(caller), ({ code }) => code === '');
@@ -245,7 +245,7 @@ test('an actor replaced with another one while its back-off is pending is not re
   assert.deepEqual(restarts(supervisor), before);
 });
 
-test('a peer that does not answer a new connection is replaced, not the one that waits for it', async () => {
+test('a peer that does not answer a new connection is restarted, not the actor that waits for it', async () => {
   const { caller, supervisor } = await start();
   caller.ask('provoke', { how: 'hang' }).catch(() => undefined);
   await blocked(supervisor);
@@ -254,7 +254,7 @@ test('a peer that does not answer a new connection is replaced, not the one that
   await until(say(caller), ({ code, incarnation }) => code === '' && incarnation === 2);
 });
 
-test('a stop does not wait for a start that goes nowhere', async () => {
+test('a stop does not wait for a start that hangs', async () => {
   const starting = start([child('echo'), child('caller', { config: { late: true }, startTimeoutMs: 60_000 })]);
   const failed = assert.rejects(starting, { code: 'SUPERVISOR_STOPPED' });
   await pause(700);
@@ -264,7 +264,7 @@ test('a stop does not wait for a start that goes nowhere', async () => {
   assert.ok(Date.now() - sinceMs < 30_000);
 });
 
-test('a start that fails says so if it leaves a thread behind that cannot be ended', async () => {
+test('a failed start reports a thread that it could not terminate', async () => {
   const threads: ThreadFactory = (begin, options) => {
     const thread = new WorkerThread(begin, options);
     const end = thread.terminate.bind(thread);
@@ -281,7 +281,7 @@ test('a start that fails says so if it leaves a thread behind that cannot be end
   });
 });
 
-test('a thread that cannot be ended is not replaced: two lives of an actor never run at once', async () => {
+test('a thread that cannot be terminated is not replaced: two instances of an actor never run at once', async () => {
   const { caller, supervisor } = await start([child('echo', { shutdownMs: 250 }), child('caller')]);
   caller.ask('provoke', { how: 'syscall' }).catch(() => undefined);
   await blocked(supervisor);
@@ -290,7 +290,7 @@ test('a thread that cannot be ended is not replaced: two lives of an actor never
   assert.deepEqual(restarts(supervisor), [0, 0]);
 });
 
-test('the last words of a dead thread are in the log', async () => {
+test('the last log lines of a crashed thread are in the log', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-words-'));
   const file = join(directory, 'node.log');
   try {
@@ -313,7 +313,7 @@ test('the last words of a dead thread are in the log', async () => {
   }
 });
 
-test('where people read the log, the last words of a dead thread reach the main thread', async () => {
+test('with human-readable logs, the last lines of a crashed thread reach the main thread', async () => {
   const words: { level: string; actor: string; err?: { code: string } }[] = [];
   const relay = new LogForwarder((line) => words.push(JSON.parse(line)));
   const options = {
@@ -354,7 +354,7 @@ const detected: [string, string][] = [
   ['exit', 'ACTOR_EXITED'],
 ];
 for (const [how, code] of detected) {
-  test(`what an actor dies of is seen, counted and reported: ${how}`, async () => {
+  test(`the cause of an actor crash is detected, counted and reported: ${how}`, async () => {
     const crashes = mkdtempSync(join(tmpdir(), 'potoroo-crashes-'));
     try {
       const { caller, context, supervisor } = await start(limited(how), { crashes });
@@ -379,7 +379,7 @@ for (const [how, code] of detected) {
 }
 
 for (const fault of FAULTS.filter((one) => one !== 'terminate')) {
-  test(`an operator can have an actor die by itself: ${fault}`, async () => {
+  test(`an operator can inject a fault into an actor: ${fault}`, async () => {
     const { caller, supervisor } = await start(limited(fault));
     await supervisor.kill('echo', fault);
     assert.equal((await until(say(caller), ({ incarnation }) => incarnation === 2)).code, '');
@@ -387,7 +387,7 @@ for (const fault of FAULTS.filter((one) => one !== 'terminate')) {
   });
 }
 
-test('an ordered restart is done when the actor and its dependents serve, and nobody is blamed', async () => {
+test('a requested restart completes when the actor and its dependents are ready, and nothing is blamed', async () => {
   const { caller, supervisor, context } = await start([child('echo', { dependents: ['caller'] }), child('caller')]);
   await supervisor.restart('echo');
   assert.equal((await say(caller)()).incarnation, 2);
@@ -397,7 +397,7 @@ test('an ordered restart is done when the actor and its dependents serve, and no
   await assert.rejects(supervisor.restart('nobody'), { code: 'ACTOR_UNKNOWN' });
 });
 
-test('a request that kills its actor twice is put aside, whole, and refused from then on', async () => {
+test('a request that crashes its actor twice is saved in full as a dead letter, and rejected from then on', async () => {
   const deadLetters = mkdtempSync(join(tmpdir(), 'potoroo-letters-'));
   try {
     const { caller } = await start(undefined, { deadLetters });
@@ -425,7 +425,7 @@ test('a request that kills its actor twice is put aside, whole, and refused from
   }
 });
 
-test('a connection that breaks between two that live is made again', async () => {
+test('a broken connection between two live actors is re-established', async () => {
   const relays: MessagePort[] = [];
   /** Puts a port of the test between the two ends. */
   class RelayedThread extends WorkerThread {
@@ -450,7 +450,7 @@ test('a connection that breaks between two that live is made again', async () =>
   assert.deepEqual((await caller.ask('state', {})).rebound, ['echo']);
 });
 
-test('the main thread keeps a note for the next life, and tells who is up', async () => {
+test('the main thread keeps a note for the next instance of an actor, and reports which actors are up', async () => {
   const { caller, supervisor } = await start();
   assert.equal(await caller.ask('remember', { note: 'blue' }).then(({ note }) => note), '');
   await supervisor.kill('caller');

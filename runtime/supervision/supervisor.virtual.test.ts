@@ -22,7 +22,7 @@ const scripts =
   (name: string, incarnation: number): Script =>
     given[`${name} ${incarnation}`] ?? {};
 
-test('actors start and get ready in order, and stop in reverse', async () => {
+test('actors start and become ready in order, and stop in reverse order', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
   // The slowest to load comes first all the same.
   node.script = scripts({ 'a 1': { load: { ends: 'well', afterMs: 500 }, start: { ends: 'well', afterMs: 100 } } });
@@ -33,7 +33,7 @@ test('actors start and get ready in order, and stop in reverse', async () => {
   assert.deepEqual(node.order('stop'), [...NAMES].reverse());
 });
 
-test('who dies after it got ready, before the others are, fails the start only where its group may not rest', async () => {
+test('an actor that crashes once ready, before the others are, fails the start only if its group may not cool down', async () => {
   for (const action of ['rest', 'escalate'] as const) {
     const exceeded = action === 'rest' ? { action, restMs: 1_000 } : { action };
     const node = new VirtualNode([
@@ -65,7 +65,7 @@ const policies: [RestartPolicy, string, boolean][] = [
   ['temporary', 'kill', false],
 ];
 for (const [restart, how, again] of policies) {
-  test(`${restart}: after ${how} it is ${again ? '' : 'not '}started again`, async () => {
+  test(`${restart}: after ${how} it is ${again ? '' : 'not '}restarted`, async () => {
     const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { restart }), virtualChild('b')])]));
     if (how === 'kill') await node.supervisor.kill('a');
     else node.thread('a')!.fall('TEST', how === 'orderly');
@@ -76,7 +76,7 @@ for (const [restart, how, again] of policies) {
   });
 }
 
-test('deaths count by the time that has passed, whatever people do to the clock', async () => {
+test('crashes are counted by elapsed time, regardless of changes to the system clock', async () => {
   const group = virtualGroup([virtualChild('a')]);
   const node = await started(new VirtualNode([group]));
   const { restarts, periodMs } = group.intensity;
@@ -90,7 +90,7 @@ test('deaths count by the time that has passed, whatever people do to the clock'
   assert.ok(node.supervisor.status()[0]!.uptime_ms! > 0);
 });
 
-test('one that has ended does not come back with others, but by order', async () => {
+test('an actor that has ended is not restarted with others, only on request', async () => {
   const children = [virtualChild('a'), virtualChild('b', { restart: 'temporary' })];
   const node = await started(new VirtualNode([virtualGroup([{ ...children[0]!, dependents: ['b'] }, children[1]!])]));
   node.thread('b')!.fall('TEST');
@@ -102,7 +102,7 @@ test('one that has ended does not come back with others, but by order', async ()
   assert.equal(node.phase('b'), 'running');
 });
 
-test('dependents, and theirs, are replaced in order; the others go on', async () => {
+test('direct and transitive dependents are restarted in order; the others keep running', async () => {
   const node = await started(
     new VirtualNode([virtualGroup(four({ a: { dependents: ['c'] }, c: { dependents: ['d'] } }))]),
   );
@@ -114,7 +114,7 @@ test('dependents, and theirs, are replaced in order; the others go on', async ()
   assert.equal(node.incarnation('b'), 1);
 });
 
-test('the first death is replaced at once, further ones after waits that double and are left to chance in part', async () => {
+test('the first crash restarts immediately, later ones with exponential backoff and jitter', async () => {
   const intensity = { restarts: 9, periodMs: 3_600_000 };
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')], { intensity })]));
   const waits: number[] = [];
@@ -131,7 +131,7 @@ test('the first death is replaced at once, further ones after waits that double 
   assert.ok(new Set(waits.slice(-2)).size === 2 || waits.at(-1)! < 5_000, 'chance had its part');
 });
 
-test('as many deaths as allowed are forgiven, one more ends the node with the reason', async () => {
+test('crashes up to the limit are tolerated; one more stops the node with the reason', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
   for (let death = 1; death <= 4; death++) {
     assert.equal(node.failure, null);
@@ -143,7 +143,7 @@ test('as many deaths as allowed are forgiven, one more ends the node with the re
   assert.match(node.failure!.message, /^a died 4 times within 60000 ms, most recently with TEST_4/);
 });
 
-test('deaths that are further apart than the period are not added up, nor are ordered ones', async () => {
+test('crashes further apart than the period are not summed, nor are requested kills', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
   for (let death = 1; death <= 12; death++) {
     node.thread('a')!.fall('TEST');
@@ -157,7 +157,7 @@ test('deaths that are further apart than the period are not added up, nor are or
   assert.equal(node.incarnation('a'), 25);
 });
 
-test('a group that rests comes back after its rest; the others do not notice', async () => {
+test('a group restarts after its cooldown; the others are unaffected', async () => {
   const rest = virtualGroup([virtualChild('c'), virtualChild('d')], {
     name: 'side',
     exceeded: { action: 'rest', restMs: 30_000 },
@@ -194,7 +194,7 @@ test('a group that cannot be started does not keep another one down', async () =
   assert.equal(node.phase('d'), 'resting');
 });
 
-test('one that does not stop in time is ended, and the next one is asked', async () => {
+test('an actor that does not stop in time is terminated, and the next one is asked to stop', async () => {
   const node = new VirtualNode([virtualGroup(four({ c: { shutdownMs: 2_000 } }))]);
   node.script = scripts({ 'c 1': { stop: { ends: 'never' } } });
   await started(node);
@@ -207,7 +207,7 @@ test('one that does not stop in time is ended, and the next one is asked', async
 
 for (const ends of ['error', 'death', 'never'] as const) {
   for (const step of ['load', 'start', 'ready'] as const) {
-    test(`a first ${step} that ends with ${ends} fails the start and leaves nobody alive`, async () => {
+    test(`a first ${step} that ends with ${ends} fails the start and leaves no actor running`, async () => {
       const node = new VirtualNode([virtualGroup(four())]);
       node.script = scripts({ 'c 1': { [step]: { ends } } });
       const code = { error: 'TEST_ERROR', death: 'TEST_DEATH', never: 'CONTROL_TIMEOUT' }[ends];
@@ -237,7 +237,7 @@ for (const ends of ['error', 'death', 'never'] as const) {
   }
 }
 
-test('one that dies while it is stopped, or while others stop, is not replaced', async () => {
+test('an actor that crashes while it or others are stopping is not restarted', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
   node.script = scripts({
     'd 1': { stop: { ends: 'death', afterMs: 300 } },
@@ -257,7 +257,7 @@ test('one that dies while it is stopped, or while others stop, is not replaced',
   assert.equal(node.failure, null);
 });
 
-test('one that dies while its dependents are restarted is replaced with them', async () => {
+test('an actor that crashes while its dependents are restarting is restarted with them', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b', 'c'] } }))]);
   node.script = scripts({ 'b 2': { start: { ends: 'well', afterMs: 1_000 } } });
   await started(node);
@@ -277,7 +277,7 @@ test('one that dies while its dependents are restarted is replaced with them', a
   );
 });
 
-test('a stalled event loop is seen', async () => {
+test('a stalled event loop is detected', async () => {
   const node = await started(new VirtualNode([virtualGroup(four())]));
   await node.advance(60_000);
   node.thread('b')!.hang();
@@ -288,7 +288,7 @@ test('a stalled event loop is seen', async () => {
   assert.equal(node.supervisor.status()[1]?.lastDeath?.code, 'ACTOR_STALLED');
 });
 
-test('one that dies while its connections are made does not leave the others down', async () => {
+test('an actor that crashes while it is being connected does not leave the others down', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b'] } }))], { b: ['d'] });
   node.script = scripts({ 'b 2': { bind: { ends: 'death', afterMs: 300 } }, 'a 2': { endsMs: 400 } });
   await started(node);
@@ -301,7 +301,7 @@ test('one that dies while its connections are made does not leave the others dow
   assert.deepEqual(node.doubles, []);
 });
 
-test('one that is stuck and takes long to end has no next life before, though another one fails to start meanwhile', async () => {
+test('a stuck actor is not restarted before it has terminated, even if another one fails to start meanwhile', async () => {
   const node = await started(new VirtualNode([virtualGroup(four())], { b: ['a'], c: ['b'] }));
   node.script = scripts({ 'a 2': { endsMs: 2_000 }, 'b 2': { bind: { ends: 'never' } } });
   node.thread('a')!.fall('TEST');
@@ -313,7 +313,7 @@ test('one that is stuck and takes long to end has no next life before, though an
   assert.deepEqual([node.phase('a'), node.phase('b')], ['running', 'running']);
 });
 
-test('a rest that was ended by order does not end the next one', async () => {
+test('a cooldown that was ended on request does not cut the next one short', async () => {
   const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'rest', restMs: 30_000 } });
   const node = await started(new VirtualNode([group]));
   const exhaust = async (): Promise<void> => {
@@ -333,13 +333,13 @@ test('a rest that was ended by order does not end the next one', async () => {
   assert.equal(node.phase('a'), 'running');
 });
 
-test('a restart of one that does not come back says so', async () => {
+test('a restart request reports an actor that does not come back', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { restart: 'temporary' })])]));
   node.script = () => ({ start: { ends: 'error' } });
   await assert.rejects(node.settled(node.supervisor.restart('a')), { code: 'ACTOR_DOWN' });
 });
 
-test('the time away is counted from the death, however many lives fail in between', async () => {
+test('downtime is measured from the crash, however many restarts fail in between', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
   node.script = scripts({ 'a 2': { ready: { ends: 'error', afterMs: 2_000 } } });
   node.thread('a')!.fall('TEST');
@@ -348,7 +348,7 @@ test('the time away is counted from the death, however many lives fail in betwee
   assert.ok(recovery_ms! >= 2_000 && recovery_ms! <= 2_200, `${recovery_ms} ms`);
 });
 
-test('an ordered restart takes the dependents along and resolves when all serve', async () => {
+test('a requested restart includes the dependents and resolves when all are ready', async () => {
   const node = new VirtualNode([virtualGroup(four({ b: { dependents: ['d'] } }))]);
   node.script = scripts({ 'b 2': { ready: { ends: 'well', afterMs: 700 } } });
   await started(node);
@@ -392,7 +392,7 @@ const dependents = fc.record(
   >,
 );
 
-test('whatever happens: one life at a time, dependents never older, and in the end all serve', async () => {
+test('in any scenario: one instance at a time, dependents are never older, and all are eventually ready', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(act, { maxLength: 25 }),

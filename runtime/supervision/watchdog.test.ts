@@ -28,7 +28,7 @@ function watch(
   return null;
 }
 
-test('a thread that beats is left alone, also when it beats late', () => {
+test('a thread that sends heartbeats is left alone, even if they are late', () => {
   assert.equal(
     watch((nowMs) => nowMs),
     null,
@@ -39,7 +39,7 @@ test('a thread that beats is left alone, also when it beats late', () => {
   );
 });
 
-test('a thread that falls silent is stalled after its time', () => {
+test('a thread that stops sending heartbeats is stalled after its timeout', () => {
   assert.deepEqual(
     watch((nowMs) => Math.min(nowMs, 2_000)),
     ['ACTOR_STALLED', 7_000],
@@ -51,7 +51,7 @@ test('a thread that falls silent is stalled after its time', () => {
   );
 });
 
-test('a process that was stopped for a minute blames no thread for it', () => {
+test('no thread is blamed when the process was suspended for a minute', () => {
   // Both sleep from 1 s to 61 s; afterwards the thread beats half a second later than the watchdog looks.
   const looks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
   assert.equal(
@@ -60,7 +60,7 @@ test('a process that was stopped for a minute blames no thread for it', () => {
   );
 });
 
-test('nor does one that was stopped for less than that', () => {
+test('no thread is blamed when the process was suspended for less than a minute', () => {
   // Stopped from 1 s to 5.9 s; the thread comes after the watchdog.
   const looks = [0, 500, 1_000, 5_900, 6_400];
   assert.equal(
@@ -69,7 +69,7 @@ test('nor does one that was stopped for less than that', () => {
   );
 });
 
-test('buffers beyond the limit are seen at the second look', () => {
+test('buffers above the limit are detected at the second check', () => {
   assert.equal(
     watch((nowMs) => nowMs, { externalMb: 100 }),
     null,

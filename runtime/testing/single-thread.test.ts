@@ -49,7 +49,7 @@ test('deadlines are virtual too', async () => {
   await host.stop();
 });
 
-test('a killed actor fails its askers and comes back in its next life', async () => {
+test('a killed actor fails its pending requests and is restarted', async () => {
   const { host, peer } = await hosted();
   const pending = peer.ask('provoke', { how: 'sleep' });
   await host.advance(10);
@@ -62,14 +62,14 @@ test('a killed actor fails its askers and comes back in its next life', async ()
   await host.stop();
 });
 
-test('what an actor fails with reaches the test', async () => {
+test('the error of a failed actor reaches the test', async () => {
   const { host, peer } = await hosted();
   peer.ask('provoke', { how: 'die' }).catch(() => undefined);
   await assert.rejects(host.advance(10), { code: 'ECHO_DIED' });
   await host.stop();
 });
 
-test('an event goes to those who handle it, not to all who listen to its emitter', async () => {
+test('an event goes to the actors that handle it, not to all that listen to its emitter', async () => {
   const handled = new Map<string, () => Promise<number>>();
   const heard: string[] = [];
   let echoed: Peer<typeof echoProtocol> | undefined;

@@ -12,7 +12,7 @@ function recorder(options = OPTIONS, prefix = '11111111') {
   return { clock, spans: new SpanRecorder('p2p', clock, prefix, options) };
 }
 
-test('what messages cause hangs together, whichever thread handles them', () => {
+test('spans caused by messages are linked, whichever thread handles them', () => {
   const { clock, spans } = recorder();
   clock.moveTo(10);
   const first = spans.begin(TRACE, 'propose', 9_000)!;
@@ -33,7 +33,7 @@ test('what messages cause hangs together, whichever thread handles them', () => 
   assert.deepEqual(spans.take(), { spans: [], dropped: 0 });
 });
 
-test('a part of the traces is recorded, the same everywhere, and never more than there is room for', () => {
+test('traces are sampled identically everywhere, and never exceed the capacity', () => {
   const { spans } = recorder({ ...OPTIONS, sample: 0.5 });
   assert.equal(spans.begin('', 'view', 0), undefined);
   assert.equal(spans.begin(`80000001${TRACE.slice(8)}`, 'view', 0), undefined);

@@ -74,7 +74,7 @@ async function dies(actor: string, ways: readonly Fault[]): Promise<void> {
   }
 }
 
-test('rpc: its clients get errors that may be repeated, and what they were promised is kept', async () => {
+test('rpc: clients get retryable errors, and accepted transactions are not lost', async () => {
   const clients = new PatientClients(network.entries[0]!.rpc_url, network.transactions(), 2);
   await dies('rpc', ['exit', 'loop', 'terminate']);
   await clients.stop();
@@ -84,7 +84,7 @@ test('rpc: its clients get errors that may be repeated, and what they were promi
   await network.until('all of it is committed', async () => (await audit.committed(accepted)) === accepted.length);
 });
 
-test('p2p: the node has its peer again, and what it gossips reaches it', async () => {
+test('p2p: the node reconnects to its peer, and its gossip arrives', async () => {
   await dies('p2p', ['throw', 'memory']);
   await network.until('each has its peer, and nothing is missing', async () => {
     const answers = (await Promise.all(network.clients.map((client) => client.getJson('/v1/health')))) as Health[];
@@ -102,7 +102,7 @@ test('p2p: the node has its peer again, and what it gossips reaches it', async (
   });
 });
 
-test('persistence: killed again and again in the middle of a commit, it shows whole blocks only', async () => {
+test('persistence: killed repeatedly in the middle of a commit, it exposes only whole blocks', async () => {
   let reached = 0;
   for (let time = 0; time < 8; time++) {
     await audit.commitBegins();
@@ -120,7 +120,7 @@ test('persistence: killed again and again in the middle of a commit, it shows wh
   assert.deepEqual((await audit.faults()).faults, []);
 });
 
-test('signer: however it dies, it never signs two messages in one place', async () => {
+test('signer: however it crashes, it never double-signs', async () => {
   await dies('signer', ['throw', 'terminate', 'reject', 'terminate']);
   await network.goesOn(BLOCKS_AFTER);
   await eventually(network, 'enough signatures were seen', () => {
@@ -133,7 +133,7 @@ test('signer: however it dies, it never signs two messages in one place', async 
   }
 });
 
-test('consensus: it goes on at the height that it left, and never in a round that it has left', async () => {
+test('consensus: it resumes at the same height, and never in a round that it has left', async () => {
   const client = network.clients[0]!;
   const place = async (): Promise<{ height: number; round: number }> =>
     (await client.getJson('/v1/consensus/state')) as { height: number; round: number };
@@ -147,7 +147,7 @@ test('consensus: it goes on at the height that it left, and never in a round tha
   await network.goesOn(BLOCKS_AFTER);
 });
 
-test('telemetry: no counter falls when it dies, or together with another actor between two scrapes', async () => {
+test('telemetry: no counter decreases when it crashes, alone or with another actor between two scrapes', async () => {
   const handled = 'potoroo_actor_messages_total{actor="consensus",lane="consensus"}';
   const before = (await scraper.scrape())?.get(handled) ?? 0;
   assert.ok(before > 0);
@@ -165,18 +165,18 @@ for (const actors of [
   ['persistence', 'consensus'],
   ['signer', 'p2p', 'utility'],
 ]) {
-  test(`the node goes on after the death of ${actors.join(' and ')} at once`, async () => {
+  test(`the node keeps running after ${actors.join(' and ')} crash at once`, async () => {
     await network.kill(actors);
     await network.goesOn(BLOCKS_AFTER);
   });
 }
 
-test('what was accepted is committed once on every node, and the chains are equal', async () => {
+test('accepted transactions are committed once on every node, and the chains are equal', async () => {
   await network.settle();
   assert.ok(network.driver.acceptedHashes().length > LOAD_TPS);
 });
 
-test('utility: without a quorum nothing is committed, and what was accepted is there again after its death', async () => {
+test('utility: without a quorum nothing is committed, and accepted transactions survive its crash', async () => {
   await network.stopNode(2);
   const client = new NodeClient(network.entries[0]!.rpc_url);
   const source = network.transactions();
@@ -206,13 +206,13 @@ test('utility: without a quorum nothing is committed, and what was accepted is t
   await network.agrees(hashes);
 });
 
-test('every new life used what was compiled for the first', () => {
+test('every restarted actor used the code cache of its first instance', () => {
   const now = compiled();
   for (const [file, writtenMs] of compiledBefore) assert.equal(now.get(file), writtenMs, file);
   assert.ok(compiledBefore.size > 0);
 });
 
-test('in all of this no counter of the victim fell, and nothing was signed twice', () => {
+test('throughout, no counter of the target node decreased, and nothing was double-signed', () => {
   assert.ok(scraper.scrapes > 50, `${scraper.scrapes} scrapes`);
   assert.deepEqual(scraper.falls, []);
   assert.deepEqual(safety.contradictions, []);

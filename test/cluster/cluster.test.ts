@@ -146,7 +146,7 @@ async function done(...parameters: string[]): Promise<{ hash: string; height: nu
   return answer;
 }
 
-describe('orders', { timeout: LIMIT_MS }, () => {
+describe('transactions', { timeout: LIMIT_MS }, () => {
   const list = async (): Promise<Listed[]> => (await run('validator', 'list')).answer;
   const statusOf = async (address: string) => (await list()).find((one) => one.address === address)?.status;
   const setHashes = async (height: number): Promise<[string, string]> => {
@@ -157,7 +157,7 @@ describe('orders', { timeout: LIMIT_MS }, () => {
     return [val_set_hash, next_val_set_hash];
   };
 
-  it('a payment is shown by all nodes, and one that is too large is refused', async () => {
+  it('a transfer is shown by all nodes, and one that is too large is rejected', async () => {
     const { hash, height } = await done('account', 'send', fifth, friend, '4321');
     await network.reaches(height);
     for (const { rpc_url } of network.nodes) {
@@ -174,7 +174,7 @@ describe('orders', { timeout: LIMIT_MS }, () => {
     assert.match(poor.stderr, /TX_REFUSED.*INSUFFICIENT_FUNDS/);
   });
 
-  it('has a fifth validator staked, which decides from the height after its block', async () => {
+  it('stakes a fifth validator, which votes from the height after its block', async () => {
     const { height, fee, output } = await done('validator', 'stake', fifth, STAKE, 'localhost:1');
     assert.deepEqual([fee, output], [10_000, fifth]);
     assert.ok((await list()).some(({ address }) => address === fifth));
@@ -185,7 +185,7 @@ describe('orders', { timeout: LIMIT_MS }, () => {
     assert.equal((await setHashes(height + 1))[0], next);
   });
 
-  it('lets it leave and pays it out, while another one pauses and comes back', async () => {
+  it('unstakes it and returns its stake, while another validator pauses and unpauses', async () => {
     const { address, home } = network.node(4);
     const key = join(home, 'keys', 'validator.json');
     await done('account', 'send', fifth, address, '1000000');
@@ -208,7 +208,7 @@ describe('orders', { timeout: LIMIT_MS }, () => {
 });
 
 describe('outages', { timeout: LIMIT_MS }, () => {
-  it('the network goes on without one node, commits nothing without two, and goes on with them', async () => {
+  it('the network continues with one node down, halts with two down, and resumes when they return', async () => {
     await order('stop', 4);
     await network.reaches((await network.height(1)) + 3, [1, 2, 3]);
     // It comes back with fewer blocks than it has signed, and the network needs it.
@@ -234,7 +234,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     await recovers();
   });
 
-  it('a database that is killed is started again, and its node goes on', async () => {
+  it('a killed database is restarted, and its node continues', async () => {
     const log = logFrom(1);
     signal(serverOf(1).slice(0, 1), 'SIGKILL');
     await network.until('a new server', () => /PostgreSQL is up again/.test(log()));
@@ -242,7 +242,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     await recovers();
   });
 
-  it('a database that hangs is waited for, and the log and /v1/health say so', async () => {
+  it('a node waits for a hung database, and reports it in the log and /v1/health', async () => {
     const log = logFrom(2);
     const before = await network.height(1);
     const server = serverOf(2);
@@ -265,20 +265,20 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     assert.match(log(), /the database answers again/);
   });
 
-  it('all databases at once may be killed', async () => {
+  it('the network survives killing all databases at once', async () => {
     const servers = network.nodes.map(({ number }) => serverOf(number)[0]!);
     signal(servers, 'SIGKILL');
     await recovers();
   });
 
-  it('all nodes at once may be killed', async () => {
+  it('the network survives killing all nodes at once', async () => {
     const before = network.nodes.map(({ pid }) => pid!);
     signal(before, 'SIGKILL');
     await network.until('new processes', () => network.nodes.every(({ pid }, i) => pid !== before[i]));
     await recovers();
   });
 
-  it('a process that stood still goes on, with the same actors', async () => {
+  it('a suspended process resumes with the same actors', async () => {
     const before = await network.height(1);
     const pids = [network.node(3).pid!];
     signal(pids, 'SIGSTOP');
@@ -291,7 +291,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     assert.equal(network.node(3).pid, pids[0]);
   });
 
-  it('a validator whose signer is away follows the others, and takes part again once it is back', async () => {
+  it('a validator whose signer is down follows the chain, and votes again once the signer is back', async () => {
     await signer!.process.end('SIGKILL');
     await order('kill', 4);
     const log = logFrom(4);
@@ -310,8 +310,8 @@ describe('outages', { timeout: LIMIT_MS }, () => {
   it('nothing that was accepted is lost, and all hashes agree', () => assertNothingLost(driver, clients));
 });
 
-describe('the end', { timeout: LIMIT_MS }, () => {
-  it('ends on Ctrl-C, goes on from where it was, and shows what a payment waits for once a node records traces', async () => {
+describe('shutdown', { timeout: LIMIT_MS }, () => {
+  it('stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', async () => {
     driver.close();
     const trace = (hash: string) => run('trace', hash, '--node', '1');
     const { hash } = await done('account', 'send', fifth, friend, '1');

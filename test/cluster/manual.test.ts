@@ -12,7 +12,7 @@ import { ROOT, shellBlocks } from '../support/pages.ts';
 const LIMIT_MS = 240_000;
 
 /** The commands of the pages, as printed, in their order: from a folder in which a network runs. */
-describe('who pastes what the pages say', () => {
+describe('commands pasted from the documentation', () => {
   let folder: string;
   let network: LocalNetwork;
 
@@ -28,7 +28,7 @@ describe('who pastes what the pages say', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('has a fifth validator by the README, which leaves as docs/operate/home.md says', async () => {
+  it('add a fifth validator as in the README, and unstake it as in docs/operate/home.md', async () => {
     const home = join(folder, 'user');
     mkdirSync(home);
     const page = shellBlocks(join('docs', 'operate', 'home.md'));

@@ -68,7 +68,7 @@ function log(): string {
 }
 
 describe('catching up', { timeout: LIMIT_MS }, () => {
-  it('from genesis with a network that goes on, and then a vote again', async () => {
+  it('syncs from genesis while the network advances, and then votes again', async () => {
     // With all four: a leader that is away would cost a timeout every fourth block.
     for (let height = STRIDE; height < BLOCKS; height += STRIDE) await network.reaches(height);
     await network.reaches(BLOCKS);
@@ -93,7 +93,7 @@ describe('catching up', { timeout: LIMIT_MS }, () => {
     await network.agrees([]);
   });
 
-  it('a validator that serves forged blocks and certificates is found out, and the others suffice', async () => {
+  it('a validator that serves forged blocks and certificates is detected, and the other peers suffice', async () => {
     await network.stopNode(LATE);
     await network.stopNode(LIAR);
     network.wipe(LATE);

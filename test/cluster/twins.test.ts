@@ -106,7 +106,7 @@ function twinHome(name: string, change: NodeConfigInput = {}): string {
   return twin.home;
 }
 
-test('twins with records of their own cannot be refused: what they sign burns their stake, and pauses the validator', async () => {
+test('twins with separate safety records cannot be refused: double-signing slashes and pauses the validator', async () => {
   const { statements, genesis, victim } = stage;
   const [other] = stage.others;
   const { schema } = loadConfig(other!.home).database;
@@ -147,7 +147,7 @@ test('twins with records of their own cannot be refused: what they sign burns th
   }
 });
 
-test('a second process on the home of a validator that runs is refused', async () => {
+test('a second process on the home of a running validator is refused', async () => {
   const { code, stderr } = await potoroo('start', '--home', stage.victim.home);
   assert.equal(code, 1);
   assert.match(stderr, /HOME_IN_USE/);

@@ -84,7 +84,7 @@ function ledgerOf(...messages: Uint8Array[]): Ledger {
   return ledger;
 }
 
-test('the bytes that a signature is for are found without the codecs of the node', () => {
+test('the signed bytes are derived without the codecs of the node', () => {
   const step = fc.constantFrom(STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE);
   fc.assert(
     fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n - 1n }), fc.nat(0xffffffff), step, (height, round, at) => {
@@ -119,7 +119,7 @@ test('the bytes that a signature is for are found without the codecs of the node
   );
 });
 
-test('two votes of one key in one place are a contradiction; a repeated one is none', () => {
+test('two different votes by one key at the same step conflict; a repeated vote does not', () => {
   const repeated = ledgerOf(message({}), message({}), message({ step: STEP_PRECOMMIT }), message({ round: 1 }));
   assert.deepEqual(repeated.contradictions, []);
   const [found, ...more] = ledgerOf(message({}), message({}), message({ blockHash: block(2) })).contradictions;
@@ -129,7 +129,7 @@ test('two votes of one key in one place are a contradiction; a repeated one is n
   assert.equal(found!.statements.length, 2);
 });
 
-test('what two validators say, or one of two networks, contradicts nothing', () => {
+test('messages from two validators, or from one validator on two networks, do not conflict', () => {
   const ledger = ledgerOf(
     message({}),
     message({ blockHash: block(2) }, other),
@@ -138,7 +138,7 @@ test('what two validators say, or one of two networks, contradicts nothing', () 
   assert.deepEqual(ledger.contradictions, []);
 });
 
-test('two proposals with other certificates for the same block are a contradiction', () => {
+test('two proposals with different certificates for the same block conflict', () => {
   const justified = (blockHash: Uint8Array) =>
     message({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND, blockHash: null, justify: certificate(blockHash) });
   assert.deepEqual(ledgerOf(justified(block(1)), justified(block(1))).contradictions, []);
@@ -147,7 +147,7 @@ test('two proposals with other certificates for the same block are a contradicti
   assert.match(ledger.contradictions[0]!.place, /proposal NEWROUND/);
 });
 
-test('a vote that is seen in a certificate only counts like one that was sent', () => {
+test('a vote that appears only in a certificate counts as sent', () => {
   const proposal = message(
     { type: MESSAGE_PROPOSE, step: STEP_DECIDE, blockHash: block(2), justify: certificate(block(2)) },
     other,
@@ -159,7 +159,7 @@ test('a vote that is seen in a certificate only counts like one that was sent', 
   assert.equal(verdict.victim_votes_in_certificates, 1);
 });
 
-test('a NEWROUND that is seen in a timeout certificate only counts like one that was sent', () => {
+test('a NEWROUND that appears only in a timeout certificate counts as sent', () => {
   const newRound = { type: MESSAGE_PROPOSE, round: 1, step: STEP_NEWROUND, blockHash: null };
   const proposal = (timeout: Uint8Array) =>
     message(
@@ -173,7 +173,7 @@ test('a NEWROUND that is seen in a timeout certificate only counts like one that
   assert.match(different.contradictions[0]!.place, /round 1, proposal NEWROUND/);
 });
 
-test('a signature that is not of the signer proves nothing, and is told of', () => {
+test('a signature that is not from the signer proves nothing, and is reported', () => {
   const ledger = ledgerOf(message({}));
   const { statement } = readMessage(message({ blockHash: block(2) }, { ...victim, seed: other.seed }));
   ledger.take(statement, 'message');
@@ -181,7 +181,7 @@ test('a signature that is not of the signer proves nothing, and is told of', () 
   assert.equal(ledger.verdict(toHex(victim.address)).unproven, 1);
 });
 
-test("the observer's file is judged as a whole", async () => {
+test("the observer's file is validated as a whole", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-checker-'));
   after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'statements.jsonl');

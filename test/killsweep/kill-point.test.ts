@@ -55,7 +55,7 @@ function runArmed(thread: string, program: string, place: Pick<Point, 'target' |
   return { home, control, signal, died: existsSync(mark) ? readFileSync(mark, 'utf8') : '' };
 }
 
-test('the process dies before, in the middle of, or after the call that is armed', () => {
+test('the process dies before, during, or after the armed call', () => {
   const journal = (moment: Point['moment']) => {
     const death = runArmed('consensus', JOURNAL, { target: 'journal', call: 'writeSync', moment, nth: 2 });
     assert.equal(death.signal, 'SIGKILL');
@@ -67,7 +67,7 @@ test('the process dies before, in the middle of, or after the call that is armed
   assert.equal(journal('after'), 'a'.repeat(10) + 'b'.repeat(10));
 });
 
-test('what is not reached ends nobody', () => {
+test('a kill point that is not reached kills nothing', () => {
   const place = { target: 'journal', call: 'writeSync', moment: 'before' } as const;
   for (const death of [
     runArmed('consensus', JOURNAL, { ...place, nth: 4 }),
@@ -78,7 +78,7 @@ test('what is not reached ends nobody', () => {
   }
 });
 
-test('a power failure before the sync takes the write back, and none after it', () => {
+test('a power failure before the sync loses the write, and one after the sync does not', () => {
   const heightAfter = (moment: Point['moment']) => {
     // The first one makes sure of what is found when the record is opened.
     const place = { target: 'record', call: 'fdatasyncSync', moment, nth: 4 } as const;

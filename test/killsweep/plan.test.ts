@@ -9,7 +9,7 @@ const inside = (phase: string, target: string, call: string, moment: string) =>
     (one) => `${one.phase} ${one.target} ${one.call} ${one.moment}` === `${phase} ${target} ${call} ${moment}`,
   );
 
-test('a seed determines all points, and another seed gives others', () => {
+test('a seed determines all kill points, and another seed gives different ones', () => {
   assert.deepEqual(planKillPoints(POINTS, 1), plan);
   assert.notDeepEqual(planKillPoints(POINTS, 2), plan);
   assert.deepEqual(
@@ -18,7 +18,7 @@ test('a seed determines all points, and another seed gives others', () => {
   );
 });
 
-test('the writes and syncs of record and journal are cut before, in the middle and after', () => {
+test('writes and syncs of the safety record and journal are interrupted before, during and after', () => {
   for (const [target, call, moments] of [
     ['record', 'writeSync', ['before', 'torn', 'after']],
     ['record', 'fdatasyncSync', ['before', 'after']],
@@ -33,7 +33,7 @@ test('the writes and syncs of record and journal are cut before, in the middle a
     assert.ok(plan.filter((one) => one.power === power).length > 1, power);
 });
 
-test('deaths in a start follow deaths while voting, and never a power failure', () => {
+test('kills during startup follow kills while voting, and never a power failure', () => {
   const starts = plan.filter(({ phase, target }) => phase === 'start' && !/^record\./.test(target));
   assert.ok(starts.length > POINTS / 10);
   for (const { id } of starts) {
@@ -43,7 +43,7 @@ test('deaths in a start follow deaths while voting, and never a power failure', 
   }
 });
 
-test('a torn journal is followed by a death in its repair', () => {
+test('a torn journal is followed by a kill during its repair', () => {
   const torn = plan.filter(
     ({ target, moment, phase, power }) =>
       target === 'journal' && moment === 'torn' && phase === 'voting' && power === 'none',
@@ -52,7 +52,7 @@ test('a torn journal is followed by a death in its repair', () => {
   for (const { id } of torn) assert.equal(plan[id]?.call ?? 'ftruncateSync', 'ftruncateSync');
 });
 
-test('few points are spent on voting, not on the making of a record', () => {
+test('a small plan targets voting, not the creation of the safety record', () => {
   assert.equal(planKillPoints(6, 1)[0]!.phase, 'voting');
   assert.equal(plan[0]!.target, 'record.new');
 });

@@ -55,21 +55,21 @@ function heightIn({ record }: VictimFiles): bigint {
   return height;
 }
 
-test('a death without a power failure leaves everything as the system has it', () => {
+test('a kill without a power failure leaves all files as the operating system has them', () => {
   const files = written(state(1n, 2), state(2n, 2));
   losePower(files, { ...point, power: 'none' });
   assert.equal(heightIn(files), 2n);
   assert.equal(readFileSync(files.journal, 'utf8'), 'heard at this height');
 });
 
-test('a power failure takes back all that was not synced, once', () => {
+test('a power failure discards all unsynced writes, once', () => {
   const files = written(state(1n, 2), state(2n, 2), state(3n, 2));
   losePower(files, point);
   assert.equal(heightIn(files), 0n);
   assert.ok(!existsSync(join(files.control, POINT_FILES.undo)));
 });
 
-test('scattered sectors leave a record that can be opened, with the state of before or after', () => {
+test('partly written sectors leave a safety record that opens with either the old or the new state', () => {
   for (let part = 0; part < 1; part += 0.05) {
     const files = written(state(5n, 2));
     losePower(files, { ...point, power: 'scattered', part });
@@ -77,7 +77,7 @@ test('scattered sectors leave a record that can be opened, with the state of bef
   }
 });
 
-test('an unsynced journal is gone, cut short or zeros in part: never what it was', () => {
+test('an unsynced journal is lost, truncated or partly zeroed, but never intact', () => {
   const kinds = new Set<string>();
   for (let part = 0; part < 1; part += 0.05) {
     const files = written();
@@ -89,13 +89,13 @@ test('an unsynced journal is gone, cut short or zeros in part: never what it was
   assert.deepEqual([...kinds].sort(), ['cut', 'gone', 'zeros']);
 });
 
-test('a record whose folder was not synced is gone', () => {
+test('a safety record whose directory was not synced is lost', () => {
   const files = written(state(1n, 2));
   losePower(files, { ...point, target: 'record.folder', call: 'openSync', moment: 'before' });
   assert.ok(!existsSync(files.record));
 });
 
-test('a disk that lies forgets the last height, and only that', () => {
+test('a disk that ignores syncs loses the last height, and only that', () => {
   const files = written(state(1n, 2), state(2n, 2), state(2n, 3));
   assert.deepEqual(lastSigned(files.record), { height: 2n, round: 0, type: 2, step: 3 });
   forgetHeight(files);

@@ -85,7 +85,7 @@ async function refused(bytes: Uint8Array, code: number, name: string): Promise<v
   assert.ok(answer.message.length > name.length + 10, answer.message);
 }
 
-describe('a transaction that cannot be', { timeout: 120_000 }, () => {
+describe('an invalid transaction', { timeout: 120_000 }, () => {
   const empty = new Uint8Array(0);
   const forms: [string, Partial<RawTransaction>, number, string][] = [
     ['signed by another key', { signature: new Uint8Array(64).fill(1) }, 10, 'TX_SIGNATURE_INVALID'],
@@ -127,12 +127,12 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     ['of another prefix', { typeUrl: 'example.com/utility.MessageSend' }, 131, 'TX_UNKNOWN_MESSAGE'],
     ['too large', { nonce: 'n'.repeat(16_500) }, 204, 'TX_TOO_LARGE'],
   ];
-  unchanging('in its fields is refused', async () => {
+  unchanging('is rejected for invalid fields', async () => {
     const answers = forms.map(async ([, change, code, name]) => refused(encodeRaw(await payment(change)), code, name));
     await Promise.all(answers);
   });
 
-  unchanging('in its bytes is refused', async () => {
+  unchanging('is rejected for malformed bytes', async () => {
     const valid = encodeRaw(await payment());
     const other = Uint8Array.of(0x32, 0x01, 0x41);
     const nonce = (text: string): Uint8Array => Buffer.concat([Uint8Array.of(0x12, text.length), Buffer.from(text)]);
@@ -150,7 +150,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     await refused(Buffer.concat(swapped), 206, 'TX_NOT_CANONICAL');
   });
 
-  unchanging('beyond the window is refused to the block', async () => {
+  unchanging('is rejected outside the validity window, exact to the block', async () => {
     const next = BigInt(await node.height()) + 1n;
     // Blocks go on meanwhile, so the limit is approached from the far side.
     const far = await payment({ validUntilHeight: next + TX_WINDOW_BLOCKS + 20n });
@@ -158,7 +158,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     await refused(encodeRaw(await payment({ validUntilHeight: next - 1n })), 202, 'TX_EXPIRED');
   });
 
-  it('again is recognised: pending as 35, committed as 95, also with another signature', async () => {
+  it('is recognised as a duplicate: code 35 if pending, 95 if committed, even with another signature', async () => {
     const first = await payment({ amount: '25000', to: addressOf(publicKeyOf(new Uint8Array(32).fill(9))) });
     const bytes = encodeRaw(first);
     const twin = encodeRaw({ ...first, signature: otherSignature(first) });
@@ -172,7 +172,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
     assert.equal((await node.post('/v1/query/balance', { address: toHex(first.to) })).body.balance, 25_000);
   });
 
-  it('all together be paid is refused, counting what is pending', async () => {
+  it('is rejected if the balance does not cover it together with the pending ones', async () => {
     const poor = new Uint8Array(32).fill(9);
     const each = async (): Promise<Uint8Array> => encodeRaw(await payment({ amount: '1' }, poor));
     const batch = await Promise.all([each(), each(), each(), each()]);
@@ -191,7 +191,7 @@ describe('a transaction that cannot be', { timeout: 120_000 }, () => {
   });
 });
 
-describe('an HTTP request that is none', { timeout: 120_000 }, () => {
+describe('a malformed HTTP request', { timeout: 120_000 }, () => {
   const bodies: [path: string, body: unknown, status: number, code: string][] = [
     [SUBMIT, '{', 400, 'BODY_NOT_JSON'],
     [SUBMIT, '', 400, 'BODY_NOT_JSON'],
@@ -225,7 +225,7 @@ describe('an HTTP request that is none', { timeout: 120_000 }, () => {
     ['/v1/query/unconfirmed_txs', { page: 2 }, 404, 'PAGE_NOT_FOUND'],
     ['/v1/query/nothing', {}, 404, 'ROUTE_NOT_FOUND'],
   ];
-  unchanging('in its body is refused', async () => {
+  unchanging('is rejected for its body', async () => {
     for (const [path, body, status, code] of bodies) {
       const answer = await node.post(path, body);
       assert.deepEqual([answer.status, answer.body.code], [status, code], JSON.stringify([path, body]).slice(0, 200));
@@ -234,7 +234,7 @@ describe('an HTTP request that is none', { timeout: 120_000 }, () => {
     }
   });
 
-  unchanging('in its type, path or query is refused', async () => {
+  unchanging('is rejected for its type, path or query', async () => {
     for (const type of ['text/plain', '', 'application/xml']) {
       const answer = await node.post(SUBMIT, '{}', type);
       assert.deepEqual([answer.status, answer.body.code], [415, 'UNSUPPORTED_MEDIA_TYPE'], type);
@@ -254,7 +254,7 @@ describe('an HTTP request that is none', { timeout: 120_000 }, () => {
     }
   });
 
-  unchanging('in its bytes is refused', async () => {
+  unchanging('is rejected for malformed bytes', async () => {
     const { rpc, metrics } = node.entry.ports;
     assert.match(await exchange(rpc, 'garbage\r\n\r\n'), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
     assert.match(await exchange(rpc, random.bytes(2_000)), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
@@ -276,8 +276,8 @@ async function counted(reason: string, work: () => Promise<unknown>): Promise<vo
   await until(reason, async () => (await node.metric(VIOLATIONS, `reason="${reason}"`)) > before);
 }
 
-describe('a peer that speaks garbage', { timeout: 120_000 }, () => {
-  unchanging('on the port is cut off and counted', async () => {
+describe('a peer that sends garbage', { timeout: 120_000 }, () => {
+  unchanging('on the port is disconnected and counted', async () => {
     const port = node.entry.ports.p2p;
     const garbage = [random.bytes(5_000), 'GET / HTTP/1.1\r\n\r\n', Buffer.alloc(100_000)];
     await counted('upgrade_failed', async () => {
@@ -286,7 +286,7 @@ describe('a peer that speaks garbage', { timeout: 120_000 }, () => {
     });
   });
 
-  unchanging('on its streams is reset, counted and in the end shut out', async () => {
+  unchanging('on its streams is reset, counted and eventually banned', async () => {
     const [peer, hasty] = [await stranger(), await stranger()];
     try {
       const connection = await peer.dial(multiaddr(node.entry.p2p_address));
@@ -332,7 +332,7 @@ function failed({ code: exit, stdout, stderr }: Outcome, code: string, advice: R
   assert.doesNotMatch(stderr, /^ +at /m, 'no stack trace');
 }
 
-describe('a home that is broken', { timeout: 240_000 }, () => {
+describe('a broken home', { timeout: 240_000 }, () => {
   const cases: [string, (name: string) => BrokenHome, string, RegExp][] = [
     [
       'unknown_key',
@@ -413,7 +413,7 @@ describe('a home that is broken', { timeout: 240_000 }, () => {
     ],
   ];
 
-  unchanging('does not start, and says what to do', async () => {
+  unchanging('does not start, and suggests a fix', async () => {
     await newerSchema('newer_schema');
     // Two at a time: some of them wait.
     const waiting = [...cases].reverse();
@@ -428,7 +428,7 @@ describe('a home that is broken', { timeout: 240_000 }, () => {
     assert.equal(record, 'garbage', 'the record is left as it was');
   });
 
-  unchanging('or in use does not start', async () => {
+  unchanging('does not start if it is in use', async () => {
     failed(await potoroo('start', '--home', node.entry.home), 'HOME_IN_USE', /in use by process \d+: stop it first/);
   });
 });
@@ -457,8 +457,8 @@ async function newerSchema(schema: string): Promise<void> {
   }
 }
 
-describe('a command line that is wrong', { timeout: 120_000 }, () => {
-  it('ends with 2 and says how it is right', async () => {
+describe('an invalid command line', { timeout: 120_000 }, () => {
+  it('exits with 2 and shows the correct usage', async () => {
     const lines: [string[], string, RegExp][] = [
       [['nonsense'], 'USAGE', /unknown command/],
       [['start', '--hmoe', 'x'], 'USAGE', /--home/],
@@ -470,7 +470,7 @@ describe('a command line that is wrong', { timeout: 120_000 }, () => {
     for (const [parameters, code, advice] of lines) failed(await potoroo(...parameters), code, advice, 2);
   });
 
-  it('ends with 1 where it is well-formed and fails', async () => {
+  it('exits with 1 if it is well-formed but fails', async () => {
     const keys = join(directory, 'keys');
     const password = join(directory, 'password');
     writeFileSync(password, 'right\n');
@@ -498,16 +498,16 @@ describe('a command line that is wrong', { timeout: 120_000 }, () => {
   });
 });
 
-describe('after all that', () => {
-  it('the slow client was sent away', { timeout: 30_000 }, async () => {
+describe('after all the bad input', () => {
+  it('the slow client was disconnected', { timeout: 30_000 }, async () => {
     assert.match(await slowClient, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
   });
 
-  it('the peers that never came to the point were cut off', { timeout: 30_000 }, async () => {
+  it('the stalling peers were disconnected', { timeout: 30_000 }, async () => {
     await Promise.all(cutOff);
   });
 
-  it('the log is short, speaks of no defect, and holds no secret', () => {
+  it('the log is short, and contains no internal error and no secret', () => {
     const { log } = node;
     const lines = log.split('\n').filter((line) => line.startsWith('{'));
     const entries = lines.map((line) => JSON.parse(line) as { level: string; msg: string });
@@ -522,7 +522,7 @@ describe('after all that', () => {
     for (const secret of secrets()) assert.equal(log.includes(secret), false);
   });
 
-  it('the node stops in order', async () => {
+  it('the node shuts down gracefully', async () => {
     assert.equal(await node.stop(), 0);
     assert.match(node.log, /"msg":"stopped"/);
   });

@@ -13,7 +13,7 @@ const K = 5;
 /** A loaded machine of two cores needs tens of seconds to start three nodes. */
 const TIMEOUT_MS = 300_000;
 
-it('nodes of the Byron era take turns, and one that was away for more than k blocks catches up', {
+it('Byron-era nodes take turns, and one that was offline for more than k blocks catches up', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-net-'));

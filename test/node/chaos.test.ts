@@ -32,7 +32,7 @@ function potoroo(...parameters: string[]): Promise<{ code: number | null; stdout
   });
 }
 
-it('loses nothing whatever is killed, and tells why each actor died', { timeout: TIMEOUT_MS }, async () => {
+it('loses nothing whatever is killed, and reports why each actor crashed', { timeout: TIMEOUT_MS }, async () => {
   const run = ['--validators', '1', '--no-relays', '--blocks', '5', '--load', '20', '--chaos', 'all', '--seed', SEED];
   const { code, stdout, stderr } = await potoroo('localnet', ...run);
   assert.equal(code, 0, stderr);

@@ -81,7 +81,7 @@ describe('the package', () => {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('holds the product and nothing else', () => {
+  it('contains the product and nothing else', () => {
     const others = files.filter((path) => !PRODUCT.some((pattern) => pattern.test(path)));
     assert.deepEqual(others, []);
     for (const file of ['dist/threads/main.js', 'dist/page/index.html']) assert.ok(files.includes(file), file);
@@ -101,7 +101,7 @@ describe('the package', () => {
     assert.ok(height >= 3);
   });
 
-  it('gives the light client to TypeScript and JavaScript', async () => {
+  it('exports the light client to TypeScript and JavaScript', async () => {
     writeFileSync(join(installed, 'program.ts'), PROGRAM);
     writeFileSync(join(installed, 'tsconfig.json'), JSON.stringify(TYPESCRIPT));
     const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');

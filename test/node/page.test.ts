@@ -67,7 +67,7 @@ describe('the web page in a browser', { skip }, () => {
     await page.unrouteAll({ behavior: 'wait' });
   });
 
-  test('a validator misses on the page exactly the blocks that the chain counts', async () => {
+  test('the page shows exactly the missed blocks that the chain counts for a validator', async () => {
     await page.locator('.validators tbody tr').nth(3).waitFor();
     const { height, rows } = await page.evaluate(() => ({
       height: Number(document.querySelector('.latest .huge')!.textContent),
@@ -94,7 +94,7 @@ describe('the web page in a browser', { skip }, () => {
     );
   });
 
-  test('no view cuts its content at 390 px', async () => {
+  test('no view clips its content at 390 px', async () => {
     const views = ['network', 'node', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
     for (const view of [...views, `account/${accounts[1]}`]) {
       await open(view);

@@ -42,8 +42,8 @@ async function save(route: string, question: object, change: object = {}): Promi
   return path;
 }
 
-describe('a proof of a running node', () => {
-  it('is verified offline by the genesis file, and by the hash that another route tells', async () => {
+describe('a proof from a running node', () => {
+  it('is verified offline against the genesis file, and against the hash from another route', async () => {
     const { validators } = JSON.parse(readFileSync(genesis, 'utf8'));
     const questions: [string, object][] = [
       ['account', { address: account }],
@@ -69,14 +69,14 @@ describe('a proof of a running node', () => {
     }
   });
 
-  it('is refused once a digit of it was changed', async () => {
+  it('is rejected if one digit is changed', async () => {
     const forged = await save('account', { address: account }, { state_hash: '00'.repeat(32) });
     const { code, stdout, stderr } = await potoroo('verify', forged, '--genesis', genesis);
     assert.deepEqual([code, stdout], [1, '']);
     assert.match(stderr, /^error PROOF_MISMATCH: state_hash/);
   });
 
-  it('is there for past heights, and gone for those before a restart', async () => {
+  it('is available for past heights, but not for those before a restart', async () => {
     await node.commits(2);
     const before = await node.height();
     await save('account', { address: account, height: before - 1 });
@@ -91,7 +91,7 @@ describe('a proof of a running node', () => {
     assert.equal((await potoroo('verify', path, '--genesis', genesis)).code, 0);
   });
 
-  it('is what the program in the documentation believes, whose types are right', async () => {
+  it('is verified by the example program in the documentation, which passes the type check', async () => {
     const [, program] = /```js\n([\s\S]*?)```/.exec(readFileSync(PAGE, 'utf8')) ?? [];
     // Below the checkout: that is where the package is found by its name.
     const folder = mkdtempSync(join(ROOT, 'dist', 'light-client-'));

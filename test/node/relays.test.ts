@@ -51,7 +51,7 @@ describe('relays on a real chain', () => {
     while ((await network.height(1)) < end) assert.equal(await ask(), 200);
   });
 
-  it('are all claimed and paid, though everything was killed in between', async () => {
+  it('are all claimed and paid, even though everything was killed in between', async () => {
     await ask();
     const { code, stderr } = await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory);
     assert.equal(code, 0, stderr);
@@ -63,7 +63,7 @@ describe('relays on a real chain', () => {
     assert.ok(BigInt(paid) > 0n && BigInt(paid) < BigInt(claimed), 'the servicers got their share');
   });
 
-  it('are sent and looked at by commands, too', async () => {
+  it('can also be sent and inspected from the command line', async () => {
     const { rpc_url, home } = network.node(1);
     const { gatewayKeys } = homeLayout(home);
     const key = join(gatewayKeys, readdirSync(gatewayKeys)[0]!);

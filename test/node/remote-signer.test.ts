@@ -67,12 +67,12 @@ after(async () => {
 });
 
 describe('a validator with a remote signer', () => {
-  it('commits blocks, while neither key nor record are with the node', () => {
+  it('commits blocks while the node has neither the key nor the safety record', () => {
     assert.equal(existsSync(node.validatorKey), false);
     assert.equal(existsSync(join(node.signer, 'record')), false);
   });
 
-  it('stops and goes on with its signer, which is killed and started again', async () => {
+  it('halts when its signer is killed, and resumes when the signer restarts', async () => {
     await signer.process.end('SIGKILL');
     await validator.says(/remote signer is unreachable/);
     await saysOfSigner(/^signer: SIGNER_UNREACHABLE: /);
@@ -91,7 +91,7 @@ describe('a validator with a remote signer', () => {
     await commits(2);
   });
 
-  it('says what it waits for when it starts and has never reached its signer', async () => {
+  it('reports what it waits for when it starts and has never reached its signer', async () => {
     await validator.end('SIGTERM');
     await signer.process.end('SIGTERM');
     rmSync(join(node.keys, 'signer-link.key.met'));
@@ -119,7 +119,7 @@ describe('a validator with a remote signer', () => {
     await commits(2);
   });
 
-  it('does not sign with a record that was put back from a copy', async () => {
+  it('does not sign with a safety record that was restored from a copy', async () => {
     await signer.process.end('SIGTERM');
     const record = join(signer.home.signer, 'record');
     cpSync(record, join(directory, 'backup'));

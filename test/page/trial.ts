@@ -67,7 +67,7 @@ describe('the web page', { skip }, () => {
     return (await page.locator('.latest .huge').textContent()) ?? '';
   }
 
-  test('the first view is there within a second, and moves', async () => {
+  test('the first view loads within a second, and updates', async () => {
     const { page, ...rest } = await open();
     await page.locator('.latest .huge a').waitFor({ timeout: PROMPT_MS });
     const shownMs = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]!.startTime);
@@ -77,7 +77,7 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('a payment from the command line appears by itself', async () => {
+  test('a transfer from the command line appears without a reload', async () => {
     const [from, to] = accounts() as [string, string];
     const { page, ...rest } = await open(`#/account/${to}`);
     await page.getByRole('heading', { name: 'Transactions' }).waitFor();
@@ -100,7 +100,7 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('an actor that dies is seen red, and green again', async () => {
+  test('a crashed actor turns red, then green again', async () => {
     const { page, ...rest } = await open('#/node');
     const row = page.locator('.actors tbody tr', { hasText: 'utility' });
     await row.and(page.locator('.up')).waitFor();
@@ -114,7 +114,7 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('what users write into the chain stays text', async () => {
+  test('user-supplied chain data is rendered as text', async () => {
     const markup = '<img src="x" onerror="document.title=1"><b>bold</b>';
     const hash = await stakeApplication(accounts()[2]!, markup);
     const { page, ...rest } = await open();
@@ -145,7 +145,7 @@ describe('the web page', { skip }, () => {
     return toHex(hash);
   }
 
-  test('whoever verifies a balance has it proven by the browser', async () => {
+  test('a balance proof is verified in the browser', async () => {
     const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
     await page.getByRole('button', { name: 'Verify this balance' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor({ timeout: 10_000 });
@@ -155,7 +155,7 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('by keyboard alone one gets everywhere', async () => {
+  test('everything is reachable by keyboard alone', async () => {
     const { page, ...rest } = await open();
     await page.locator('.latest .huge a').waitFor();
     await page.keyboard.press('Tab');
@@ -177,7 +177,7 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('a node that restarts is waited for', async () => {
+  test('the page waits for a node that restarts', async () => {
     const { page, context, faults } = await open();
     await page.locator('.latest .huge a').waitFor();
     assert.equal((await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory)).code, 0);
@@ -192,7 +192,7 @@ describe('the web page', { skip }, () => {
     );
   });
 
-  describe('every view, in every light', () => {
+  describe('every view renders in every colour scheme', () => {
     const sizes = { phone: { width: 390, height: 800 }, desk: { width: 1600, height: 1000 } };
     const looks = Object.entries(sizes).flatMap(([size, viewport]) =>
       (['light', 'dark'] as const).map((colorScheme) => ({ name: `${size} ${colorScheme}`, viewport, colorScheme })),

@@ -12,7 +12,7 @@ function order(...args: string[]) {
   return parsed;
 }
 
-test('seeds, nodes and faults are read as documented', () => {
+test('seeds, nodes and faults are parsed as documented', () => {
   const { seeds, nodes, faults, rules, json } = order('--seeds', '1..200', '--nodes', '4..10', '--json');
   assert.deepEqual([seeds, nodes, faults, rules, json], [[1, 200], [4, 10], ALL_FAULTS, null, true]);
   assert.deepEqual(order('--seed', '7').seeds, [7, 7]);
@@ -21,7 +21,7 @@ test('seeds, nodes and faults are read as documented', () => {
   assert.deepEqual(order('--rules', 'duplicate-signers').seeds, [1, 500]);
 });
 
-test('what is wrong is refused, and named', () => {
+test('invalid arguments are rejected and named', () => {
   const wrong = [
     ['--seeds', '9..1'],
     ['--seeds', 'x'],
@@ -46,7 +46,7 @@ test('help names every fault and every rule set', () => {
   for (const name of [...Object.keys(FAULTS), ...RULES]) assert.ok(text.includes(`  ${name} `), name);
 });
 
-test('a failure is cut down to a shorter run of the same violation, and its command runs it again', () => {
+test('a failure is shrunk to a shorter run with the same violation, and its command reproduces it', () => {
   const broken = order('--rules', 'duplicate-signers');
   let failed: FailedRun | null = null;
   for (let seed = 1; seed <= 60 && !failed; seed++) failed = failure(scenarioOf(broken, seed));

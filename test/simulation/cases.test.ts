@@ -62,7 +62,7 @@ function facts<F extends CoreEvent['fact']>(node: SimulatedNode, fact: F): Extra
   return node.facts.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === fact);
 }
 
-test('seven validators on a line go on, though three who seem to be connected with everybody are silent', () => {
+test('seven validators in a line topology make progress, although three that appear fully connected are silent', () => {
   const keys = modelKeys(10);
   const world = new World(keys, seededRandom(3n));
   for (const [index, { address }] of keys.validators.list.entries()) {
@@ -82,7 +82,7 @@ test('seven validators on a line go on, though three who seem to be connected wi
 });
 
 for (const step of STEPS) {
-  test(`the leader dies as it says step ${step}: the others go on without it, and it catches up`, () => {
+  test(`the leader crashes while sending step ${step}: the others continue without it, and it catches up`, () => {
     const world = network(4);
     let dead: SimulatedNode | undefined;
     atProposal(world, step, (leader) => {
@@ -95,7 +95,7 @@ for (const step of STEPS) {
     reach(world, 8);
   });
 
-  test(`all four die together as a leader says step ${step}`, () => {
+  test(`all four validators crash together while a leader sends step ${step}`, () => {
     const world = network(4);
     let fell = false;
     atProposal(world, step, () => {
@@ -110,7 +110,7 @@ for (const step of STEPS) {
   });
 }
 
-test('blocks come at the interval, in round 0, and nothing is refused or rejected', () => {
+test('blocks are committed at the interval, in round 0, and nothing is refused or rejected', () => {
   const world = network(4);
   reach(world, 10, 10 * 1_500);
   for (const node of world.nodes) {
@@ -158,7 +158,7 @@ test('a block that one validator decided alone is proposed again and decided by 
   reach(world, 5);
 });
 
-test('a node that comes late fetches what it missed', () => {
+test('a node that joins late fetches the blocks that it missed', () => {
   const world = network(4);
   const late = world.nodes[3]!;
   late.crash();
@@ -170,7 +170,7 @@ test('a node that comes late fetches what it missed', () => {
   assert.equal(facts(late, 'caughtUp').length, 1);
 });
 
-test('one clock that runs ahead by less than the allowance does not stop the others', () => {
+test('one clock that is ahead by less than the allowed drift does not stop the others', () => {
   const keys = modelKeys(4);
   const world = new World(keys, seededRandom(1n));
   keys.validators.list.forEach(({ address }, index) => {
@@ -181,7 +181,7 @@ test('one clock that runs ahead by less than the allowance does not stop the oth
   reach(world, 10, 15_000);
 });
 
-test('a clock that is wrong by more makes its proposals be refused, nothing worse', () => {
+test('a clock that exceeds the allowed drift only gets its proposals rejected', () => {
   const keys = modelKeys(4);
   const world = new World(keys, seededRandom(1n));
   keys.validators.list.forEach(({ address }, index) => {
@@ -213,7 +213,7 @@ test('manual mode: each trigger commits one block', () => {
   assert.ok(world.nodes.every((node) => height(node) === 2 && node.state!.height === 3n));
 });
 
-test('manual mode: the others join when more have started than may be faulty, and go on when it is left', () => {
+test('manual mode: the others join once more validators have started than may be faulty, and continue when the mode is turned off', () => {
   const world = network(4, { manual: true });
   world.nodes[0]!.input({ kind: 'trigger' });
   world.run(10_000);

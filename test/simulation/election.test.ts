@@ -28,7 +28,7 @@ function proposers(world: World): string[] {
   return world.nodes[0]!.disk.committed.map(({ block }) => toHex(block.header.proposerAddress));
 }
 
-test('drawn leaders: blocks come at the interval, from everyone, in no order that is known before', () => {
+test('random leaders: blocks are committed at the interval, by every validator, in an unpredictable order', () => {
   const world = network(modelKeys(4), { election: 'sortition' });
   reach(world, 60, 60 * 1_300);
   const led = proposers(world).slice(0, 60);
@@ -42,12 +42,12 @@ test('drawn leaders: blocks come at the interval, from everyone, in no order tha
   );
 });
 
-test('drawn leaders: the same with real proofs', () => {
+test('random leaders: the same holds with real proofs', () => {
   const world = network(realKeys(4), { election: 'sortition' });
   reach(world, 4, 4 * 2_000);
 });
 
-test('drawn leaders: a dead validator that is drawn costs its rounds, nothing more', () => {
+test('random leaders: an elected validator that is down costs only its own rounds', () => {
   const world = network(modelKeys(4), { election: 'sortition' });
   reach(world, 2, 10_000);
   const [dead, ...others] = world.nodes;
@@ -55,7 +55,7 @@ test('drawn leaders: a dead validator that is drawn costs its rounds, nothing mo
   assert.ok(world.run(120_000, () => others.every(({ disk }) => disk.committed.length >= 12)));
 });
 
-test('drawn leaders: loss and delay make rounds fail, and the chain goes on', () => {
+test('random leaders: loss and delay make rounds fail, and the chain continues', () => {
   for (let seed = 1n; seed <= 10n; seed++) {
     const world = network(modelKeys(4), { election: 'sortition' }, seed);
     world.network.weather = { loss: 0.1, duplication: 0.1, lateness: 0.2, reordering: 0, trouble: 0 };
@@ -65,7 +65,7 @@ test('drawn leaders: loss and delay make rounds fail, and the chain goes on', ()
   }
 });
 
-test('a header shows everyone that voted, not only those whom the leader waited for', () => {
+test('a header lists every voter, not only those that the leader waited for', () => {
   for (const election of ['round_robin', 'sortition'] as const) {
     const world = network(modelKeys(4), { election });
     reach(world, 12, 20_000);

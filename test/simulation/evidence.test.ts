@@ -6,7 +6,7 @@ import { seededRandom } from '../../runtime/random.ts';
 import { NETWORK_ID, realKeys, rulesWith } from './node/keys.ts';
 import { World } from './world/world.ts';
 
-test('a validator that runs twice gives evidence against itself, and nobody else is accused', () => {
+test('a validator that runs twice produces evidence against itself, and no other is accused', () => {
   const keys = realKeys(4);
   const world = new World(keys, seededRandom(3n));
   const [twice, ...honest] = keys.validators.list;
@@ -37,7 +37,7 @@ test('a validator that runs twice gives evidence against itself, and nobody else
   }
 });
 
-test('an honest network accuses nobody, whatever is lost, repeated or restarted', () => {
+test('an honest network produces no evidence, whatever is lost, duplicated or restarted', () => {
   const keys = realKeys(4);
   const world = new World(keys, seededRandom(4n));
   for (const { address } of keys.validators.list) {

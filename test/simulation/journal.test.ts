@@ -88,7 +88,7 @@ function trouble(world: World) {
   world.network.weather = { loss: 0.15, duplication: 0.1, lateness: 0.2, reordering: 0, trouble: 0.02 };
 }
 
-test('a life that replays its journal is in the state in which the one before it died', async () => {
+test('replaying the journal restores the state from before the crash', async () => {
   let recovered = 0;
   for (let seed = 1; seed <= 8; seed++) {
     // Small journals are renewed in the middle of a height.
@@ -133,7 +133,7 @@ function lose(world: World, path: string) {
   );
 }
 
-test('no fork and recovery when nodes die, together too, and journals survive whole or torn', async () => {
+test('nodes recover without a fork after crashes, including simultaneous ones, with intact or torn journals', async () => {
   const reasons = new Set<string>();
   for (let seed = 101; seed <= 112; seed++) {
     const { world, nodes } = network({ seed, tear: lose });
@@ -196,7 +196,7 @@ function reach(world: World, nodes: readonly Journaled[], more: number) {
   assert.ok(world.run(60_000, () => nodes.every(({ node }) => node.disk.committed.length >= goal)));
 }
 
-test('an input that ends the core ends it once: the journal that has it is not replayed again', async () => {
+test('an input that crashes the core does so once: the journal that contains it is not replayed again', async () => {
   const { world, nodes, first } = running();
   const sequence = lengthOf(first.path);
   const number = first.node.state!.nextNumber;
@@ -209,7 +209,7 @@ test('an input that ends the core ends it once: the journal that has it is not r
   reach(world, nodes, 2);
 });
 
-test('a validator whose record was replaced by an old copy goes on with what it knows to have said, and reports it', async () => {
+test('a validator whose safety record was replaced by an old copy continues from what it knows it signed, and reports it', async () => {
   const { world, nodes } = running();
   const proposed = (one: Journaled) => one.node.state!.view.said.size > 0;
   assert.ok(world.run(5_000, () => nodes.every(proposed)));
@@ -223,7 +223,7 @@ test('a validator whose record was replaced by an old copy goes on with what it 
   reach(world, nodes, 1);
 });
 
-test('a replay that takes another course than the recorded one is given up', async () => {
+test('a replay that diverges from the recording is abandoned', async () => {
   const { world, first } = running();
   const { nextNumber } = first.node.state!;
   const other = { nowMs: world.nowMs, number: nextNumber + 1, input: { kind: 'rebound' } } as const;
@@ -235,7 +235,7 @@ function lengthOf(path: string): number {
   return scanRecords(readFileSync(path)).payloads.length;
 }
 
-test('a state is brought back three times at one height and not for ever', async () => {
+test('state is recovered at most three times at one height', async () => {
   const { world, nodes, first } = running();
   for (let death = 0; death < 3; death++) assert.equal(await reborn(first), null);
   assert.equal(await reborn(first), 'recovered_too_often');
@@ -244,7 +244,7 @@ test('a state is brought back three times at one height and not for ever', async
   assert.equal(await reborn(first), null, 'the next height counts anew');
 });
 
-test('another software, other settings, and what is no journal are begun without', async () => {
+test('consensus starts without a journal that is from other software, has other settings, or is invalid', async () => {
   let circumstances = 'these';
   const { world, nodes, first } = running({ circumstances: () => circumstances });
   circumstances = 'others';
@@ -255,7 +255,7 @@ test('another software, other settings, and what is no journal are begun without
   reach(world, nodes, 2);
 });
 
-test('a file that is no journal is refused, and stays as it is', () => {
+test('a file that is not a journal is rejected and left unchanged', () => {
   const path = join(folder, 'genesis.json');
   const { journal: metrics } = consensusMetrics(new Registry());
   const open = () =>
@@ -274,7 +274,7 @@ test('a file that is no journal is refused, and stays as it is', () => {
   }
 });
 
-test('a journal of a height that is over is no use, and costs nothing', async () => {
+test('a journal of a finished height is ignored at no cost', async () => {
   const { world, nodes, first } = running();
   const old = readFileSync(first.path);
   reach(world, nodes, 1);
@@ -283,7 +283,7 @@ test('a journal of a height that is over is no use, and costs nothing', async ()
   reach(world, nodes, 1);
 });
 
-test('what it needs more room for than it may take is not kept, and consensus goes on', async () => {
+test('a journal that exceeds its size limit is discarded, and consensus continues', async () => {
   const { world, nodes, first } = running({ maxBytes: 2_000 });
   assert.ok((await count(first.metrics.discarded, 'too_large')) >= 1);
   assert.equal(readFileSync(first.path).length, 0);
@@ -291,7 +291,7 @@ test('what it needs more room for than it may take is not kept, and consensus go
   reach(world, nodes, 2);
 });
 
-test('a height that lasts does not make the journal grow beyond its limit, and it can be gone on with', async () => {
+test('a long height does not grow the journal beyond its limit, and can still be resumed', async () => {
   const maxBytes = 40_000;
   const { world, nodes, first } = running({ maxBytes });
   world.isolate(first.node, nodes[1]!.node);
@@ -310,7 +310,7 @@ test('a height that lasts does not make the journal grow beyond its limit, and i
 const FULL_DISK = '/dev/full';
 const skip = !existsSync(FULL_DISK) && `this system has no ${FULL_DISK}`;
 
-test('on a full disk a validator goes on without a journal, and has one again when there is room', {
+test('on a full disk a validator continues without a journal, and resumes it when there is space', {
   skip,
 }, async () => {
   const { world, nodes, first } = running();
@@ -333,7 +333,7 @@ test('on a full disk a validator goes on without a journal, and has one again wh
   assert.equal(await reborn(first), null);
 });
 
-test('a journal that fails in the middle of a height is kept again at the next one, by the same life', async () => {
+test('a journal that fails in the middle of a height resumes at the next one, without a restart', async () => {
   const { world, nodes, first } = running({ maxBytes: 40_000 });
   // What cannot be made is the file that takes the place of one that has grown too large.
   mkdirSync(`${first.path}.new`);
@@ -349,7 +349,7 @@ test('a journal that fails in the middle of a height is kept again at the next o
   assert.equal(await reborn(first), null);
 });
 
-test('a node that fetches blocks keeps nothing, and begins again when it has caught up', async () => {
+test('a syncing node keeps no journal, and resumes it once it has caught up', async () => {
   const { world, nodes, first } = running();
   first.node.crash();
   const others = nodes.slice(1);

@@ -123,8 +123,8 @@ const DEATHS = [
 ];
 
 for (const { dead, journal } of DEATHS) {
-  const name = `after the death of ${dead.join(' and ')}, the journal ${journal},`;
-  test(`${name} the height goes on under the lock that was taken before`, async () => {
+  const name = `after a crash of ${dead.join(' and ')}, with the journal ${journal},`;
+  test(`${name} the height continues under the lock that was taken before`, async () => {
     const validator = await started();
     const mine = block(0, 1);
     for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) await validator.hear(proposal(0, step, mine));
@@ -159,7 +159,7 @@ for (const { dead, journal } of DEATHS) {
   });
 }
 
-test('a replica that dies after each of its votes goes on in the same round, up to the decision', async () => {
+test('a replica that crashes after each of its votes continues in the same round, up to the decision', async () => {
   const validator = await started();
   const mine = block(0, 1);
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) {
@@ -183,7 +183,7 @@ test('a replica that dies after each of its votes goes on in the same round, up 
   await validator.host.stop();
 });
 
-test('a leader that dies after its proposal still counts the votes that it had, and those that it gets', async () => {
+test('a leader that crashes after its proposal counts both its earlier votes and new ones', async () => {
   const validator = await started();
   await validator.hear(...others.map(({ address }) => entered(address, 3)));
   const prepare = await validator.says((one) => one.step === STEP_PREPARE && one.type === MESSAGE_PROPOSE, 10_000);
@@ -199,7 +199,7 @@ test('a leader that dies after its proposal still counts the votes that it had, 
   await validator.host.stop();
 });
 
-test('a journal that is torn anywhere in its last record costs that record, and not the round', async () => {
+test('a journal that is torn anywhere in its last record loses that record, but not the round', async () => {
   const validator = await started();
   const mine = block(0, 1);
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT]) await validator.hear(proposal(0, step, mine));
@@ -228,7 +228,7 @@ function staleness({ record }: HostedValidator) {
   return RecordFile.look(record)!.stored.guard.stale;
 }
 
-test('a record that an older copy was written into signs nothing any more, as soon as the journal shows what it lacks', async () => {
+test('a safety record overwritten with an older copy stops signing as soon as the journal shows what it lacks', async () => {
   const validator = await started();
   const mine = block(0, 1);
   await validator.hear(proposal(0, STEP_PREPARE, mine));
@@ -299,7 +299,7 @@ function contradictions(messages: readonly ConsensusMessage[]): string[] {
   return found;
 }
 
-test('however often signer and consensus die, nothing is signed twice in one place, whatever others say', async () => {
+test('nothing is double-signed, however often the signer and consensus crash and whatever peers send', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { minLength: 10, maxLength: 30 }), async (actions) => {
       const validator = await started();

@@ -15,12 +15,12 @@ const one: Tally = {
   failures: [{ seed: 7, invariant: 'lock', message: 'voted against its lock' }],
 };
 
-test('what there is one of is told in the singular', () => {
+test('a count of one uses the singular', () => {
   assert.equal(formatSummary(one, 2).split('\n')[0], '1 seed, 20 steps, 1 block, 1 violation in 2.0 s');
   assert.equal(formatProgress({ ...one, seeds: 5 }, [1, 100], 2), '5 of 100 seeds, 2.5 seeds/s, 1 violation');
 });
 
-test('machines are told whether a mistake was caught, and where', () => {
+test('machine-readable output shows whether a broken rule was caught, and where', () => {
   const { caught } = JSON.parse(formatJson(one, 2, 'inverted-unlock'));
   assert.deepEqual(caught, { rules: 'inverted-unlock', seed: 7, invariant: 'lock' });
   assert.equal(JSON.parse(formatJson(one, 2, null)).caught, null);
@@ -29,7 +29,7 @@ test('machines are told whether a mistake was caught, and where', () => {
 });
 
 for (const jobs of ['1', '2']) {
-  test(`who waits sees how far it is, and Ctrl-C tells what was done (threads: ${jobs})`, {
+  test(`progress is shown, and Ctrl-C reports what was completed (threads: ${jobs})`, {
     timeout: 60_000,
   }, async () => {
     const child = spawn(process.execPath, [RUN, '--seeds', '1..1000000', '--jobs', jobs, '--json']);

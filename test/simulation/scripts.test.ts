@@ -45,9 +45,9 @@ for (const file of files) {
   });
 }
 
-test('there are scripts', () => assert.ok(files.length >= 7));
+test('scripts exist', () => assert.ok(files.length >= 7));
 
-test('what does not hold is reported with its file and line', () => {
+test('a failed expectation is reported with its file and line', () => {
   assert.throws(
     () => play('some.txt', 'nodes 4\n\n# too much\nexpect height 9 within 1s\n'),
     /some\.txt:4: .*height 9/,
@@ -56,7 +56,7 @@ test('what does not hold is reported with its file and line', () => {
   assert.throws(() => play('some.txt', 'nodes 1\nstatus\n----\nnothing\n'), /some\.txt:2: it puts out/);
 });
 
-test('rewriting replaces what was expected and nothing else', () => {
+test('rewriting replaces the expectations and nothing else', () => {
   const text = 'nodes 1\nstatus\n----\nold\nlines\n\nrun 1s\n';
   assert.equal(rewritten(text, new Map([[2, ['new']]])), 'nodes 1\nstatus\n----\nnew\n\nrun 1s\n');
 });

@@ -10,7 +10,7 @@ import { keysOf } from './node/keys.ts';
 const home = mkdtempSync(join(tmpdir(), 'potoroo-consensus-'));
 after(() => rmSync(home, { recursive: true }));
 
-test('the actor runs a chain with the real signer, and goes on when either of them is killed', async () => {
+test('the actor runs a chain with the real signer, and continues when either of them is killed', async () => {
   const { validators, seeds } = keysOf(1);
   const [seed] = seeds.values();
   const validator = await HostedValidator.start(home, validators, seed!);

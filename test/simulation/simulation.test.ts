@@ -40,17 +40,18 @@ function caught(
 }
 
 /** Some seconds are a slice of the ten thousand seeds of `npm run sim`. */
-test('networks of 4 to 10 stay safe and go on, whatever goes wrong', () => run(1, 12, { nodes: [4, 10] }));
+test('networks of 4 to 10 validators stay safe and live under any fault', () => run(1, 12, { nodes: [4, 10] }));
 
-test('so do networks too small to tolerate a faulty validator', () => {
+test('networks too small to tolerate a faulty validator stay safe and live', () => {
   run(1, 8, { nodes: 1 });
   run(1, 8, { nodes: 2 });
   run(1, 8, { nodes: 3 });
 });
 
-test('so does a star whose centre is a round ahead of the others', () => run(343, 1, { nodes: [4, 10] }));
+test('a star whose centre is a round ahead of the others stays safe and live', () => run(343, 1, { nodes: [4, 10] }));
 
-test('so does one with real signatures', () => run(100, 1, { nodes: 4, faultsMs: 2_000, real: true }));
+test('a network with real signatures stays safe and live', () =>
+  run(100, 1, { nodes: 4, faultsMs: 2_000, real: true }));
 
 test('the same seed gives the same run, in this process and in another one', () => {
   const scenario: Scenario = { seed: 5, nodes: [4, 10] };
@@ -63,7 +64,7 @@ test('the same seed gives the same run, in this process and in another one', () 
   assert.equal(other.trim(), digest);
 });
 
-test('half of the validators are no quorum: the network forks', () => {
+test('with a quorum of only half of the validators, the network forks', () => {
   const half = (count: number, n: number) => 2 * count >= n;
   const broken: BrokenRules = {
     mistake: 'half of the validators are a quorum',

@@ -73,7 +73,7 @@ async function toldToJoiners(): Promise<number | null> {
   }
 }
 
-test('a chain of an earlier release goes on, and over the height at which its relays begin', async () => {
+test('a chain from an earlier release continues, including past the activation height of relays', async () => {
   await restore('potoroo');
   const start = (relaysFrom: number | null) =>
     RealLedger.start(server.url, { schema: 'potoroo', genesis: older.genesis, relaysFrom });
@@ -129,7 +129,7 @@ test('a chain of an earlier release goes on, and over the height at which its re
   await sql.end();
 });
 
-test("an earlier release's blocks lead to the same states, whether relays begin later or never", async () => {
+test("an earlier release's blocks lead to the same states, whether relays are activated later or never", async () => {
   await restore('origin');
   const sql = connect(server.url, 'origin');
   const hashes = await sql`select hash, height from v_blocks where height > 0 order by height`;

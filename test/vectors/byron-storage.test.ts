@@ -13,7 +13,7 @@ import { toHex } from '../../wasm/bytes.ts';
 const fixtures = process.env.BYRON_FIXTURES ?? '';
 const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
 
-test('2,301 objects of the main network on the disk, in the known layout, and after a restart', options, async (t) => {
+test('2,301 mainnet objects are stored on disk in the known layout, and survive a restart', options, async (t) => {
   const genesis = readGenesis(readFileSync(join(fixtures, 'genesis/mainnet-byron-genesis.json'), 'utf8'));
   const run = new Uint8Array(readFileSync(join(fixtures, 'mainnet/epoch0-first-2300.cbor')));
   const rows: [number, number, number, number, number, number, number, string][] = JSON.parse(

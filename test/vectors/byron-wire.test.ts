@@ -56,7 +56,7 @@ async function replay(
   return protocols.map(answered);
 }
 
-test('another program is answered as by its own kind: headers, blocks, keep-alive', options, async (t) => {
+test('a third-party client gets the recorded responses: headers, blocks, keep-alive', options, async (t) => {
   const { frames } = sessions[0];
   const run = new Uint8Array(readFileSync(join(fixtures, 'mainnet/epoch0-first-2300.cbor')));
   const node = await startNode({

@@ -33,7 +33,7 @@ test('the genesis of five networks', options, () => {
     assert(toHex(genesisOf(network).hash).startsWith(start), network);
 });
 
-test('main network: 2,301 objects, the transactions of epoch 0, the head of epoch 1', options, () => {
+test('mainnet: 2,301 objects, the transactions of epoch 0, the head of epoch 1', options, () => {
   const genesis = genesisOf('mainnet');
   const ledger = new Ledger(genesis);
   assert.equal(ledger.state.outputs.size, 14_505);
@@ -74,7 +74,7 @@ test('main network: 2,301 objects, the transactions of epoch 0, the head of epoc
   assert.equal(next.lovelace, 31_112_484_741_371_140n);
 });
 
-test('blocks of later epochs hold what their headers say, and are signed', options, () => {
+test('blocks of later epochs match their headers, and are signed', options, () => {
   const files = jsonOf('index.json').files as { file: string }[];
   const names = files.map(({ file }) => file).filter((file) => /^mainnet\/(update-)?blocks\/.*\.cbor$/.test(file));
   assert(names.length > 20);
@@ -86,7 +86,7 @@ test('blocks of later epochs hold what their headers say, and are signed', optio
   }
 });
 
-test('the proposals of the main network are valid one after the other, and four votes confirm each', options, () => {
+test('the mainnet proposals are valid in sequence, and four votes confirm each', options, () => {
   const genesis = genesisOf('mainnet');
   const files = jsonOf('index.json').files as { file: string }[];
   const names = files.map(({ file }) => file).filter((file) => file.startsWith('mainnet/update-blocks/'));

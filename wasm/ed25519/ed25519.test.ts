@@ -37,7 +37,7 @@ test('a torsion component in the key is allowed, and OpenSSL alone would refuse 
   assert.ok(acceptedByOpenssl < 8);
 });
 
-test('what was signed here is valid, and what was changed is not', () => {
+test('signatures created here are valid, and modified ones are not', () => {
   const change = fc.option(fc.record({ where: fc.nat({ max: 127 }), flip: fc.integer({ min: 1, max: 255 }) }));
   const half = fc.uint8Array({ minLength: 32, maxLength: 32 });
   fc.assert(

@@ -29,7 +29,7 @@ const rfcCases: Case[] = RFC_8032.map(([, publicKey, message, signature], i) => 
 const cases = [...rfcCases, ...torsionCases(), ...tamperedCases(), ...smallOrderCases()];
 const verdicts = cases.map(expected);
 
-test('the cases are of both kinds', () => {
+test('the cases include both valid and invalid signatures', () => {
   const valid = verdicts.filter(Boolean).length;
   // What is tampered with and stays valid: nothing, and zeros everywhere (a key of small order).
   assert.equal(valid, RFC_8032.length + 30 + 2 + 196);
@@ -76,7 +76,7 @@ for (const build of BUILDS) {
     assert.deepEqual(kernel.verifyBatch([]), []);
   });
 
-  test(`${build}: keys that are verified with alone again and again`, () => {
+  test(`${build}: repeated single verification with the same keys`, () => {
     const items = spoiled(many, [600, 650]);
     assert.deepEqual(
       items.flatMap((item, i) => (one(item) ? [] : [i])),
@@ -118,7 +118,7 @@ for (const build of BUILDS) {
     );
   });
 
-  test(`${build}: bad ones at random places of batches of all sizes`, () => {
+  test(`${build}: invalid signatures at random positions in batches of all sizes`, () => {
     const places = fc.array(fc.nat({ max: many.length - 1 }), { maxLength: 6 });
     const size = fc.oneof(fc.nat({ max: 20 }), fc.nat({ max: many.length }));
     fc.assert(
@@ -133,7 +133,7 @@ for (const build of BUILDS) {
     );
   });
 
-  test(`${build}: more than the kernel takes at once, known and unknown keys, most of them bad`, () => {
+  test(`${build}: more signatures than one kernel batch, with known and unknown keys, most of them invalid`, () => {
     const flood = Array.from({ length: ITEMS_MAX + 200 }, () => ({
       publicKey: Uint8Array.from(randomBytes(32)),
       message: new Uint8Array(1),
@@ -186,7 +186,7 @@ for (const build of BUILDS) {
   });
 }
 
-test('the kernel of this thread is made once, and anew after a failure', () => {
+test('the kernel of this thread is created once, and again after a failure', () => {
   const first = withEd25519Kernel((kernel) => kernel);
   assert.equal(
     withEd25519Kernel((kernel) => kernel),
@@ -199,7 +199,7 @@ test('the kernel of this thread is made once, and anew after a failure', () => {
   );
 });
 
-test('a stack that overflows somewhere in the kernel leaves no wrong point behind', () => {
+test('a stack overflow anywhere in the kernel leaves no corrupt point behind', () => {
   let tries = 0;
   let overflows = 0;
   const dive = (): void => {

@@ -22,7 +22,7 @@ function isPlainlyValid({ publicKey, message, signature }: SignedMessage): boole
   }
 }
 
-test('a signature is valid by the equation without the cofactor, and no other one', () => {
+test('a signature is valid only by the cofactorless equation', () => {
   const cases = [...torsionCases(), ...tamperedCases(), ...smallOrderCases()];
   for (const one of cases) assert.equal(verifyPlain(one), isPlainlyValid(one), one.name);
   const onlyWithCofactor = torsionCases().filter((one) => !verifyPlain(one));

@@ -36,7 +36,7 @@ test('packing is reversible', () => {
   );
 });
 
-test('verdicts come in order, whatever is wrong with some', async (context) => {
+test('results are returned in order, even if some signatures are invalid', async (context) => {
   const pool = poolFor(context);
   const items = Array.from({ length: 150 }, (_, i) => signed(i));
   const expected = items.map(() => true);
@@ -64,7 +64,7 @@ test('a few signatures are verified in place', async (context) => {
   assert.equal(pool.counts.inPlace, MAX_INLINE_BATCH);
 });
 
-test('a full queue refuses, and says so before', async (context) => {
+test('a full queue rejects work, and signals this in advance', async (context) => {
   const pool = poolFor(context);
   const item = signed(0);
   const half = pool.verifyBatch(new Array<SignedMessage>(4096).fill(item));
@@ -96,7 +96,7 @@ function dyingWorker(context: TestContext, deaths: number): URL {
   return pathToFileURL(path);
 }
 
-test('a thread that dies loses no signature', async (context) => {
+test('a thread crash loses no signature', async (context) => {
   const pool = poolFor(context, dyingWorker(context, 1));
   const items = Array.from({ length: 130 }, (_, i) => signed(i));
   assert.deepEqual(
@@ -107,7 +107,7 @@ test('a thread that dies loses no signature', async (context) => {
   assert.ok(pool.counts.retried >= 1);
 });
 
-test('signatures that kill two threads are given up, and the pool lives on', async (context) => {
+test('signatures that crash two threads are abandoned, and the pool keeps running', async (context) => {
   const pool = poolFor(context, dyingWorker(context, 2));
   const items = Array.from({ length: 10 }, (_, i) => signed(i));
   await assert.rejects(pool.verifyBatch(items), { code: 'VERIFY_POOL_FAILED' });

@@ -16,7 +16,7 @@ test('sha256, sha512 and sha3_256 give the published digests', () => {
   assert.equal(hex(sha3_256(new Uint8Array(0))), 'a7ffc6f8bf1ed76651c14756a061d662f580ff4de43b49fa82d80a4b80f8434a');
 });
 
-test('digests are plain byte arrays of their own', () => {
+test('digests are plain byte arrays with their own buffers', () => {
   const digest = sha256(abc);
   assert.equal(Object.getPrototypeOf(digest), Uint8Array.prototype);
   digest.fill(0);

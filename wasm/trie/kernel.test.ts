@@ -129,17 +129,17 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     return refusals;
   };
 
-  test(`${build}: branches, rewinds and releases, like the plain trie; what is released is free`, () => {
+  test(`${build}: branches, rewinds and releases like the plain trie, and frees released memory`, () => {
     runTwins(12, 75);
   });
 
-  test(`${build}: the same where the memory is full again and again`, () => {
+  test(`${build}: the same holds when the memory fills up repeatedly`, () => {
     // Room for what the host writes, for the sorting, and for four chunks of leaves, branches and blocks.
     const maxBytes = kernelOf({}).usage.bytes + 262_144 + 8_192 + 4 * 65_536;
     assert.ok(runTwins(40, 30, maxBytes) > 0);
   });
 
-  test(`${build}: many entries, in order and out of it, twice the same, packed and not`, () => {
+  test(`${build}: many entries: sorted and unsorted, duplicated, packed and unpacked`, () => {
     const keys = Array.from({ length: 3000 }, (_, i) => random(`key ${i % 2900}`));
     // Paths that agree in their first bytes, all of them in 28: the sort has to look further.
     const near = Array.from({ length: 300 }, (_, i) => {
@@ -167,7 +167,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     }
   });
 
-  test(`${build}: a trie read out of another in order is the same`, () => {
+  test(`${build}: a trie built by reading another in order is identical`, () => {
     for (const options of [{}, { sum: true }, { valueHasher: 'none' as const, pathHasher: 20 }]) {
       const entries = Array.from({ length: 2000 }, (_, i) => ({
         key: random(`${i}`),
@@ -230,7 +230,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     assert.throws(() => kernelOf({ shard: { bits: 1, index: 2 } }), { code: 'TRIE_OPTIONS_INVALID' });
   });
 
-  test(`${build}: at the limit of its memory an update fails, the trie is as it was and goes on`, () => {
+  test(`${build}: at the memory limit an update fails, and the trie stays unchanged and usable`, () => {
     for (const options of [{}, { valueHasher: 'none' as const }]) {
       const kernel = kernelOf(options, 2_000_000);
       const other = SparseMerkleTrie.empty(kernel).advance(
@@ -268,7 +268,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     }
   });
 
-  test(`${build}: a trie that was released, or whose kernel broke off, says so`, () => {
+  test(`${build}: a trie that was released, or whose kernel aborted, reports an error`, () => {
     const kernel = kernelOf({});
     const trie = SparseMerkleTrie.empty(kernel).update([{ key: text('a'), value: text('b') }]);
     trie.release();

@@ -125,7 +125,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     assert.equal(stateHash(fooBar), '7d5712ea1507915c40e295845fa58773baa405b24b87e9d99761125d826ff915');
   });
 
-  test(`${build}: the root is what the definition says, after any updates and deletes, and old tries stay valid`, () => {
+  test(`${build}: the root matches the definition after any updates and deletes, and old tries stay valid`, () => {
     fc.assert(
       fc.property(optionsArbitrary, batchesArbitrary, (options, batches) => {
         const model = new Map<string, Model>();
@@ -254,7 +254,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     });
   });
 
-  test(`${build}: wrong use gives a coded error and leaves the trie as it was`, () => {
+  test(`${build}: misuse gives a coded error and leaves the trie unchanged`, () => {
     assert.throws(() => SparseMerkleTrie.empty(arena({ pathHasher: 33 })), { code: 'TRIE_OPTIONS_INVALID' });
     assert.throws(() => SparseMerkleTrie.empty(arena()).sum, { code: 'TRIE_OPTIONS_INVALID' });
     const trie = SparseMerkleTrie.empty(arena({ pathHasher: 2, sum: true }));
@@ -283,7 +283,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
   });
 }
 
-test('many keys are found at once as they are one by one', () => {
+test('batch lookups give the same results as single lookups', () => {
   fc.assert(
     fc.property(optionsArbitrary, fc.array(entryArbitrary), fc.array(entryArbitrary), (options, entries, others) => {
       const trie = SparseMerkleTrie.empty(options).update(entries);

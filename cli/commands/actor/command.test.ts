@@ -128,7 +128,7 @@ describe('potoroo actor, on a running node', () => {
     );
   });
 
-  it('shows who is replaced with whom', async () => {
+  it('shows which actors restart together', async () => {
     const { stdout } = await actor('tree', '--home', home);
     const expected = [
       'core',
@@ -141,7 +141,7 @@ describe('potoroo actor, on a running node', () => {
     assert.deepEqual(stdout.trimEnd().split('\n').slice(0, 6), expected);
   });
 
-  it('kills, and waits until the actor serves again', async () => {
+  it('kills an actor and waits until it is ready again', async () => {
     const { code, stdout } = await actor('kill', 'rpc', '--by', 'loop', '--wait', '--home', home, '--json');
     assert.equal(code, 0);
     const { after_ms, ...rest } = JSON.parse(stdout);
@@ -155,20 +155,20 @@ describe('potoroo actor, on a running node', () => {
     assert.deepEqual(node.orders.splice(0), ['kill rpc loop', 'kill rpc terminate']);
   });
 
-  it('does not wait for what does not come back', async () => {
+  it('does not wait for an actor that will not restart', async () => {
     const { code, stderr } = await actor('kill', 'utility', '--by', 'exit', '--wait', '--home', home);
     assert.equal(code, 1);
     assert.match(stderr, /^error ACTOR_NOT_RECOVERED: utility is ended in incarnation 1, last crash ACTOR_EXITED/);
     node.orders.length = 0;
   });
 
-  it('restarts', async () => {
+  it('restarts an actor', async () => {
     const { stdout } = await actor('restart', 'persistence', '--home', home, '--json');
     assert.deepEqual(JSON.parse(stdout), { actor: 'persistence', incarnation: 2 });
     assert.deepEqual(node.orders.splice(0), ['restart persistence']);
   });
 
-  it('passes the refusals of the node on', async () => {
+  it('forwards the errors of the node', async () => {
     assert.match(
       (await actor('kill', 'nobody', '--home', home)).stderr,
       /^error ACTOR_UNKNOWN: .*persistence, utility, rpc/,
@@ -179,7 +179,7 @@ describe('potoroo actor, on a running node', () => {
 });
 
 describe('potoroo actor, without a node', () => {
-  it('says which node it wants to know', async () => {
+  it('asks which node to use', async () => {
     for (const wrong of [
       ['list', '--home', 'x', '--node', '1'],
       ['list', '--node', '0'],
@@ -193,7 +193,7 @@ describe('potoroo actor, without a node', () => {
     assert.match((await actor('list', '--node', '1', '--dir', directory)).stderr, /^error LOCALNET_MISSING: /);
   });
 
-  it('says how to start it', async () => {
+  it('explains how to start the node', async () => {
     const { home, nodeFile } = makeHome('stopped');
     assert.match((await actor('list', '--home', home)).stderr, /^error NODE_NOT_RUNNING: .*potoroo start --home/);
     // What a killed node leaves: a file, and a socket that nobody listens on.
@@ -232,7 +232,7 @@ const LETTER = {
   text: '{"a":1}',
 };
 
-describe('potoroo actor, on the files of a node that need not run', () => {
+describe('potoroo actor, on the files of a node that may be stopped', () => {
   let home: string;
   before(() => {
     const layout = makeHome('files');
@@ -249,7 +249,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     writeFileSync(join(layout.deadLetters, 'bad.json'), 'null');
   });
 
-  it('lists crash reports, newest first, and names what cannot be read', async () => {
+  it('lists crash reports, newest first, and names unreadable ones', async () => {
     const { code, stdout, stderr } = await actor('report', '--home', home);
     assert.equal(code, 0);
     const ids = stdout
@@ -266,7 +266,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     assert.deepEqual([first.id, first.actor, first.code], ['b-consensus-4', 'consensus', 'ACTOR_STALLED']);
   });
 
-  it('shows the newest report of an actor, or a certain one', async () => {
+  it('shows the newest report of an actor, or a specific one', async () => {
     assert.match((await actor('report', 'consensus', '--home', home)).stdout, /^actor +consensus, incarnation 4/);
     const { stdout } = await actor('report', '--id', 'a-consensus-3.json', '--home', home);
     for (const part of [
@@ -288,7 +288,7 @@ describe('potoroo actor, on the files of a node that need not run', () => {
     });
   });
 
-  it('refuses what is not there, damaged, or outside', async () => {
+  it('rejects a report that is missing, corrupt, or outside the directory', async () => {
     for (const [wanted, code] of [
       [['report', 'signer'], 'REPORT_MISSING'],
       [['report', '--id', '../config'], 'REPORT_MISSING'],

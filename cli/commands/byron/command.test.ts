@@ -23,7 +23,7 @@ const first = boundaryBlock(readGenesis(genesisText()).hash, 0n, 0n);
 const second = mainBlock({ previous: first.hash, slot: 0n, number: 1n });
 const third = mainBlock({ previous: second.hash, slot: 3n, number: 2n });
 
-test('blocks in several files, and from a saved state, come to the same ledger', async () => {
+test('replaying blocks from several files or from a saved state gives the same ledger', async () => {
   const start = file('start', first.bytes, second.bytes);
   const end = file('end', third.bytes);
   const whole = await potoroo('byron', 'validate', start, end, '--genesis', genesis, '--json');
@@ -41,7 +41,7 @@ test('blocks in several files, and from a saved state, come to the same ledger',
   assert(stderr.includes(`BYRON_STATE: ${cut}: `), stderr);
 });
 
-test('a refused block is named, and one that is cut off', async () => {
+test('a rejected or truncated block is identified', async () => {
   const gap = file('gap', first.bytes, third.bytes);
   const { code, stdout } = await potoroo('byron', 'validate', gap, '--genesis', genesis, '--json');
   assert.equal(code, 1);

@@ -38,7 +38,7 @@ describe('potoroo init', () => {
     return { status, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
   };
 
-  it('makes a home that is complete, and never a second time', () => {
+  it('creates a complete home, and only once', () => {
     const home = join(directory, 'one');
     const peers = ['--peer', '203.0.113.7:42069', '--peer', 'node.example.org:1'];
     const { status, stderr, answer } = init(
@@ -73,7 +73,7 @@ describe('potoroo init', () => {
     assert.equal(readFileSync(join(home, 'config.json'), 'utf8'), before);
   });
 
-  it('keeps a validator key that is there, if the node could open it', () => {
+  it('keeps an existing validator key if the node could open it', () => {
     const home = join(directory, 'two');
     const password = join(directory, 'password');
     writeFileSync(password, 'secret\n', { mode: 0o600 });
@@ -90,7 +90,7 @@ describe('potoroo init', () => {
     assert.equal(again.answer.validator, answer.validator);
   });
 
-  it('makes nothing where something is wrong', () => {
+  it('creates nothing if the input is invalid', () => {
     const home = join(directory, 'three');
     const wrong: [RegExp, ...string[]][] = [
       [/^error USAGE: .*--unencrypted/m],
@@ -105,13 +105,13 @@ describe('potoroo init', () => {
 });
 
 describe('the address of a node', () => {
-  it('is written as people do', () => {
+  it('is accepted in the usual notations', () => {
     assert.equal(parsePeerAddress('203.0.113.7:42069'), '/ip4/203.0.113.7/tcp/42069');
     assert.equal(parsePeerAddress('[2001:db8::7]:42069'), '/ip6/2001:db8::7/tcp/42069');
     assert.equal(parsePeerAddress('/dns/a.example/tcp/1'), '/dns/a.example/tcp/1');
   });
 
-  it('is taken from another machine unless it leads to this one, or cannot be dialled', () => {
+  it('is accepted from another machine unless it is a loopback address or cannot be dialled', () => {
     const told = [
       ...['/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip6/::1/tcp/1'],
       ...['/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip4/203.0.113.7/tcp/1'],
@@ -132,7 +132,7 @@ describe('potoroo genesis', () => {
   const run = (...parameters: string[]) =>
     spawnSync(process.execPath, [BIN, 'genesis', ...parameters], { encoding: 'utf8', input: '' });
 
-  it('writes the file that `init` takes, and leaves one that is there', (t) => {
+  it('writes the file that `init` accepts, and does not overwrite an existing one', (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
     t.after(() => rmSync(directory, { recursive: true, force: true }));
     const file = join(directory, 'genesis.json');

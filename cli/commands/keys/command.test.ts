@@ -37,7 +37,7 @@ async function run(...parameters: string[]): Promise<Record<string, unknown> | s
 }
 
 describe('potoroo keys', () => {
-  it('moves a key out and in again, under another password and name', async () => {
+  it('exports a key and imports it under another password and name', async () => {
     const raw = file('raw', `0x${RAW.toUpperCase()}\r\n`);
     const imported = await run('import', raw, '--name', 'alice', '--password-file', join(directory, 'old'));
     assert.deepEqual(imported, {
@@ -75,13 +75,13 @@ describe('potoroo keys', () => {
     assert.equal(child.public_key, 'bc70d210a69bec65469a6c89ce81a246c9b0f31cd7768dd70c4efb1e56483468');
   });
 
-  it('says what is wrong with the file of a key', async () => {
+  it('explains what is wrong with a key file', async () => {
     writeFileSync(join(keys, 'half.json'), '{"version": 1,', { mode: 0o600 });
     assert.equal(await run('show', 'half'), 'KEY_FILE_INVALID');
     assert.equal(await run('show', 'none'), 'KEY_UNKNOWN');
   });
 
-  it('does not delete or rename the key of a validator lightly', async () => {
+  it('protects a validator key against accidental deletion or renaming', async () => {
     const layout = homeLayout(join(directory, 'home'));
     mkdirSync(layout.home);
     writeFileSync(layout.config, '{}');

@@ -27,8 +27,8 @@ function actsOf(mode: ChaosMode, nodes: number, seed: number): { covering: Chaos
 
 const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
-describe('the plan of chaos', () => {
-  it('is the same for the same seed, and another one for another', () => {
+describe('the chaos plan', () => {
+  it('is the same for the same seed, and differs for another seed', () => {
     fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         assert.deepEqual(actsOf(mode, nodes, seed), actsOf(mode, nodes, seed));
@@ -38,7 +38,7 @@ describe('the plan of chaos', () => {
     assert.equal(plans.size, 50);
   });
 
-  it('begins with every kind of actor, ten deaths of actors, and every fault', () => {
+  it('begins with every kind of actor, ten actor crashes, and every fault', () => {
     fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         const { covering } = actsOf(mode, nodes, seed);
@@ -56,7 +56,7 @@ describe('the plan of chaos', () => {
     );
   });
 
-  it('hits only what there is, within bounds, and goes on in its mode', () => {
+  it('targets only what exists, stays within bounds, and continues in its mode', () => {
     fc.assert(
       fc.property(modes, sizes, seeds, (mode, nodes, seed) => {
         const { all } = actsOf(mode, nodes, seed);
@@ -73,7 +73,7 @@ describe('the plan of chaos', () => {
     assert.deepEqual(sorted(all.slice(13).map(({ kind }) => kind)), ['actor', 'node']);
   });
 
-  it('is told in words', () => {
+  it('is described in words', () => {
     assert.equal(
       formatChaosAction({ kind: 'actor', node: 2, actor: 'consensus', by: 'loop' }),
       'node 2 consensus by loop',

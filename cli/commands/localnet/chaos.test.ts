@@ -58,7 +58,7 @@ function stateOf(pid: number): string {
 }
 
 describe('chaos', () => {
-  it('kills every kind of actor, and counts what was restarted', async () => {
+  it('kills every kind of actor, and counts the restarts', async () => {
     const { network } = await started('actors');
     const { chaos, lines } = wreak(network, 'actors');
     await until(() => chaos.covered);
@@ -80,7 +80,7 @@ describe('chaos', () => {
     assert.equal(network.nodeRestarts, 0);
   });
 
-  it('kills and suspends nodes, and keeps the count of those that are gone', async () => {
+  it('kills and suspends nodes, and keeps the counts of killed nodes', async () => {
     const { network } = await started('nodes');
     await Promise.all([1, 2].map((number) => network.member(number).observer.admin.kill('p2p', 'throw')));
     const { chaos, lines } = wreak(network, 'nodes');
@@ -96,7 +96,7 @@ describe('chaos', () => {
     assert.equal(network.actorRestarts, 2);
   });
 
-  it('fails with what was seen when something does not come back', async () => {
+  it('fails with its observations when something does not recover', async () => {
     const { network, home } = await started('stubborn');
     for (const number of [1, 2]) writeFileSync(join(home(number), 'stubborn'), '');
     const { chaos } = wreak(network, 'actors', { limitMs: 1_000 });
@@ -128,7 +128,7 @@ function seedOfSuspension(): number {
   for (let seed = 0; ; seed++) if (createChaosPlan('nodes', 2, seed).acts.next().value.by === 'SIGSTOP') return seed;
 }
 
-describe('the books of chaos', () => {
+describe('chaos statistics', () => {
   it('count by fault, and measure by actor', () => {
     const books = new ChaosRecorder(9);
     for (const ms of [10, 30, 20.4]) books.actorHit('rpc', 'loop', ms);

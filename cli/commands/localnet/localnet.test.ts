@@ -75,7 +75,7 @@ describe('the directory of a local network', () => {
     assert.deepEqual(again, made);
   });
 
-  it('takes genesis entries for a new network, and says what is wrong with them', async () => {
+  it('accepts genesis entries for a new network, and explains invalid ones', async () => {
     const genesis = join(directory, 'entries.json');
     const make = (entries: string, name = 'refused') => {
       writeFileSync(genesis, entries);
@@ -91,7 +91,7 @@ describe('the directory of a local network', () => {
     await assert.rejects(make('{}', 'drawn'), (error) => hasCode(error, 'LOCALNET_MISMATCH'));
   });
 
-  it('is of validators only where no relays are wanted, and stays so', async () => {
+  it('has only validators when relays are disabled, and stays that way', async () => {
     const layout = localnetLayout(join(directory, 'plain'));
     const none = { validators: 2, databaseUrl: undefined, relays: false };
     const made = await prepareNetwork(layout, none);
@@ -106,7 +106,7 @@ describe('the directory of a local network', () => {
     );
   });
 
-  it('gets another port where one became busy, in every configuration', async () => {
+  it('replaces a port that is now in use, in every configuration', async () => {
     const layout = localnetLayout(join(directory, 'busy'));
     const made = await prepareNetwork(layout, { validators: 2, databaseUrl: undefined });
     const taken = createServer().listen(made.nodes[0]!.ports.p2p, '127.0.0.1');
@@ -117,7 +117,7 @@ describe('the directory of a local network', () => {
     assert.deepEqual(loadConfig(layout.home(2)).p2p.peers, [again.nodes[0]!.p2p_address]);
   });
 
-  it('keeps what was written into a configuration, but for the ports, peers and databases, which are its own', async () => {
+  it('keeps configuration edits, except for the ports, peers and databases that it manages', async () => {
     const layout = localnetLayout(join(directory, 'edited'));
     const made = await prepareNetwork(layout, { validators: 2, databaseUrl: undefined });
     const home = homeLayout(layout.home(1));
@@ -139,7 +139,7 @@ describe('the directory of a local network', () => {
     assert.equal(readFileSync(home.config, 'utf8'), '{"version": 1,', 'it is left for repair');
   });
 
-  it('is refused with options that it was not made with', async () => {
+  it('rejects options that differ from those it was created with', async () => {
     const layout = localnetLayout(join(directory, 'kept'));
     await assert.rejects(prepareNetwork(layout, { validators: 4, databaseUrl: undefined }), (error) =>
       hasCode(error, 'LOCALNET_MISMATCH'),
@@ -159,7 +159,7 @@ describe('the directory of a local network', () => {
 });
 
 describe('a running local network', () => {
-  it('ends after the blocks, with one line of JSON', async () => {
+  it('exits after the requested blocks, with one line of JSON', async () => {
     const { output, exit } = await run(join(directory, 'blocks'), '--blocks', '5', '--json');
     assert.equal(await exit, 0, output.stderr);
     const lines = output.stdout.trim().split('\n');
@@ -181,7 +181,7 @@ describe('a running local network', () => {
     assert.match(output.stderr, /GUARANTEE_BROKEN: the chains differ: .* has a different block 0/);
   });
 
-  it('starts a node again that died, and leaves one down that the user stopped', async () => {
+  it('restarts a node that crashed, but not one that the user stopped', async () => {
     const { child, output, exit, layout, running } = await run(join(directory, 'steered'));
     const first = (await running()).nodes[0]!;
     process.kill(first.pid!, 'SIGKILL');
@@ -211,7 +211,7 @@ describe('a running local network', () => {
     );
   });
 
-  it('takes its nodes with it when it is killed, and can be started again', async () => {
+  it('stops its nodes when it is killed, and can be started again', async () => {
     const { child, exit, running, layout } = await run(join(directory, 'killed'));
     const { nodes } = await running();
     child.kill('SIGKILL');
@@ -221,7 +221,7 @@ describe('a running local network', () => {
     assert.equal(await again.exit, 0, again.output.stderr);
   });
 
-  it('ends what chaos has suspended, and says how to have the same chaos again', async () => {
+  it('stops the nodes that chaos suspended, and prints how to reproduce the run', async () => {
     let seed = 0;
     while (createChaosPlan('nodes', 2, seed).acts.next().value.by !== 'SIGSTOP') seed++;
     const options = ['--chaos', 'nodes', '--seed', String(seed), '--blocks', '1000'];
@@ -236,7 +236,7 @@ describe('a running local network', () => {
     assert.match(output.stdout, new RegExp(`to repeat this chaos run: --chaos nodes --seed ${seed} on 2 validators`));
   });
 
-  it('keeps its promise to check when chaos is interrupted', async () => {
+  it('still runs the final check when chaos is interrupted', async () => {
     const { child, output, exit } = await run(join(directory, 'chaotic'), '--chaos', 'actors', '--seed', '1');
     await until('a node serves again', () => /chaos 1: .* serving again/.test(output.stdout));
     child.kill('SIGINT');
@@ -245,7 +245,7 @@ describe('a running local network', () => {
     assert.match(output.stdout, /all checks passed/);
   });
 
-  it('is refused a second time in one directory', async () => {
+  it('cannot be started twice in one directory', async () => {
     const first = await run(join(directory, 'twice'));
     await first.running();
     const second = await run(join(directory, 'twice'));
@@ -255,7 +255,7 @@ describe('a running local network', () => {
     assert.equal(await first.exit, 0);
   });
 
-  it('says why a node does not start, and ends', async () => {
+  it('reports why a node does not start, and exits', async () => {
     const layout = localnetLayout(join(directory, 'failing'));
     await prepareNetwork(layout, { validators: 2, databaseUrl: undefined });
     writeFileSync(join(layout.home(2), 'fail'), 'port 1 is in use');

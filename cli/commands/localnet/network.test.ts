@@ -7,7 +7,7 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { localnetLayout } from './files.ts';
 import { prepareNetwork } from './network.ts';
 
-test('the password of a database is in files of the owner only, and in no message', async (context) => {
+test('the database password appears only in owner-only files, and in no message', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-network-'));
   context.after(() => rmSync(directory, { recursive: true }));
   const layout = localnetLayout(directory);

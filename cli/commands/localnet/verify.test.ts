@@ -43,7 +43,7 @@ describe('the final check', () => {
     });
   });
 
-  it('sees another block, another state and a missing block', async () => {
+  it('detects a different block, a different state and a missing block', async () => {
     const good = chainOf(bodies);
     const differing = (change: Partial<BlockHashes>): BlockHashes[] =>
       good.map((row) => (row.height === 3 ? { ...row, ...change } : row));
@@ -55,7 +55,7 @@ describe('the final check', () => {
     assert.equal((await verifyChain([clientOf(good)], { from: 0, to: 9 }, [])).equal, false);
   });
 
-  it('counts what is lost and what is repeated', async () => {
+  it('counts lost and duplicated transactions', async () => {
     const clients = [clientOf(chainOf([[], ['a', 'b'], ['a']])), clientOf(chainOf([[], ['a', 'b'], ['a']]))];
     const verdict = await verifyChain(clients, { from: 0, to: 2 }, ['a', 'b', 'c']);
     assert.equal(verdict.committed, 1);
@@ -83,7 +83,7 @@ const PARTS: ReportParts = {
 };
 
 describe('the report', () => {
-  it('has exactly the promised keys, all numbers', () => {
+  it('has exactly the documented keys, all numbers', () => {
     assert.equal(
       JSON.stringify(buildReport(PARTS)),
       '{"validators":4,"height":30,"state_hashes_equal":true,"txs_submitted":91,"txs_committed":90,"lost_txs":1,"tps":10,' +
@@ -99,7 +99,7 @@ describe('the report', () => {
     assert.equal(brokenGuarantees({ ...PARTS, verdict }).length, 3);
   });
 
-  it('takes percentiles by nearest rank', () => {
+  it('computes percentiles by nearest rank', () => {
     const hundred = Array.from({ length: 100 }, (_, index) => index + 1);
     assert.deepEqual(
       [percentile([], 50), percentile([7], 99), percentile(hundred, 50), percentile(hundred, 99)],
@@ -121,7 +121,7 @@ describe('the table', () => {
     nodeRestarts: 1,
   };
 
-  it('aligns what is known and shows a dash for what is not', () => {
+  it('aligns known values and shows a dash for unknown ones', () => {
     const silent = {
       ...view,
       number: 2,

@@ -60,7 +60,7 @@ function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {
 }
 
 describe('potoroo signer', () => {
-  it('tells what was signed, while the record is in use, too', () => {
+  it('shows what was signed, even while the safety record is in use', () => {
     const empty = homeAt('empty', 0n);
     assert.equal(statusOf(empty), null);
     const home = homeAt('used', 12n);
@@ -79,7 +79,7 @@ describe('potoroo signer', () => {
     assert.match(signer('status', '--home', home.home).stdout, /last signed +height 12, round 0, PREPARE/);
   });
 
-  it('moves a record to another home, which then knows all that the old one signed', () => {
+  it('moves a safety record to another home, which then knows everything that the old one signed', () => {
     const old = homeAt('old', 20n);
     const out = join(directory, 'promises.json');
     assert.equal(signer('export', '--home', old.home, '--out', out).status, 0);
@@ -105,7 +105,7 @@ describe('potoroo signer', () => {
     assert.equal(statusOf(ahead).height, 30, 'nothing is lowered');
   });
 
-  it('takes a copied record only on the word that there is no other signer, and above what the network has reached', () => {
+  it('accepts a copied safety record only with --sole-signer, and above the height of the network', () => {
     const source = homeAt('source', 40n);
     const copied = homeLayout(join(directory, 'copied'));
     cpSync(source.home, copied.home, { recursive: true });
@@ -125,7 +125,7 @@ describe('potoroo signer', () => {
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 51 });
   });
 
-  it('takes no height for a record that is sound: a mistyped one would silence its key for ever', () => {
+  it('rejects a height for a healthy safety record: a typo would stop its key from signing permanently', () => {
     const home = homeAt('sound', 40n);
     const accept = (...flags: string[]) => signer('accept', '--home', home.home, '--sole-signer', ...flags);
     assert.match(accept('--height', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
@@ -140,7 +140,7 @@ describe('potoroo signer', () => {
     assert.equal(statusOf(waiting).floor, 65);
   });
 
-  it('signs at the height that a network waits for on the word that nothing was signed there, which is not taken if it was', () => {
+  it('signs at the height that the network waits for with --unsigned-from, which is rejected if that height was signed', () => {
     const home = homeAt('waited-for', 40n, { guard: { ...COMPLETE, stale: { height: 65n, round: 0 } } });
     const accept = (...flags: string[]) => signer('accept', '--home', home.home, '--sole-signer', ...flags);
     assert.match(accept('--unsigned-from', '0').stderr, /first height is 1/);
@@ -151,7 +151,7 @@ describe('potoroo signer', () => {
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 65 });
   });
 
-  it('ends staleness by the newer record and the same word, and not without it', () => {
+  it('clears a stale safety record by importing the newer one, only with --sole-signer', () => {
     const newer = homeAt('newer', 70n);
     const out = join(directory, 'newer.json');
     assert.equal(signer('export', '--home', newer.home, '--out', out).status, 0);
@@ -163,7 +163,7 @@ describe('potoroo signer', () => {
     assert.deepEqual({ verdict, height, floor }, { verdict: 'ready', height: 70, floor: 66 });
   });
 
-  it('says before a database is made that a node has no password for an encrypted key, and where to put it', async () => {
+  it('reports a missing password for an encrypted key, and where to put it, before a database is created', async () => {
     const home = homeAt('encrypted', 0n);
     rmSync(home.validatorKey);
     await createKey(home.keys, { name: 'validator', password: 'secret' });
@@ -173,7 +173,7 @@ describe('potoroo signer', () => {
     assert.equal(existsSync(join(home.home, 'database')), false);
   });
 
-  it('refuses what is no export, or of another key or network', () => {
+  it('rejects a file that is not an export, or is for another key or network', () => {
     const home = homeAt('strict', 0n);
     const file = join(directory, 'bad.json');
     writeFileSync(file, '{"format":"something"}');

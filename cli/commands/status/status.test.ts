@@ -33,7 +33,7 @@ const verdict = (change: Partial<NodeProbe>) => {
 };
 const sick = (...reasons: string[]) => ({ health: { ...HEALTH, reasons, ready: false, degraded: true } });
 
-test('a well validator is told in four lines', () => {
+test('a healthy validator is shown in four lines', () => {
   assert.deepEqual(lines({}), [
     'state    voting at height 812; the last block is 1.0 s old',
     'peers    3',
@@ -42,14 +42,14 @@ test('a well validator is told in four lines', () => {
   ]);
 });
 
-test('a node of another container is told as such', () => {
+test('a node in another container is identified as such', () => {
   assert.match(
     lines({ host: 'box-7' })[2]!,
     /^process {2}4711 in another container or on another machine \(box-7\), up for/,
   );
 });
 
-test('what is wrong is told with what to do', () => {
+test('each problem is shown with a suggested fix', () => {
   const death = { at_ms: NOW_MS - 5_000, code: 'ACTOR_STALLED', message: '', selfInflicted: true, report: null };
   const actors = [{ name: 'rpc', restarts: 2, lastDeath: death } as ActorStatus];
   assert.deepEqual(lines({ ...sick('persistence: 53100: its disk is full'), actors }), [
@@ -61,7 +61,7 @@ test('what is wrong is told with what to do', () => {
   ]);
 });
 
-test('a validator that is paused needs somebody, though its node is well', () => {
+test('a paused validator needs attention, even though its node is healthy', () => {
   const paused = { health: { ...HEALTH, sync_state: 'synced', reasons: ['validator: PAUSED since height 790'] } };
   assert.deepEqual(verdict(paused), ['following', 1, 1]);
   assert.deepEqual(lines(paused).slice(-2), [
@@ -70,7 +70,7 @@ test('a validator that is paused needs somebody, though its node is well', () =>
   ]);
 });
 
-test('scripts can tell a node that is well from one that is on its way, and from one that needs somebody', () => {
+test('scripts can distinguish a healthy node from one that is not ready yet and from one that needs attention', () => {
   assert.deepEqual(verdict({}), ['voting', 0, 0]);
   assert.deepEqual(verdict({ health: { ...HEALTH, sync_state: 'synced' } }), ['following', 0, 0]);
   assert.deepEqual(verdict({ startedMs: null, health: null }), ['starting', 3, 0]);
@@ -86,7 +86,7 @@ test('scripts can tell a node that is well from one that is on its way, and from
   assert.deepEqual(verdict(sick('telemetry: RESTING ACTOR_EXITED')), ['voting', 1, 1]);
 });
 
-test('advice leads to sections that the manual has, and every reason gets some', () => {
+test('advice links to existing sections of the manual, and every reason has advice', () => {
   const text = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
   const headings = [...text.matchAll(/^## (.+)$/gm)].map(([, title]) =>
     title!

@@ -9,7 +9,7 @@ const span = (id: string, parent: string, name: string, fromMs: number, toMs: nu
   ...more,
 });
 
-test('the way of a transaction reads from top to bottom, parts below the whole', () => {
+test('a transaction trace reads from top to bottom, with child spans below their parent', () => {
   const lines = formatTrace([
     span('1', '', 'submitted', 0, 5, { actor: 'rpc', about: { code: 0 } }),
     span('2', '1', 'judged', 1, 4.25),

@@ -95,7 +95,7 @@ function refused(outcome: ReturnType<typeof verify>, code: string, status = 1): 
 }
 
 describe('potoroo verify', () => {
-  it('tells what a proof shows, for people and as one line of JSON', () => {
+  it('prints what a proof shows, as text and as one line of JSON', () => {
     const { status, stdout, stderr } = verify(['2.json', '--genesis', 'genesis.json']);
     assert.equal(status, 0, stderr);
     assert.match(stdout, new RegExp(`^address +${toHex(address)}$`, 'm'));
@@ -108,35 +108,35 @@ describe('potoroo verify', () => {
     assert.equal(json.stdout.trim().split('\n').length, 1);
   });
 
-  it('tells the height of the header, and beside it that of the last change of a parameter', () => {
+  it('prints the height of the header, and the height at which a parameter last changed', () => {
     const proof = JSON.stringify(proofAt(2n, paramKey, 'params'));
     const { stdout, stderr } = verify(['-', '--genesis', 'genesis.json'], proof);
     assert.match(stdout, /^height +2$/m, stderr);
     assert.match(stdout, /^value height +1$/m);
   });
 
-  it('passes on what a node said instead of a proof', () => {
+  it('forwards the error that a node returned instead of a proof', () => {
     const said = JSON.stringify({ code: 'HEIGHT_UNKNOWN', message: 'there is no block 900 yet' });
     const outcome = verify(['-', '--genesis', 'genesis.json'], said);
     refused(outcome, 'HEIGHT_UNKNOWN');
     assert.match(outcome.stderr, /standard input.*there is no block 900 yet/);
   });
 
-  it('says in JSON, too, that a proof does not hold', () => {
+  it('reports an invalid proof in JSON too', () => {
     const { status, stdout, stderr } = verify(['2.json', '--trusted-hash', '00'.repeat(32), '--json']);
     assert.match(stderr, /^error LIGHT_HASH_FOREIGN: /);
     const { verified, code, message } = JSON.parse(stdout);
     assert.deepEqual([status, verified, code, typeof message], [1, false, 'LIGHT_HASH_FOREIGN', 'string']);
   });
 
-  it('tells that a key is absent', () => {
+  it('reports that a key is absent', () => {
     save('absent.json', proofAt(2n, new Uint8Array(20).fill(6)));
     assert.match(verify(['absent.json', '--genesis', 'genesis.json']).stdout, /^value +absent$/m);
     const { stdout } = verify(['absent.json', '--genesis', 'genesis.json', '--json']);
     assert.equal(JSON.parse(stdout).decoded, null);
   });
 
-  it('reads standard input, and takes a block hash or a hash of validators', () => {
+  it('reads standard input, and accepts a block hash or a validator set hash', () => {
     const proof = proofAt(6n);
     const text = JSON.stringify(proof);
     assert.equal(verify(['-', '--trusted-hash', proof.block_hash.toUpperCase()], text).status, 0);
@@ -148,7 +148,7 @@ describe('potoroo verify', () => {
     refused(verify(['-', '--validators-hash', toHex(hashOf(early))], text), 'LIGHT_VALIDATORS_UNKNOWN');
   });
 
-  it('follows a change of the validators by the header that made it, and says so where it is missing', () => {
+  it('follows a validator set change through its header, and reports when that header is missing', () => {
     const alone = verify(['6.json', '--genesis', 'genesis.json']);
     refused(alone, 'LIGHT_VALIDATORS_UNKNOWN');
     assert.match(alone.stderr, /genesis file.*--trusted-header.*--trusted-hash/);
@@ -161,7 +161,7 @@ describe('potoroo verify', () => {
     refused(verify(['2.json', '--trusted-header', '4.json']), 'LIGHT_HEADER_INVALID');
   });
 
-  it('refuses a proof that was changed', () => {
+  it('rejects a modified proof', () => {
     const proof = proofAt(2n);
     const richer = toHex(encodeAccount({ address, amount: 10n ** 31n }));
     const decoded = { address: toHex(address), amount: String(10n ** 31n) };
@@ -175,7 +175,7 @@ describe('potoroo verify', () => {
     refused(verify(['-', ...by], ' '.repeat(9_000_000)), 'PROOF_TOO_LARGE');
   });
 
-  it('needs exactly one thing to trust, and files that can be read', () => {
+  it('requires exactly one trust anchor, and readable files', () => {
     refused(verify(['2.json']), 'USAGE', 2);
     refused(verify(['2.json', '--genesis', 'genesis.json', '--trusted-header', '4.json']), 'USAGE', 2);
     refused(verify(['2.json', '--trusted-hash', '1234']), 'USAGE', 2);

@@ -35,7 +35,7 @@ function faults(expr: string): string[] {
   ].map((fault) => `${fault} in ${expr}`);
 }
 
-test('every panel of the dashboards shows what a node exports', () => {
+test('every dashboard panel shows metrics that a node exports', () => {
   const files = readdirSync(GRAFANA).filter((name) => name.endsWith('.json'));
   assert.deepEqual(files, ['database.json', 'network.json', 'node.json', 'relays.json']);
   const exprs = files.flatMap((name) => {
@@ -50,7 +50,7 @@ test('every panel of the dashboards shows what a node exports', () => {
   assert.equal(faults('sum by (colour) (potoroo_persistence_height)').length, 1);
 });
 
-test('every alert watches what a node exports, and leads to a page that there is', () => {
+test('every alert uses metrics that a node exports, and links to an existing page', () => {
   const alerts = RULES.split('- alert: ').slice(1);
   assert.ok(alerts.length > 10);
   for (const alert of alerts) {
@@ -70,7 +70,7 @@ test('every alert watches what a node exports, and leads to a page that there is
   for (const alert of alerts) assert.ok(monitoring.includes(`\`${alert.split('\n', 1)[0]}\``), 'the manual lists it');
 });
 
-test('Prometheus takes the alerts, and they go off when they should', (context) => {
+test('Prometheus accepts the alerts, and they fire when they should', (context) => {
   const promtool = (...parameters: string[]) =>
     spawnSync('promtool', parameters, { cwd: PROMETHEUS, encoding: 'utf8', timeout: 60_000 });
   if (promtool('--version').error !== undefined) {

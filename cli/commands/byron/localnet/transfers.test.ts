@@ -11,7 +11,7 @@ const { state } = new Ledger(genesis);
 const wish = { from: 1, to: 1, lovelace: 1_000_000n };
 const paymentsOfOne = () => new Transfers([{ ...RICH, chainCode: RICH.key.subarray(32) }], genesis);
 
-test('two payments at once are not made of the same money', () => {
+test('two concurrent transfers do not spend the same funds', () => {
   const payments = paymentsOfOne();
   const first = payments.make(wish, state, 0n);
   assert.throws(
@@ -22,7 +22,7 @@ test('two payments at once are not made of the same money', () => {
   assert.equal(payments.make(wish, state, 0n).spent, first.spent);
 });
 
-test('a payment that is in a block before its node answers is not waited for again', () => {
+test('a transfer that is in a block before its node responds is not waited for again', () => {
   const payments = paymentsOfOne();
   const payment = payments.make(wish, state, 0n);
   payments.included([payment.id], 0n);
@@ -30,7 +30,7 @@ test('a payment that is in a block before its node answers is not waited for aga
   assert.deepEqual([payments.pending, payments.confirmed], [0, 1]);
 });
 
-test('what a block of one node has spent is not spent again at a node that is behind, until it may be taken back', () => {
+test('funds spent in a block of one node are not spent again at a lagging node until that block may be rolled back', () => {
   const payments = paymentsOfOne();
   const first = payments.make(wish, state, 0n);
   payments.included([first.id], 1n);
