@@ -189,7 +189,7 @@ describe('a running local network', () => {
       const node = readStatus(layout).nodes[0]!;
       return node.state === 'running' && node.pid !== first.pid && node;
     });
-    assert.match(output.stdout, /node 1 ended \(SIGKILL\)/);
+    assert.match(output.stdout, /node 1 exited \(SIGKILL\)/);
     await sendNodeCommand(layout, { action: 'kill', node: 1 });
     assert.equal(readStatus(layout).nodes[0]!.state, 'stopped');
     assert.equal(isAlive(second.pid), false);

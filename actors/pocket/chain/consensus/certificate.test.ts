@@ -46,8 +46,8 @@ test('a malformed certificate cannot be encoded', () => {
     { peerId: '' },
     { peerId: 'p'.repeat(129) },
     { expiresMs: -1 },
-    { expires_ms: 2 ** 53 },
-    { expires_ms: 0.5 },
+    { expiresMs: 2 ** 53 },
+    { expiresMs: 0.5 },
     { publicKey: new Uint8Array(31) },
     { signature: new Uint8Array(65) },
   ];
