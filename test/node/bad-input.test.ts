@@ -183,7 +183,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
       results.map(({ code }) => code),
       [0, 0, 41, 41],
     );
-    assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* cost 30003\.$/);
+    assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* need 30003\.$/);
     await node.commits(2);
     const { balance } = (await node.post('/v1/query/balance', { address: toHex(addressOf(publicKeyOf(poor))) })).body;
     assert.equal(balance, 25_000 - 2 * (SEND_FEE_UPOKT + 1));

@@ -21,6 +21,7 @@ const PRODUCT = [
   /^dist\/types\/[\w/-]+\.d\.ts$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^docs\/(operate|relays|byron|reference|develop)\/[\w.-]+\.(md|json)$/,
+  /^docs\/(concepts\.md|images\/page\.png)$/,
   /^deploy\/(systemd\/potoroo\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
 ];
 /** Beyond this something is in it that was not meant to be. */
