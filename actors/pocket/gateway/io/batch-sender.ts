@@ -11,15 +11,16 @@ import {
   encodeRelayBatch,
   encodeRelayMeta,
   encodeRelayResult,
-  type HttpResponse,
+  type HttpRequest,
   MAX_RELAYS,
   NONCE_BYTES,
 } from '../../chain/relays/relay.ts';
-import type { Session, SessionServicer } from '../../node-api/session-api.ts';
+import type { SessionServicer } from '../../node-api/session-api.ts';
 import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
 import type { GatewayConfig } from '../config.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
+import type { RelayFailure, RelayOutcome, RelaySocket, Route, SendOptions } from '../transport/types.ts';
 
 const HASH_BYTES = 32;
 /** The most servicers with a connection pool. Beyond that, the least recently used pool is closed. */
@@ -28,23 +29,7 @@ const CONNECTIONS = 64;
 /** A batch is sent before it exceeds this size, which is well below the servicers' default limit. */
 const MAX_BATCH_BYTES = 4 * 2 ** 20;
 
-/** The result of one relay. */
-export type RelayOutcome =
-  | { readonly response: HttpResponse }
-  | {
-      /** The servicer's error code, or the gateway's own. */
-      readonly reason: string;
-      /** True if the backend may have executed the request. */
-      readonly mayBeDone: boolean;
-    };
-
-/** The servicer that receives a relay, the session that pays for it, and the key that signs it. */
-export interface Route {
-  readonly session: Session;
-  readonly service: string;
-  readonly servicer: SessionServicer;
-  readonly signer: { readonly publicKey: Uint8Array; readonly seed: Uint8Array };
-}
+export type { RelayOutcome, Route } from '../transport/types.ts';
 
 interface Waiting {
   readonly payload: Uint8Array;
@@ -83,7 +68,32 @@ export class BatchSender {
   }
 
   /** Never rejects: failures are returned as outcomes. @param payload an encoded HttpRequest */
-  send(route: Route, payload: Uint8Array, units: bigint): Promise<RelayOutcome> {
+  send(route: Route, payload: Uint8Array, units: bigint, options?: SendOptions): Promise<RelayOutcome> {
+    const { timeoutMs = this.#config.try_timeout_ms, signal } = options ?? {};
+    if (signal?.aborted) return Promise.resolve({ reason: 'RELAY_CANCELLED', mayBeDone: false });
+    return new Promise((resolve) => {
+      const done = (outcome: RelayOutcome): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', cancel);
+        resolve(outcome);
+      };
+      const cancel = (): void => done({ reason: 'RELAY_CANCELLED', mayBeDone: true });
+      const timer = setTimeout(() => done({ reason: 'HTTP_TIMEOUT', mayBeDone: true }), timeoutMs);
+      signal?.addEventListener('abort', cancel);
+      void this.#enqueue(route, payload, units).then(done);
+    });
+  }
+
+  /** Opens a WebSocket to the servicer's backend. A POST request cannot carry one. */
+  async openSocket(
+    _route: Route,
+    _request: Pick<HttpRequest, 'path' | 'headers'>,
+    _options: SendOptions & { readonly units?: bigint },
+  ): Promise<{ socket: RelaySocket } | RelayFailure> {
+    return { reason: 'RELAY_STREAMS_UNSUPPORTED', mayBeDone: false };
+  }
+
+  #enqueue(route: Route, payload: Uint8Array, units: bigint): Promise<RelayOutcome> {
     const { session, servicer } = route;
     const name = Buffer.concat([session.session_id, servicer.address]).toString('latin1');
     return new Promise((done) => {

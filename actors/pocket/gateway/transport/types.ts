@@ -1,0 +1,67 @@
+import type { Readable } from 'node:stream';
+import type { HttpResponse } from '../../chain/relays/relay.ts';
+import type { Session, SessionServicer } from '../../node-api/session-api.ts';
+
+/** The servicer that receives a relay, the session that pays for it, and the key that signs it. */
+export interface Route {
+  readonly session: Session;
+  readonly service: string;
+  readonly servicer: SessionServicer;
+  readonly signer: { readonly publicKey: Uint8Array; readonly seed: Uint8Array };
+}
+
+export interface SendOptions {
+  /** Lasts until the whole response, or the head of a stream, has arrived. The relay then fails with HTTP_TIMEOUT. */
+  readonly timeoutMs: number;
+  /** Fails the relay with RELAY_CANCELLED, and cancels the backend call. It has no effect once there is an outcome. */
+  readonly signal?: AbortSignal | undefined;
+  readonly wantsRecord?: boolean | undefined;
+}
+
+export interface RelaySuccess {
+  readonly response: HttpResponse;
+  /** The encoded CountedRelay, if it was requested. */
+  readonly record?: Uint8Array;
+  /** The body of a streamed response, whose `response.body` is empty. The receiver must read it or destroy it. */
+  readonly stream?: Readable;
+}
+
+export interface RelayFailure {
+  /** The servicer's error code, or the gateway's own. */
+  readonly reason: string;
+  /** True if the backend may have executed the request. */
+  readonly mayBeDone: boolean;
+}
+
+export type RelayOutcome = RelaySuccess | RelayFailure;
+
+export interface SocketMessage {
+  readonly data: Uint8Array;
+  readonly isBinary: boolean;
+}
+
+export interface SocketEnd {
+  /** An error code, such as RELAY_BACKEND_CLOSED. It is RELAY_CANCELLED after `close`. */
+  readonly reason: string;
+  /** The WebSocket close code of the backend, if it closed the socket. */
+  readonly closeCode?: number;
+}
+
+/** A WebSocket to a servicer's backend. */
+export interface RelaySocket {
+  /** The subprotocol that the backend selected, or an empty string. */
+  readonly protocol: string;
+  /** Resolves after the last message. Never rejects. */
+  readonly closed: Promise<SocketEnd>;
+  /**
+   * Sends a message as one paid relay. Resolves to null once the servicer has forwarded it. A failure closes the socket, so the
+   * backend receives the messages in order and without gaps.
+   */
+  send(message: SocketMessage, units: bigint): Promise<RelayFailure | null>;
+  /** Sets the only listener. Messages wait until it is set. */
+  onMessage(listener: (message: SocketMessage) => void): void;
+  /** Stops the delivery of messages, and with it the reading from the backend. */
+  pause(): void;
+  resume(): void;
+  close(): void;
+}
