@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ratioChart } from './kernels/chart.ts';
+import { ecvrfRows } from './kernels/ecvrf.ts';
 import { ed25519Rows } from './kernels/ed25519.ts';
 import { installPeers } from './kernels/peers.ts';
 import { relayRows } from './kernels/relay.ts';
@@ -26,7 +27,7 @@ const wanted = (id: string): boolean => id.includes(flags.filter);
 
 async function measure(): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const [what, suite] of Object.entries({ sha256Rows, relayRows, ed25519Rows, trieRows })) {
+  for (const [what, suite] of Object.entries({ sha256Rows, relayRows, ed25519Rows, ecvrfRows, trieRows })) {
     process.stderr.write(`${what}\n`);
     rows.push(...(await suite(wanted)));
   }

@@ -73,7 +73,7 @@ function oneByOne(name: string, items: readonly Signed[], valid: (item: Signed) 
 }
 
 /** The kernel's builds, best first. */
-function builds(): readonly (readonly [string, Build])[] {
+export function builds(): readonly (readonly [string, Build])[] {
   const all = [
     ['potoroo, relaxed SIMD', 'relaxed'],
     ['potoroo, SIMD', 'simd'],

@@ -2,6 +2,7 @@
  * Verification of Ed25519 signatures under ZIP-215, by pointer. The host writes up to ITEMS_MAX signatures and keys,
  * lets their messages be hashed (or writes the challenges itself), prepares all of them, and then asks for
  * single ones or for several together, as often as it likes. All memory is laid out when the module is compiled.
+ * ECVRF is part of this kernel, because it uses the same curve arithmetic and tables.
  */
 import { decompressNegated } from './ed25519/decompress';
 import { challenge, key, signature } from './ed25519/items';
@@ -9,6 +10,7 @@ import { FACTORS } from './ed25519/signers';
 import { setBase } from './ed25519/straus';
 import * as sha512 from './sha512';
 
+export * from './ecvrf/ecvrf';
 export { CHALLENGES, COEFFICIENTS, ITEMS_MAX, KEYS, SIGNATURES, WELL_FORMED } from './ed25519/items';
 /** Where the host writes four odd numbers (u64) that nobody else knows, once. */
 export { FACTORS } from './ed25519/signers';

@@ -1,7 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { CodedError } from '../../runtime/errors.ts';
-import { type Build, bestBuild, instantiateKernel, type KernelExports, vectorBuild } from '../kernel.ts';
+import { type Build, bestBuild, instantiateKernel, vectorBuild } from '../kernel.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
+import { type VrfExports, VrfKernel } from './vrf-kernel.ts';
 
 const CHALLENGE_BYTES = 64;
 /** A batch that contains an invalid signature passes with probability 2^-128. */
@@ -20,7 +21,7 @@ const SEARCH_FACTOR = 3;
 type Pointer = WebAssembly.Global<'i32'>;
 
 /** The exports of wasm/assembly/ed25519.ts: functions that take pointers, and addresses as globals. */
-interface Ed25519Exports extends KernelExports {
+interface Ed25519Exports extends VrfExports {
   readonly ITEMS_MAX: Pointer;
   readonly SIGNATURES: Pointer;
   readonly KEYS: Pointer;
@@ -43,6 +44,7 @@ interface Ed25519Exports extends KernelExports {
  * It caches the decoded points of the last 4,096 keys. Its memory never grows, so the views stay valid.
  */
 export class Ed25519Kernel {
+  readonly vrf: VrfKernel;
   readonly #exports: Ed25519Exports;
   readonly #itemsMax: number;
   readonly #signatures: Uint8Array;
@@ -72,6 +74,7 @@ export class Ed25519Kernel {
     this.#messages = new Uint8Array(buffer, exports.MESSAGES.value, exports.MESSAGES_BYTES.value);
     this.#offsets = new Uint32Array(buffer, exports.OFFSETS.value, itemsMax + 1);
     this.#selected = new Uint32Array(buffer, exports.SELECTED.value, itemsMax);
+    this.vrf = new VrfKernel(exports, this.#messages);
     const factors = randomBytes(FACTORS_BYTES).map((byte, i) => (i % 8 === 0 ? byte | 1 : byte));
     new Uint8Array(buffer, exports.FACTORS.value, FACTORS_BYTES).set(factors);
   }

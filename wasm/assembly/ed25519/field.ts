@@ -88,7 +88,7 @@ function limb(at: usize): i64 {
 }
 
 /** Writes the 32 bytes of one lane, little-endian, below p. */
-function writeLane(target: usize, pair: usize, lane: usize): void {
+export function writeLane(target: usize, pair: usize, lane: usize): void {
   const at = pair + lane * LANE_BYTES;
   let t0 = limb(at);
   let t1 = limb(at + 16);
@@ -153,7 +153,8 @@ export function copyLane(target: usize, targetLane: usize, source: usize, source
   }
 }
 
-function setBoth(pair: usize, bytes: usize): void {
+/** Sets both lanes, like `setLane`. */
+export function setBoth(pair: usize, bytes: usize): void {
   setLane(pair, 0, bytes);
   setLane(pair, 1, bytes);
 }

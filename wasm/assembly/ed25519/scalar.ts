@@ -23,11 +23,16 @@ const REMAINDER: usize = memory.data(32, 16);
 
 /** True if the 32 bytes are less than L. */
 export function isBelowOrder(scalar: usize): bool {
+  return borrowOfOrder(scalar) < 0;
+}
+
+/** -1 if the 32 bytes are less than L, otherwise 0. */
+function borrowOfOrder(scalar: usize): i64 {
   let borrow: i64 = 0;
   for (let i: usize = 0; i < 32; i += 4) {
     borrow = (<i64>load<u32>(scalar + i) - <i64>load<u32>(ORDER + i) + borrow) >> 32;
   }
-  return borrow < 0;
+  return borrow;
 }
 
 /** sum += a * b */
@@ -69,7 +74,7 @@ function multiply(a: usize, aLimbs: i32, b: usize, bLimbs: i32): void {
 
 /**
  * Writes the remainder of a sum modulo L, as a scalar (Barrett). The quotient is estimated from the
- * limbs above 2^224 <= L and is at most 2 too small.
+ * limbs above 2^224 <= L and is at most 2 too small. Runs in constant time.
  */
 export function reduce(scalar: usize, sum: usize): void {
   multiply(sum + 28, INVERSE_LIMBS, INVERSE, INVERSE_LIMBS);
@@ -80,7 +85,8 @@ export function reduce(scalar: usize, sum: usize): void {
     store<u32>(scalar + i, <u32>borrow);
     borrow >>= 32;
   }
-  while (!isBelowOrder(scalar)) subtractOrder(scalar);
+  subtractOrderIfAbove(scalar);
+  subtractOrderIfAbove(scalar);
   for (let i: usize = 32; i < SCALAR_BYTES; i += 8) store<u64>(scalar + i, 0);
 }
 
@@ -99,10 +105,12 @@ function multiplyOrderLow(quotient: usize): void {
   }
 }
 
-function subtractOrder(scalar: usize): void {
+/** Subtracts L from a scalar that is L or more. It masks instead of branching, because the scalar may be secret. */
+function subtractOrderIfAbove(scalar: usize): void {
+  const mask = ~borrowOfOrder(scalar);
   let borrow: i64 = 0;
   for (let i: usize = 0; i < 32; i += 4) {
-    borrow += <i64>load<u32>(scalar + i) - <i64>load<u32>(ORDER + i);
+    borrow += <i64>load<u32>(scalar + i) - (<i64>load<u32>(ORDER + i) & mask);
     store<u32>(scalar + i, <u32>borrow);
     borrow >>= 32;
   }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EdwardsPoint } from '@noble/curves/abstract/edwards.js';
-import { ED25519_TORSION_SUBGROUP, ed25519, ed25519_hasher } from '@noble/curves/ed25519.js';
+import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js';
 import fc from 'fast-check';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha512 } from '../../../../wasm/hash/hash.ts';
+import { craftedProof, mapToCurve } from '../../../../wasm/testing/plain-ecvrf.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { VRF_OUTPUT_BYTES, VRF_PROOF_BYTES, vrfOutput, vrfProve, vrfVerify } from './ecvrf.ts';
 
@@ -60,21 +60,6 @@ const KEY = fromHex(VECTORS[0]!.publicKey);
 const ALPHA = new TextEncoder().encode('height 7, round 0');
 const PROOF = vrfProve(SEED, ALPHA);
 
-function mapped(publicKey: Uint8Array, alpha: Uint8Array): EdwardsPoint {
-  const DST = 'ECVRF_edwards25519_XMD:SHA-512_ELL2_NU_\x04';
-  return ed25519_hasher.encodeToCurve(concatBytes(publicKey, alpha), { DST }) as EdwardsPoint;
-}
-
-/** Builds a dishonest proof from any secret scalar, any nonce, and a point added to gamma. */
-function craftedProof(key: { bytes: Uint8Array; secret: bigint }, nonce: bigint, added: EdwardsPoint): Uint8Array {
-  const h = mapped(key.bytes, ALPHA);
-  const gamma = h.multiplyUnsafe(key.secret).add(added);
-  const points = [h, gamma, BASE.multiplyUnsafe(nonce), h.multiplyUnsafe(nonce)].map((point) => point.toBytes());
-  const c = sha512(concatBytes(Uint8Array.of(4, 2), key.bytes, ...points, Uint8Array.of(0))).subarray(0, 16);
-  const s = Fn.create(nonce + bytesToNumberLE(c) * key.secret);
-  return concatBytes(gamma.toBytes(), c, numberToBytesLE(s, 32));
-}
-
 function flipped(bytes: Uint8Array, bit: number): Uint8Array {
   const copy = Uint8Array.from(bytes);
   copy[bit >> 3]! ^= 1 << (bit & 7);
@@ -90,7 +75,7 @@ for (const [i, { seed, publicKey, alpha, h, u, v, proof, output }] of VECTORS.en
   });
 
   test(`example ${19 + i} of RFC 9381 gives the published intermediate points`, () => {
-    const point = mapped(fromHex(publicKey), fromHex(alpha));
+    const point = mapToCurve(fromHex(publicKey), fromHex(alpha));
     assert.equal(toHex(point.toBytes()), h);
     const { prefix } = ed25519.utils.getExtendedPublicKey(fromHex(seed));
     const nonce = Fn.create(bytesToNumberLE(sha512(concatBytes(prefix, fromHex(h)))));
@@ -180,7 +165,7 @@ test('a small-order key is rejected, because its owner could prove any input wit
   for (const encoded of ED25519_TORSION_SUBGROUP) {
     const bytes = fromHex(encoded);
     for (let nonce = 1n; nonce <= 64n; nonce++) {
-      assert.equal(vrfVerify(bytes, ALPHA, craftedProof({ bytes, secret }, nonce, Point.ZERO)), null);
+      assert.equal(vrfVerify(bytes, ALPHA, craftedProof({ bytes, secret }, ALPHA, nonce, Point.ZERO)), null);
     }
   }
 });
@@ -188,7 +173,7 @@ test('a small-order key is rejected, because its owner could prove any input wit
 test('a different nonce changes the proof but not the output', () => {
   const { scalar: secret } = ed25519.utils.getExtendedPublicKey(SEED);
   for (const nonce of [1n, 2n, Fn.ORDER - 1n]) {
-    const proof = craftedProof({ bytes: KEY, secret }, nonce, Point.ZERO);
+    const proof = craftedProof({ bytes: KEY, secret }, ALPHA, nonce, Point.ZERO);
     assert.ok(!equalBytes(proof, PROOF));
     assert.deepEqual(vrfVerify(KEY, ALPHA, proof), vrfOutput(PROOF));
   }
@@ -199,7 +184,7 @@ test('adding a small-order point to the proof does not change the output', () =>
   let accepted = 0;
   for (const encoded of ED25519_TORSION_SUBGROUP) {
     for (let nonce = 1n; nonce <= 16n; nonce++) {
-      const proof = craftedProof({ bytes: KEY, secret }, nonce, Point.fromHex(encoded));
+      const proof = craftedProof({ bytes: KEY, secret }, ALPHA, nonce, Point.fromHex(encoded));
       const output = vrfVerify(KEY, ALPHA, proof);
       if (output === null) continue;
       accepted++;
@@ -211,11 +196,11 @@ test('adding a small-order point to the proof does not change the output', () =>
 
 test('a point that is not the right multiple is refused', () => {
   const { scalar: secret } = ed25519.utils.getExtendedPublicKey(SEED);
-  assert.equal(vrfVerify(KEY, ALPHA, craftedProof({ bytes: KEY, secret }, 5n, BASE)), null);
+  assert.equal(vrfVerify(KEY, ALPHA, craftedProof({ bytes: KEY, secret }, ALPHA, 5n, BASE)), null);
 });
 
 test('a signature of the input by the same key shares no nonce with the proof', () => {
-  const h = mapped(KEY, ALPHA);
+  const h = mapToCurve(KEY, ALPHA);
   const commitment = (message: Uint8Array) => sign(SEED, message).subarray(0, 32);
   const s = bytesToNumberLE(PROOF.subarray(48));
   const c = bytesToNumberLE(PROOF.subarray(32, 48));
