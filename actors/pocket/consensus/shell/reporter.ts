@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { RateLimiter } from '../../../../runtime/libp2p/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
 

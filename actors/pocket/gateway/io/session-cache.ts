@@ -1,7 +1,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
-import { RateLimiter } from '../../../../runtime/libp2p/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
 import { fetchSession, type Session } from '../../node-api/session-api.ts';

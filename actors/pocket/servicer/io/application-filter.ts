@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../runtime/libp2p/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
 
 /** Session lookups that are allowed without knowing that the application exists. */

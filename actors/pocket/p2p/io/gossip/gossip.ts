@@ -1,7 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../../runtime/libp2p/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { type Batch, Batcher, batchLimits } from '../../core/batcher.ts';
 import { decodeList } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
-import { RateLimiter } from '../../../../../runtime/libp2p/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import {
   decodeSyncRequest,
   encodeSyncResponse,
