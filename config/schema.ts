@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { checkOwner } from '../actors/pocket/chain/governance/param-value.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
 import { p2pConfigSchema } from '../actors/pocket/p2p/config.ts';
@@ -59,6 +61,15 @@ export const supervisionSchema = z.strictObject({
   restart_period_ms: z.int().min(1_000).max(3_600_000).default(60_000).describe('Time window for max_restarts'),
 });
 
+const upgradeV2Schema = z.strictObject({
+  height: z.int().min(1).max(Number.MAX_SAFE_INTEGER).describe('First height of version 2. It must be a session start'),
+  owner: z
+    .string()
+    .overwrite(normalizeHex)
+    .refine((address) => checkOwner(address) === null, { error: ({ input }) => checkOwner(String(input))! })
+    .describe('Address that takes over every parameter that still has the built-in default owner'),
+});
+
 /** A section that may be omitted. */
 export const section = <T extends z.ZodObject>(schema: T) => schema.prefault({} as z.input<T>);
 
@@ -78,6 +89,9 @@ export const nodeConfigSchema = z
       .describe(
         'Height at which relays are activated, for a network whose genesis file predates relays. Must be the same on all nodes and a multiple of blocks_per_session (60, unless the genesis file sets a value above 1)',
       ),
+    upgrade_v2: upgradeV2Schema
+      .optional()
+      .describe('Switch to protocol version 2, for a network that began at version 1. Must be the same on all nodes'),
     log: section(logSchema),
     supervision: section(supervisionSchema),
     database: section(databaseConfigSchema),

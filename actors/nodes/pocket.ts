@@ -8,6 +8,7 @@ import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
+import { scheduleOf } from '../pocket/chain/governance/activation.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/state/genesis.ts';
 import type { ConsensusStart } from '../pocket/consensus/config.ts';
 import { readKeyInfo } from '../pocket/keys/keystore.ts';
@@ -57,6 +58,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, home, log } = options;
   shareKernels();
   const genesisFile = readGenesis(config.genesis_file);
+  // Checked before the database is started.
+  scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
   const { url, programs } = config.database;
   if (url === '') clearLibpqEnvironment();
@@ -125,7 +128,7 @@ export function supervisionGroups(
   { genesisFile: { text, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
-  const relaysFrom = config.relays_from_height ?? null;
+  const schedule = scheduleOf(genesis, config);
   const database = { ...config.database, url: databaseUrl };
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, folder, start, dependents);
@@ -138,11 +141,11 @@ export function supervisionGroups(
     // The mempool derives from the journal and the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
-      { database, genesis, relaysFrom, snapshots: homeLayout(home).snapshots },
+      { database, genesis, ...schedule, snapshots: homeLayout(home).snapshots },
       ['utility'],
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
-    child<UtilityStart>('pocket/utility', { utility, genesis, relaysFrom }),
+    child<UtilityStart>('pocket/utility', { utility, genesis, ...schedule }),
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, version }),
   ];
   const { crashes } = homeLayout(home);

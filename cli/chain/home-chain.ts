@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
+import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
 import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
@@ -45,9 +46,9 @@ interface Options extends TargetFlags {
 export async function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
   const { mayRun = false, mayBeNew = false, ...place } = options;
   const layout = resolveHome(place);
-  const { database: config, genesis_file, relays_from_height } = loadConfig(layout.home);
+  const { database: config, genesis_file, ...heights } = loadConfig(layout.home);
   const { genesis } = readGenesis(genesis_file);
-  const relays = relayRulesOf(genesis, relays_from_height ?? null);
+  const relays = relayRulesOf(genesis, scheduleOf(genesis, heights).relaysFrom);
   const { log } = openNodeLog({ level: 'warn', file: '', format: 'text' });
   const release = await lockHome(layout).catch((error: unknown) => {
     if (mayRun && hasCode(error, 'HOME_IN_USE')) return null;

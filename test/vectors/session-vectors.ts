@@ -108,7 +108,8 @@ export function checkSessionVectors({ sessions, windows, claims, payments }: Ses
 function checkSession(vector: SessionVectors['sessions'][number]): void {
   const { geo_zone: zone, service, candidates, expected } = vector;
   const seed = bytes(vector.block_hash_before_start);
-  const session = sessionStartedAt(BigInt(vector.height), seed, undefined, BigInt(vector.blocks_per_session))!;
+  const rules = { blocksPerSession: BigInt(vector.blocks_per_session), version: 1, params: new Map() };
+  const session = sessionStartedAt(BigInt(vector.height), seed, undefined, rules)!;
   assert.deepEqual([session.number, session.height], [BigInt(expected.number), BigInt(expected.start)]);
   assert.equal(session.height + session.blocks - 1n, BigInt(expected.end));
   const key = bytes(vector.application_public_key);

@@ -90,6 +90,8 @@ export const CHAIN_ERRORS = {
   RELAY_TARGET_INVALID: 'The relay difficulty target is not a positive 32-byte number.',
   RELAY_ESTIMATE_INVALID: 'The target or estimated number of relays is not positive.',
 
+  UPGRADE_CONFIG_INVALID: 'upgrade_v2 in the configuration does not fit the genesis file. The message gives the fix.',
+
   STATE_MALFORMED: 'The state value cannot be decoded or has an invalid field.',
   STATE_NOT_CANONICAL: 'The state value is not canonically encoded.',
   STATE_TOO_LARGE: 'The state value exceeds the size limit.',

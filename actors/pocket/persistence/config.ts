@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
+import type { Schedule } from '../chain/governance/activation.ts';
 import type { Genesis } from '../chain/state/genesis.ts';
 
 /** Section `database` of the node's configuration. */
@@ -50,12 +51,10 @@ export const databaseConfigSchema = z.strictObject({
 type DatabaseConfig = z.infer<typeof databaseConfigSchema>;
 
 /** The start configuration of the actor. */
-export interface PersistenceStart {
+export interface PersistenceStart extends Schedule {
   /** `url` is never empty here: the node fills in the URL of the embedded server after starting it. */
   database: DatabaseConfig;
   genesis: Genesis;
-  /** First height with relays, for a genesis file that predates them; null if not configured. */
-  relaysFrom: number | null;
   /** Directory of the snapshots, absolute. */
   snapshots: string;
 }

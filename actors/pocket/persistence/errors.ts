@@ -14,6 +14,7 @@ export const PERSISTENCE_ERRORS = {
     'The state at this height was pruned or predates the last restart. Request a later height, or use another node.',
   STATE_CORRUPT: 'The stored state does not match the state hash of the last block.',
   RELAYS_NOT_BEGUN: 'Relays are not enabled on this network yet. See relays_from_height.',
+  UPGRADE_MISMATCH: 'upgrade_v2 differs from what the stored chain has. The message gives the value to set.',
   RELAYS_HEIGHT: 'relays_from_height differs from the height at which relays were enabled on the stored chain.',
   SESSION_UNKNOWN: 'The session at this height is already settled or has not started.',
   SESSION_APPLICATION_UNKNOWN: 'The application was not staked for the service when the session started.',

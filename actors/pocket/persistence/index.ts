@@ -6,7 +6,7 @@ import { addToJournal, removeFromJournal } from './handlers/journal.ts';
 import { prove } from './handlers/prove.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
-import { getRelayState, getSession, getValidators, readState } from './handlers/state.ts';
+import { getParams, getRelayState, getSession, getValidators, readState } from './handlers/state.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -30,6 +30,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         health: () => ({ fault: store.monitor.fault || store.database.fault }),
         tip: () => store.chain.tip,
         validators: (body) => getValidators(store, body),
+        params: (body) => getParams(store, body),
         relays: (body) => getRelayState(store, body),
         session: (body) => getSession(store, body),
         read: (body, envelope) => readState(store, body, envelope),

@@ -3,7 +3,7 @@ import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
-import type { SessionStart } from '../chain/state/session-start.ts';
+import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 
 export interface AccountRow {
@@ -106,6 +106,8 @@ export interface Session {
   application: Actor;
   servicers: Actor[];
   fishermen: Actor[];
+  /** As in SessionStart. */
+  params: SessionParam[];
 }
 
 export interface Tip {
@@ -195,6 +197,17 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['actors', 'voters'],
     ),
     /**
+     * The parameters and protocol state at the tip (`at` is null) or a staged block, and that block's height. `paramsAt` in
+     * chain/governance gives those in force in the block after it.
+     * @throws PARENT_UNKNOWN
+     */
+    params: question<{ at: Uint8Array | null }, { height: bigint; params: [string, string][] }>(
+      'consensus',
+      10_000,
+      ['at'],
+      ['height', 'params'],
+    ),
+    /**
      * The relay state at the tip (`at` is null) or a staged block.
      * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
      */
@@ -209,7 +222,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'sync',
       5_000,
       ['application', 'service', 'height'],
-      ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen'],
+      ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen', 'params'],
     ),
     /**
      * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is empty (this node
@@ -331,6 +344,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       replayKeys: HashList;
       accounts: AccountRow[];
       validators: Validator[] | null;
+      /** All parameters, or null if the block changed none. */
+      params: [string, string][] | null;
     }>('consensus', [
       'height',
       'blockHash',
@@ -340,6 +355,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'replayKeys',
       'accounts',
       'validators',
+      'params',
     ]),
   },
   records: [
@@ -368,7 +384,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['until', 'chains', 'stake', 'gateways'],
     ['servicer', 'application', 'service', 'sessionHeight'],
     ['servicer', 'application', 'service', 'sessionHeight', 'root', 'amount', 'proved', 'settleHeight'],
-    ['height', 'number', 'blocks', 'seed', 'proofSeed'],
+    ['height', 'number', 'blocks', 'seed', 'proofSeed', 'params'],
+    ['name', 'value'],
     ['address', 'publicKey', 'serviceUrl', 'power'],
     ['block', 'commitQc'],
     ['header', 'commitQc', 'validators'],

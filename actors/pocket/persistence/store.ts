@@ -55,7 +55,9 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const startedMs = clock.monotonicMs();
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
-    const chain = new LiveChain(await openChain(database, { genesis, relays, proofs, deadlineMs: deadlineMs, log }));
+    const chain = new LiveChain(
+      await openChain(database, { genesis, relays, schedule: config, proofs, deadlineMs, log }),
+    );
     const journal = new Journal(database);
     await journal.count(deadlineMs);
     const { height } = chain.tip;

@@ -12,7 +12,6 @@ import {
   prepareTransaction,
 } from './core/prepared-transaction.ts';
 import { RESULT_DUPLICATE, RESULT_OK, toResult } from './core/result-codes.ts';
-import type { LedgerRules } from './core/rules.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
@@ -24,20 +23,12 @@ type Source = 'submit' | 'gossip' | 'journal';
 /** Validates one batch of transactions, adds the valid ones to the mempool, and journals and gossips them as their source requires. */
 export class BatchAdmitter {
   readonly #context: UtilityContext;
-  readonly #rules: LedgerRules;
   readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
 
-  constructor(
-    context: UtilityContext,
-    rules: LedgerRules,
-    keeper: MempoolSync,
-    verifier: Verifier,
-    metrics: UtilityMetrics,
-  ) {
+  constructor(context: UtilityContext, keeper: MempoolSync, verifier: Verifier, metrics: UtilityMetrics) {
     this.#context = context;
-    this.#rules = rules;
     this.#keeper = keeper;
     this.#verifier = verifier;
     this.#metrics = metrics;
@@ -58,7 +49,7 @@ export class BatchAdmitter {
     const prepared = await this.#examine(transactions, results, source);
     const { nextHeight } = this.#keeper;
     const wellFormed = prepared.filter((one) => one !== null);
-    const tip = await readTip(this.#context.peer(persistenceProtocol), wellFormed, this.#rules, nextHeight);
+    const tip = await readTip(this.#context.peer(persistenceProtocol), wellFormed, this.#keeper.rules, nextHeight);
     await this.#verifier.verifyEvidence(prepared, tip.validators, (error, i) => {
       prepared[i] = null;
       Object.assign(results[i]!, toResult(error));
@@ -124,7 +115,7 @@ export class BatchAdmitter {
       const hash = transactionHash(bytes);
       result.hash = toHex(hash);
       const one = mempool.get(result.hash) ?? this.#decode(bytes, hash);
-      checkStatelessRules(one, this.#rules, nextHeight);
+      checkStatelessRules(one, this.#keeper.rules, nextHeight);
       checkPolicy(one);
       checkDuplicate(mempool, one);
       if (source !== 'journal') mempool.checkRoom(one);
@@ -138,7 +129,7 @@ export class BatchAdmitter {
   /** Returns false if it is rejected, and sets the result. */
   #admit(one: PreparedTransaction, tip: TipView, result: SubmitResult, source: Source): boolean {
     try {
-      admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#rules, source === 'journal');
+      admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#keeper.rules, source === 'journal');
       return true;
     } catch (error) {
       Object.assign(result, refusalOf(error));

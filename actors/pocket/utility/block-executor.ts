@@ -12,7 +12,7 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
-import { persistenceProtocol } from '../persistence/protocol.ts';
+import { persistenceProtocol, type RelayRequest } from '../persistence/protocol.ts';
 import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
 import { type BlockLimits, scaleLimits } from './core/block-space.ts';
 import {
@@ -31,7 +31,7 @@ import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } fro
 import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
-import { type LedgerRules, relaysAt } from './core/rules.ts';
+import { type LedgerRules, relaysAt, rulesAt } from './core/rules.ts';
 import { dueActors } from './core/staking.ts';
 import { type StateView, stateView, touchedKeys } from './core/state-view.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
@@ -44,6 +44,7 @@ const MAX_LOOKAHEAD_BLOCKS = 65_536;
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result durably. */
 export class BlockExecutor {
   readonly #context: UtilityContext;
+  /** The rules at genesis. */
   readonly #rules: LedgerRules;
   readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
@@ -98,10 +99,11 @@ export class BlockExecutor {
     const stop = this.#metrics.propose_seconds.startTimer();
     const sinceNs = this.#context.clock.monotonicNs();
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
-    const { chosen, parent, view } = await this.#select(ledgerTerms, trace);
+    const rules = await this.#rulesAfter(terms.parent, terms.height, trace);
+    const { chosen, parent, view } = await this.#select(ledgerTerms, rules, trace);
     const transactions = chosen.map(({ bytes }) => bytes);
-    const draft = draftHeader(terms, parent.stateHash, transactions, this.#rules);
-    const staged = await this.#stage(draft, { ...ledgerTerms, transactions: chosen }, view, {
+    const draft = draftHeader(terms, parent.stateHash, transactions, rules);
+    const staged = await this.#stage(draft, { ...ledgerTerms, transactions: chosen }, view, rules, {
       isDecided: false,
       trace,
     });
@@ -118,17 +120,18 @@ export class BlockExecutor {
     checkBlock(block, bytes.length, this.#rules);
     const prepared = await this.#examine(block);
     const { parentHash, proposerAddress: proposer, height } = block.header;
-    const { parent, view } = await this.#read(parentHash, prepared, { proposer, height }, trace);
-    checkSuccession(block.header, parent, this.#rules);
+    const rules = await this.#rulesAfter(parentHash, height, trace);
+    const { parent, view } = await this.#read(parentHash, prepared, { proposer, height }, rules, trace);
+    checkSuccession(block.header, parent, rules);
     await this.#verifier.verifyEvidence(prepared, view.validators, (error) => {
       throw blockInvalid(error);
     });
     if (view.relays !== null && prepared.some(({ claim }) => claim !== null)) {
-      await this.#verifier.verifyRecords(prepared, new RelayOverlay(view.relays, this.#rules.relays!, height));
+      await this.#verifier.verifyRecords(prepared, new RelayOverlay(view.relays, rules.relays!, height));
     }
     const parentSigners = judged(() => signersOf(block.header.quorumCertificate));
     const ledgerBlock = { height, proposer, parentSigners, transactions: prepared };
-    const { blockHash } = await this.#stage(block.header, ledgerBlock, view, { isDecided, trace }).catch(
+    const { blockHash } = await this.#stage(block.header, ledgerBlock, view, rules, { isDecided, trace }).catch(
       (error: unknown) => {
         const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
         throw invalid ? blockInvalid(error) : error;
@@ -138,6 +141,12 @@ export class BlockExecutor {
     this.#room.note(prepared.length, 1_000 * stop());
     this.#note('executed', prepared, { sinceNs, height, trace });
     return { blockHash };
+  }
+
+  /** The rules of the block at `height` on this parent. */
+  async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
+    const { params } = await this.#context.peer(persistenceProtocol).ask('params', { at: parent }, { trace });
+    return rulesAt(this.#rules, new Map(params), height);
   }
 
   /** Records a span for each transaction if tracing is enabled. */
@@ -158,16 +167,17 @@ export class BlockExecutor {
    */
   async #select(
     terms: ProposalTerms & BlockTerms,
+    rules: LedgerRules,
     trace: string,
   ): Promise<{ chosen: PreparedTransaction[]; parent: Parent; view: StateView }> {
     const { mempool } = this.#keeper;
-    const limits = this.#limits(terms);
+    const limits = this.#limits(terms, rules);
     const excluded = new Set<PreparedTransaction>();
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
-      const { parent, view } = await this.#read(terms.parent, candidates, terms, trace);
-      checkProposal(terms, parent, this.#rules);
-      const { chosen, rejected } = selectTransactions(view, candidates, this.#rules, terms, limits);
+      const { parent, view } = await this.#read(terms.parent, candidates, terms, rules, trace);
+      checkProposal(terms, parent, rules);
+      const { chosen, rejected } = selectTransactions(view, candidates, rules, terms, limits);
       for (const one of rejected) excluded.add(one);
       if (rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS) {
         candidates = mempool.candidates(scaleLimits(limits, blocks), excluded);
@@ -179,14 +189,14 @@ export class BlockExecutor {
   }
 
   /** Leaves room for what persistence adds to the header. */
-  #limits(terms: ProposalTerms): BlockLimits {
-    const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), [], this.#rules);
+  #limits(terms: ProposalTerms, rules: LedgerRules): BlockLimits {
+    const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), [], rules);
     return {
-      bytes: this.#rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
+      bytes: rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
       transactions: this.#room.transactions(this.#context.config.utility.max_proposed_transactions),
-      claims: this.#rules.relays?.claimsPerBlock ?? 0,
-      proofs: this.#rules.relays?.proofsPerBlock ?? 0,
+      claims: rules.relays?.claimsPerBlock ?? 0,
+      proofs: rules.relays?.proofsPerBlock ?? 0,
     };
   }
 
@@ -214,15 +224,16 @@ export class BlockExecutor {
     at: Uint8Array,
     transactions: readonly PreparedTransaction[],
     { proposer, height }: { proposer: Uint8Array; height: bigint },
+    rules: LedgerRules,
     trace: string,
   ): Promise<{ parent: Parent; view: StateView }> {
     const persistence = this.#context.peer(persistenceProtocol);
-    const withRelays = relaysAt(this.#rules, height) !== null;
+    const withRelays = relaysAt(rules, height) !== null;
     const keys = touchedKeys(transactions, proposer, withRelays);
     const [read, validators, relays] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
-      withRelays ? this.#readRelays(at, transactions, height, trace) : null,
+      withRelays ? this.#readRelays(at, relayRequest(transactions, rules, height), trace) : null,
     ]);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
     const outputs = [...dueActors(validators.actors, height), ...(relays?.paid ?? [])].map(({ output }) => output);
@@ -237,8 +248,8 @@ export class BlockExecutor {
   }
 
   /** @returns the view, and the actors that may be paid: those that finish unstaking, and servicers with due claims */
-  async #readRelays(at: Uint8Array, transactions: readonly PreparedTransaction[], height: bigint, trace: string) {
-    const request = relayRequest(transactions, this.#rules, height);
+  async #readRelays(at: Uint8Array, request: RelayRequest, trace: string) {
+    const { height } = request;
     const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
     const earning = new Set(
       answer.claims.filter(({ settleHeight }) => settleHeight <= height).map(({ servicer }) => toHex(servicer)),
@@ -251,9 +262,10 @@ export class BlockExecutor {
     header: Header,
     ledgerBlock: LedgerBlock,
     view: StateView,
+    rules: LedgerRules,
     { isDecided, trace }: { isDecided: boolean; trace: string },
   ) {
-    const { changes, receipts } = judged(() => applyBlock(view, ledgerBlock, this.#rules));
+    const { changes, receipts } = judged(() => applyBlock(view, ledgerBlock, rules));
     const transactions = ledgerBlock.transactions.map(({ bytes }) => bytes);
     const block = { header: encodeHeader(header), transactions, changes, receipts, isDecided };
     const staged = await this.#context.peer(persistenceProtocol).ask('stage', block, { trace });

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { Schedule } from '../chain/governance/activation.ts';
 import type { Genesis } from '../chain/state/genesis.ts';
 
 /** Section `utility` of the node's configuration. */
@@ -40,9 +41,7 @@ export const utilityConfigSchema = z.strictObject({
 type UtilityConfig = z.infer<typeof utilityConfigSchema>;
 
 /** The startup configuration of the actor. */
-export interface UtilityStart {
+export interface UtilityStart extends Schedule {
   utility: UtilityConfig;
   genesis: Genesis;
-  /** As in PersistenceStart. */
-  relaysFrom: number | null;
 }

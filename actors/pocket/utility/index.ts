@@ -23,13 +23,13 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
   uses: [persistenceProtocol, p2pProtocol],
   listens: [persistenceProtocol, p2pProtocol],
   start(context) {
-    const { genesis, relaysFrom } = context.config;
-    const rules = ledgerRules(genesis, relaysFrom);
+    const { genesis, relaysFrom, upgradeV2 } = context.config;
+    const rules = ledgerRules(genesis, { relaysFrom, upgradeV2 });
     const metrics = utilityMetrics(context.metrics);
     const verifier = new Verifier(context.clock, metrics, context.config.utility.verify_threads);
     const keeper = new MempoolSync(context, rules, metrics);
     const blocks = new BlockExecutor(context, rules, keeper, verifier, metrics);
-    const admitter = new BatchAdmitter(context, rules, keeper, verifier, metrics);
+    const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
     const intake = new Intake(context, keeper, admitter, metrics, blocks);
     const regossip = new Regossip(context.clock, keeper.mempool, admitter);
     return {

@@ -5,13 +5,14 @@ import { LruMap } from '../../../wasm/lru.ts';
 import { addressHex } from '../chain/encoding/address.ts';
 import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
+import type { Params } from '../chain/governance/protocol-state.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import type { BlockLimits } from './core/block-space.ts';
 import { type Dropped, Mempool } from './core/mempool.ts';
 import { type PreparedTransaction, payersOf } from './core/prepared-transaction.ts';
 import { RecentBlocks } from './core/recent-blocks.ts';
-import { feeOf, type LedgerRules } from './core/rules.ts';
+import { feeOf, type LedgerRules, rulesAt } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { UtilityProtocol } from './protocol.ts';
@@ -38,16 +39,21 @@ export class MempoolSync {
   readonly mempool: Mempool;
   readonly recent = new RecentBlocks();
   readonly #context: UtilityContext;
-  readonly #rules: LedgerRules;
+  readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
   /** By hex block hash. */
   readonly #stagedSlots = new LruMap<string, FilledSlots>(REMEMBERED_BLOCKS);
   #height = 0n;
+  /** The parameters in the state of `#height`. */
+  #params: Params;
+  #rules: LedgerRules;
   #announcedEmpty = true;
 
   constructor(context: UtilityContext, rules: LedgerRules, metrics: UtilityMetrics) {
     this.#context = context;
-    this.#rules = rules;
+    this.#genesisRules = rules;
+    this.#params = context.config.genesis.params;
+    this.#rules = rulesAt(rules, this.#params, 1n);
     this.#metrics = metrics;
     this.mempool = new Mempool(context.config.utility);
   }
@@ -55,6 +61,11 @@ export class MempoolSync {
   /** The first height that can include a newly admitted transaction. */
   get nextHeight(): bigint {
     return this.#height + 1n;
+  }
+
+  /** The rules of `nextHeight`. */
+  get rules(): LedgerRules {
+    return this.#rules;
   }
 
   /** Records the slots that a block will fill if it is committed. */
@@ -77,7 +88,7 @@ export class MempoolSync {
     this.forget(others);
     const filled = this.#stagedSlots.get(toHex(event.blockHash));
     if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
-    this.#moveTo(event.height);
+    this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
     for (const { address, amount } of event.accounts) this.#dropUnpayable(addressHex(address), amount);
     this.#left('unfunded', this.mempool.dropUnfunded());
     this.announce();
@@ -86,8 +97,8 @@ export class MempoolSync {
 
   /** Checks the whole mempool against the tip. Used when events may have been lost. */
   async reconcile(): Promise<void> {
-    const { height } = await this.#context.peer(persistenceProtocol).ask('tip', {});
-    if (height > this.#height) this.#moveTo(height);
+    const { height, params } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
+    if (height >= this.#height) this.#moveTo(height, new Map(params));
     await this.#check(this.mempool.page(0, this.mempool.size));
   }
 
@@ -145,8 +156,10 @@ export class MempoolSync {
       });
   }
 
-  #moveTo(height: bigint): void {
+  #moveTo(height: bigint, params: Params): void {
     this.#height = height;
+    this.#params = params;
+    this.#rules = rulesAt(this.#genesisRules, params, height + 1n);
     this.#left('expired', this.mempool.expire(height + 1n));
   }
 

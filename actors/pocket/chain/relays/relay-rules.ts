@@ -1,9 +1,14 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { addedByRelays } from '../state/params.ts';
 import { sessionWindows, type WindowOffsets } from './windows.ts';
 
-/** The relay parameters of a network. They are the same on all its nodes. */
+/** The relay parameters of a network at one height, or of one session (see session-rules.ts). */
 export interface RelayRules {
+  /** The protocol version. In the rules of a session, it is the version in which the session began. */
+  readonly version: number;
+  /** The values that these rules were read from. */
+  readonly params: Params;
   /** First height with relays; a session starts there. */
   readonly from: bigint;
   readonly blocksPerSession: bigint;
@@ -50,7 +55,11 @@ export function relayRulesOf(
     );
   }
   if (hasRelays) return relayRules(params, 0n);
-  return configured === null ? null : relayRules(new Map([...params, ...addedByRelays(params)]), BigInt(configured));
+  if (configured === null) return null;
+  const rules = relayRules(new Map([...params, ...addedByRelays(params)]), BigInt(configured));
+  if (rules.from % rules.blocksPerSession === 0n) return rules;
+  const fix = `expected a multiple of blocks_per_session, ${rules.blocksPerSession}`;
+  throw invalid('relays_from_height', String(configured), fix);
 }
 
 /**
@@ -58,14 +67,28 @@ export function relayRulesOf(
  * @param from the first height with relays
  * @throws RELAY_PARAMS_INVALID
  */
-export function relayRules(params: ReadonlyMap<string, string>, from: bigint): RelayRules {
-  const whole = (name: string, min: bigint, max: bigint): bigint => {
-    const text = params.get(name) ?? '';
-    const value = /^[0-9]{1,39}$/.test(text) ? BigInt(text) : -1n;
-    if (value >= min && value <= max) return value;
-    throw invalid(name, text, `expected a whole number from ${min} to ${max}`);
-  };
-  const rules: RelayRules = {
+export function relayRules(params: Params, from: bigint): RelayRules {
+  const rules = readRelayRules(params, from);
+  checkTogether(rules);
+  const { lastSettlement } = sessionWindows({ height: 0n, blocks: rules.blocksPerSession }, rules.offsets);
+  // An actor that unstakes in a session's first block must stay until its last claim is settled.
+  for (const actor of ['app', 'servicer']) readWhole(params, `${actor}_unstaking_blocks`, lastSettlement + 1n, LARGEST);
+  return rules;
+}
+
+function readWhole(params: Params, name: string, min: bigint, max: bigint): bigint {
+  const text = params.get(name) ?? '';
+  const value = /^[0-9]{1,39}$/.test(text) ? BigInt(text) : -1n;
+  if (value >= min && value <= max) return value;
+  throw invalid(name, text, `expected a whole number from ${min} to ${max}`);
+}
+
+/** Parses the relay parameters without checking them against each other. @throws RELAY_PARAMS_INVALID */
+export function readRelayRules(params: Params, from: bigint): RelayRules {
+  const whole = (name: string, min: bigint, max: bigint): bigint => readWhole(params, name, min, max);
+  return {
+    version: protocolVersion(params),
+    params,
     from,
     blocksPerSession: whole('blocks_per_session', 1n, LONGEST),
     servicersPerSession: Number(whole('servicers_per_session', 1n, 1_000n)),
@@ -86,15 +109,6 @@ export function relayRules(params: ReadonlyMap<string, string>, from: bigint): R
     proofsPerBlock: Number(whole('proofs_per_block', 1n, 10_000n)),
     maxGateways: Number(whole('app_max_gateways', 0n, 1_000n)),
   };
-  checkTogether(rules);
-  const { lastSettlement } = sessionWindows({ height: 0n, blocks: rules.blocksPerSession }, rules.offsets);
-  // An actor that unstakes in a session's first block must stay until its last claim is settled.
-  for (const actor of ['app', 'servicer']) whole(`${actor}_unstaking_blocks`, lastSettlement + 1n, LARGEST);
-  if (from % rules.blocksPerSession !== 0n) {
-    const fix = `expected a multiple of blocks_per_session, ${rules.blocksPerSession}`;
-    throw invalid('relays_from_height', String(from), fix);
-  }
-  return rules;
 }
 
 /** The checks that span several parameters. */

@@ -2,7 +2,10 @@ import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
+import { hasRule } from '../governance/versions.ts';
 import type { SessionStart } from '../state/session-start.ts';
+import type { RelayRules } from './relay-rules.ts';
+import { sessionParams } from './session-rules.ts';
 
 /**
  * Seat assignment. A session depends only on the state before its first block. The seed, which is the previous block's
@@ -15,13 +18,21 @@ export function sessionStartedAt(
   height: bigint,
   parentHash: Uint8Array,
   last: SessionStart | undefined,
-  blocksPerSession: bigint,
+  { blocksPerSession, version, params }: Pick<RelayRules, 'blocksPerSession' | 'version' | 'params'>,
 ): SessionStart | null {
   if (last !== undefined && height < last.height + last.blocks) return null;
   // Genesis is not executed, so block 1 records the first session.
   const start = last === undefined ? height - (height % blocksPerSession) : last.height + last.blocks;
   const number = last === undefined ? start / blocksPerSession : last.number + 1n;
-  return { height: start, number, blocks: blocksPerSession, seed: parentHash, proofSeed: new Uint8Array() };
+  const own = hasRule(version, 'governance') ? sessionParams(params) : [];
+  return {
+    height: start,
+    number,
+    blocks: blocksPerSession,
+    seed: parentHash,
+    proofSeed: new Uint8Array(),
+    params: own,
+  };
 }
 
 /** The 32-byte session ID. @param publicKey the application's key */

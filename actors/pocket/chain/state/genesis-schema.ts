@@ -6,9 +6,11 @@ import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText } from '../encoding/text.ts';
+import { checkParamValue, MAX_PARAM_CHARACTERS } from '../governance/param-value.ts';
+import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from './actor.ts';
-import { isOwnerParam, RELAY_PARAMS } from './params.ts';
+import { isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
 import { RELAY_POOLS } from './pools.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
@@ -134,8 +136,8 @@ const validator = actor(ACTOR_VALIDATOR)
 
 /** Values are texts in the state; the earlier node's file has numbers for some. */
 const paramValue = z.union(
-  [z.string().max(128), z.number().int().nonnegative().transform(String)],
-  'expected a whole number, or a string of at most 128 characters',
+  [z.string().max(MAX_PARAM_CHARACTERS), z.number().int().nonnegative().transform(String)],
+  `expected a whole number, or a string of at most ${MAX_PARAM_CHARACTERS} characters`,
 );
 
 /** Normalizes owner addresses, because the state stores them as text and each value must have one encoding. */
@@ -158,8 +160,10 @@ const params = z
   });
 
 function paramFix(name: string, value: string): string | null {
-  if (!RELAY_PARAMS.has(name)) return 'remove it: unknown parameter';
+  if (!V2_PARAMS.has(name)) return 'remove it: unknown parameter';
   if (isOwnerParam(name)) return ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
+  // Existing networks may have older parameters outside the ranges that governance must keep to.
+  if (!RELAY_PARAMS.has(name)) return checkParamValue(name, value);
   return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'expected a non-negative whole number';
 }
 
@@ -186,6 +190,10 @@ export const genesisSchema = z.strictObject({
   allow_v1_transactions: z.boolean('expected true or false').default(false),
   /** Absent in files that predate relays. Nodes of those networks have the height in their configuration. */
   relays_from_height: z.literal(0, 'expected 0; omit it for a network without relays').optional(),
+  /** Absent in files that predate protocol versions. Version 2 includes relays. */
+  protocol_version: whole(1, LATEST_VERSION).default(1),
+  /** The features that are on from the start. */
+  features: z.array(z.enum(Object.keys(FEATURES), `expected one of: ${Object.keys(FEATURES).join(', ')}`)).default([]),
   pools: z.array(pool).default([]),
   accounts: z.array(account).default([]),
   applications: z.array(actor(ACTOR_APP)).default([]),

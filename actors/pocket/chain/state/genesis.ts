@@ -8,6 +8,7 @@ import {
 import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
 import type { Account } from './account.ts';
 import type { Actor } from './actor.ts';
 
@@ -45,7 +46,7 @@ export interface Genesis {
   applications: Actor[];
   servicers: Actor[];
   fishermen: Actor[];
-  /** Every parameter, sorted by name. */
+  /** Every parameter, sorted by name, followed by the protocol version and features if the version is above 1. */
   params: ReadonlyMap<string, string>;
 }
 
@@ -62,6 +63,8 @@ export function genesisValidators(genesis: Genesis): ValidatorSet {
 
 /** The canonical genesis file: all defaults written out, a fixed order, and the time in ISO 8601. */
 export function genesisJson(genesis: Genesis): string {
+  const version = protocolVersion(genesis.params);
+  const features = listFeatures(genesis.params).map(({ name }) => name);
   const file = {
     genesis_time: new Date(Number(genesis.genesisTime_ms)).toISOString(),
     chain_id: genesis.networkId,
@@ -74,13 +77,15 @@ export function genesisJson(genesis: Genesis): string {
     ...(genesis.voteWeight === 'validator' ? {} : { vote_weight: genesis.voteWeight }),
     ...(genesis.leaderElection === 'round_robin' ? {} : { leader_election: genesis.leaderElection }),
     ...(genesis.hasRelays ? { relays_from_height: 0 } : {}),
+    ...(version === 1 ? {} : { protocol_version: version }),
+    ...(features.length === 0 ? {} : { features }),
     pools: genesis.pools.map(accountJson),
     accounts: genesis.accounts.map(accountJson),
     applications: genesis.applications.map(actorJson),
     validators: genesis.validators.map(actorJson),
     servicers: genesis.servicers.map(actorJson),
     fishermen: genesis.fishermen.map(actorJson),
-    params: Object.fromEntries(genesis.params),
+    params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name))),
   };
   return `${JSON.stringify(file, null, 2)}\n`;
 }

@@ -1,72 +1,26 @@
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
+import { PARAM_SPECS, type ParamSpec } from '../governance/parameters.ts';
 
-/** Owns every parameter unless genesis says otherwise. */
-const DEFAULT_OWNER = 'da034209758b78eaea06dd99c07909ab54c99b45';
-const DEFAULT_FEE = '10000';
+/** The owner of every parameter that has no other. It is a test account with a public private key, so it can never govern. */
+export const DEFAULT_OWNER = 'da034209758b78eaea06dd99c07909ab54c99b45';
+/** Owns the owners, and signs upgrades, features and DAO transfers. */
+export const ACL_OWNER = 'acl_owner';
 const OWNER_SUFFIX = '_owner';
 
-const GENERAL: Readonly<Record<string, string>> = {
-  blocks_per_session: '1',
-  servicers_per_session: '24',
-  fisherman_per_session: '1',
-  proposer_percentage_of_fees: '10',
-  missed_blocks_burn_percentage: '1',
-  double_sign_burn_percentage: '5',
-  validator_maximum_missed_blocks: '5',
-  validator_max_evidence_age_in_blocks: '8',
-  app_session_tokens_multiplier: '100',
-};
-
-const PER_ACTOR: Readonly<Record<string, string>> = {
-  minimum_stake: '15000000000',
-  unstaking_blocks: '2016',
-  minimum_pause_blocks: '4',
-  max_pause_blocks: '672',
-};
-
-const ACTORS = ['app', 'servicer', 'fisherman', 'validator'];
-const STAKE_MESSAGES = ['stake', 'edit_stake', 'unstake', 'pause', 'unpause'];
-const OTHER_MESSAGES = [
-  'double_sign',
-  'send',
-  'change_parameter',
-  'test_score',
-  'prove_test_score',
-  'fisherman_pause_servicer',
-];
-
-/** The relay parameters. The offsets are in blocks, and relays/relay-rules.ts defines where each starts. */
-const RELAYS: Readonly<Record<string, string>> = {
-  session_grace: '6',
-  claim_window_open_offset: '6',
-  claim_window_close_offset: '47',
-  proof_window_open_offset: '2',
-  proof_window_close_offset: '47',
-  compute_units_to_tokens_multiplier: '42000000',
-  compute_unit_cost_granularity: '1000000',
-  proof_request_probability_ppm: '250000',
-  proof_requirement_threshold: '20000000',
-  proof_missing_penalty: '320000000',
-  claims_per_block: '500',
-  proofs_per_block: '500',
-  message_claim_fee: '1000',
-  message_proof_fee: '1000',
-  message_delegate_fee: DEFAULT_FEE,
-  message_undelegate_fee: DEFAULT_FEE,
-  app_max_gateways: '7',
-};
-
 /** The governance parameters of a network without relays, with their defaults, by ascending name. */
-export const DEFAULT_PARAMS: ReadonlyMap<string, string> = byName(defaults());
+export const DEFAULT_PARAMS: ReadonlyMap<string, string> = byName([...defaults('genesis'), [ACL_OWNER, DEFAULT_OWNER]]);
 
 /** The parameters of a network with relays. */
 export const RELAY_PARAMS: ReadonlyMap<string, string> = byName([
   ...DEFAULT_PARAMS,
-  ...withOwners(Object.entries(RELAYS)),
+  ...defaults('relays'),
   ['blocks_per_session', '60'],
 ]);
+
+/** The parameters of protocol version 2. */
+export const V2_PARAMS: ReadonlyMap<string, string> = byName([...RELAY_PARAMS, ...defaults(2)]);
 
 /**
  * The parameters that a network gains when relays are enabled: the missing ones, and the session length if it had none.
@@ -106,26 +60,20 @@ export function decodeParam(bytes: Uint8Array): { name: string; value: string; h
   return { name, value, height };
 }
 
-function defaults(): [string, string][] {
-  const values: [string, string][] = Object.entries(GENERAL);
-  for (const actor of ACTORS) {
-    for (const [name, value] of Object.entries(PER_ACTOR)) values.push([`${actor}_${name}`, value]);
-    if (actor !== 'validator') values.push([`${actor}_max_chains`, '15']);
-    for (const message of STAKE_MESSAGES) values.push([`message_${message}_${actor}_fee`, DEFAULT_FEE]);
-  }
-  for (const message of OTHER_MESSAGES) values.push([`message_${message}_fee`, DEFAULT_FEE]);
-  return [...withOwners(values), [`acl${OWNER_SUFFIX}`, DEFAULT_OWNER]];
-}
-
-function withOwners(values: readonly [string, string][]): [string, string][] {
-  return [...values, ...values.map(([name]): [string, string] => [ownerOf(name), DEFAULT_OWNER])];
+function defaults(since: ParamSpec['since']): [string, string][] {
+  const specs = [...PARAM_SPECS.values()].filter((spec) => spec.since === since);
+  return specs.flatMap(({ name, defaultValue }): [string, string][] => [
+    [name, defaultValue],
+    [ownerOf(name), DEFAULT_OWNER],
+  ]);
 }
 
 function byName(values: readonly [string, string][]): ReadonlyMap<string, string> {
   return new Map([...new Map(values)].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The published name of one owner differs from the parameter's. */
-function ownerOf(name: string): string {
+/** The parameter that holds this one's owner. The published name of one owner differs from its parameter's. */
+export function ownerOf(name: string): string {
+  if (isOwnerParam(name)) return ACL_OWNER;
   return name.replace(/_max_pause_blocks$/, '_max_paused_blocks') + OWNER_SUFFIX;
 }

@@ -2,12 +2,13 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from './account.ts';
 import type { Actor } from './actor.ts';
 import { type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
-import { DEFAULT_PARAMS, RELAY_PARAMS } from './params.ts';
+import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
 import { POOLS, RELAY_POOLS } from './pools.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
@@ -16,7 +17,7 @@ const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and the fix. */
 export function parseGenesis(text: string): Genesis {
   const file = checkFile(parseJson(text));
-  const hasRelays = file.relays_from_height !== undefined;
+  const hasRelays = file.relays_from_height !== undefined || file.protocol_version > 1;
   const genesis: Genesis = {
     networkId: file.chain_id,
     genesisTime_ms: file.genesis_time,
@@ -29,12 +30,12 @@ export function parseGenesis(text: string): Genesis {
     leaderElection: file.leader_election,
     hasRelays,
     accounts: sortedAccounts(file.accounts),
-    pools: allPools(file),
+    pools: allPools(file, hasRelays),
     validators: file.validators,
     applications: file.applications,
     servicers: file.servicers,
     fishermen: file.fishermen,
-    params: allParams(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS),
+    params: file.protocol_version === 1 ? v1Params(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS) : v2Params(file),
   };
   checkWhole(genesis);
   return genesis;
@@ -124,14 +125,29 @@ function sortedAccounts(accounts: Account[]): Account[] {
 
 const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exists only on networks with relays';
 
-function allParams({ params }: GenesisFile, defaults: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
+
+function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
+  if (features.length > 0) throw invalid('features', features, NOT_V2);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
-  if (foreign !== undefined) throw invalid(`params.${foreign}`, params[foreign], NO_RELAYS);
+  if (foreign !== undefined) {
+    throw invalid(`params.${foreign}`, params[foreign], RELAY_PARAMS.has(foreign) ? NO_RELAYS : NOT_V2);
+  }
   return new Map([...defaults].map(([name, value]) => [name, params[name] ?? value]));
 }
 
+/** An owner that the file omits is `acl_owner`. */
+function v2Params({ params, features, protocol_version: version }: GenesisFile): Params {
+  const owner = params[ACL_OWNER] ?? DEFAULT_OWNER;
+  return new Map([
+    ...[...V2_PARAMS].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
+    [PROTOCOL_VERSION, String(version)],
+    ...features.map((name) => featureEntry({ name, isEnabled: true, switchHeight: null })),
+  ]);
+}
+
 /** All pools. A pool that the file omits holds its actors' stakes, and one that it lists must hold at least those. */
-function allPools(file: GenesisFile): Account[] {
+function allPools(file: GenesisFile, hasRelays: boolean): Account[] {
   checkDuplicates('pools', file.pools);
   const stakes = new Map<string, readonly Actor[]>([
     ['AppStakePool', file.applications],
@@ -139,7 +155,7 @@ function allPools(file: GenesisFile): Account[] {
     ['FishermanStakePool', file.fishermen],
     ['ValidatorStakePool', file.validators],
   ]);
-  const pools = file.relays_from_height === undefined ? POOLS : RELAY_POOLS;
+  const pools = hasRelays ? RELAY_POOLS : POOLS;
   const foreign = file.pools.findIndex((entry) => !pools.some(({ address }) => equalBytes(entry.address, address)));
   if (foreign >= 0) throw invalid(`pools[${foreign}].address`, toHex(file.pools[foreign]!.address), NO_RELAYS);
   return pools.map(({ name, address }) => {

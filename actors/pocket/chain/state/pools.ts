@@ -1,4 +1,5 @@
 import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { toHex } from '../encoding/hex.ts';
 
 export interface Pool {
   readonly name: string;
@@ -40,3 +41,8 @@ export const POOLS: readonly Pool[] = [
 
 /** The pools of a network with relays. */
 export const RELAY_POOLS: readonly Pool[] = [...POOLS, { name: 'ProposerReward', address: POOL_PROPOSER_REWARD }];
+
+/** True for the hex address of any pool. */
+export function isPoolAddress(hex: string): boolean {
+  return RELAY_POOLS.some(({ address }) => toHex(address) === hex);
+}

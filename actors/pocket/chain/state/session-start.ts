@@ -2,6 +2,11 @@ import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from 
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { SessionStartSchema } from '../gen/state_pb.ts';
 
+export interface SessionParam {
+  readonly name: string;
+  readonly value: string;
+}
+
 /** A session. It stays in the state until its last claim can be settled. */
 export interface SessionStart {
   /** Its first block. */
@@ -13,13 +18,15 @@ export interface SessionStart {
   seed: Uint8Array;
   /** The hash of the block before its proof window, which seeds the draw. Empty until then. */
   proofSeed: Uint8Array;
+  /** The parameters that it began with, by ascending name. Empty in protocol version 1. */
+  params: SessionParam[];
 }
 
 const SESSION_START: Format<typeof SessionStartSchema> = {
   schema: SessionStartSchema,
   name: 'start of a session',
   prefix: 'STATE',
-  maxBytes: 256,
+  maxBytes: 8_192,
 };
 
 /** The value of a session in its trie. @throws STATE_MALFORMED */
@@ -30,8 +37,15 @@ export function encodeSessionStart(session: SessionStart): Uint8Array {
 
 /** Reads what encodeSessionStart wrote. @throws STATE_* */
 export function decodeSessionStart(bytes: Uint8Array): SessionStart {
-  const { height, number, blocks, seed, proofSeed } = decodeCanonical(SESSION_START, bytes);
-  const session = { height, number, blocks, seed, proofSeed };
+  const { height, number, blocks, seed, proofSeed, params } = decodeCanonical(SESSION_START, bytes);
+  const session = {
+    height,
+    number,
+    blocks,
+    seed,
+    proofSeed,
+    params: params.map(({ name, value }) => ({ name, value })),
+  };
   check(session);
   return session;
 }

@@ -28,7 +28,14 @@ const setHash = validatorSetHash(validatorSet(validators));
 const address = (number: number) => new Uint8Array(20).fill(number);
 const name = (text: string) => new TextEncoder().encode(text);
 
-const session = { height: 60n, number: 1n, blocks: 60n, seed: new Uint8Array(32).fill(1), proofSeed: new Uint8Array() };
+const session = {
+  height: 60n,
+  number: 1n,
+  blocks: 60n,
+  seed: new Uint8Array(32).fill(1),
+  proofSeed: new Uint8Array(),
+  params: [],
+};
 const claim = {
   ...{ servicer: address(1), application: address(2), service: '0001', sessionHeight: 60n },
   ...{ root: new Uint8Array(48).fill(3), amount: 7n, proved: true, settleHeight: 230n },

@@ -34,7 +34,15 @@ function headerOn(parent: Header | null, tries?: StateTries): Header {
 function chainIn(memory: TrieKernel | undefined, heights: number, memoryBytes = 2 ** 30): ChainState {
   const tries = StateTries.empty(memory);
   const header = headerOn(null, tries);
-  const tip = { header, hash: blockHash(header), commitQc: null, tries, validators, voters: validators.active };
+  const tip = {
+    header,
+    hash: blockHash(header),
+    commitQc: null,
+    tries,
+    validators,
+    voters: validators.active,
+    params: new Map(),
+  };
   return new ChainState(tip, new ReplayWindow(), { heights, memoryBytes });
 }
 

@@ -2,6 +2,8 @@ import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { paramsAfter } from '../../chain/governance/activation.ts';
+import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
@@ -21,6 +23,7 @@ import type { Validators } from './validators.ts';
 export interface TipState extends CommittedState {
   readonly hash: Uint8Array;
   readonly validators: Validators;
+  readonly params: Params;
 }
 
 /** A block as submitted by its proposer or executor. */
@@ -38,6 +41,7 @@ export interface StateView {
   readonly tries: StateTries;
   readonly validators: Validators;
   readonly voters: ValidatorSet;
+  readonly params: Params;
   /** Amounts that are not yet in the database, by hex address. */
   readonly overlay: ReturnType<StagingTree['lookUp']>;
 }
@@ -45,7 +49,7 @@ export interface StateView {
 /** The relay configuration of a chain. */
 export interface ChainRelays {
   readonly state: RelayState;
-  /** Null if the network has no relays. */
+  /** The rules at genesis, for sessions that store no parameters. Null if the network has no relays. */
   readonly rules: RelayRules | null;
 }
 
@@ -145,8 +149,9 @@ export class ChainState {
     });
     try {
       const relays = buildRelayLayer(changes);
-      const offsets = this.#relays.rules?.offsets;
-      const values = offsets === undefined ? [] : valueRows(changes.values, offsets);
+      const { rules } = this.#relays;
+      const values = rules === null ? [] : valueRows(changes.values, rules);
+      const params = paramsAfter(parent.params, changes.values);
       const validators = parent.validators.after(changes);
       const header = completeHeader(block.header, {
         height,
@@ -160,7 +165,7 @@ export class ChainState {
       });
       const voters = parent.validators.active;
       const executed = { header, hash: blockHash(header), transactions, changes, receipts };
-      return { ...executed, tries, validators, voters, relays, values };
+      return { ...executed, tries, validators, voters, params, relays, values };
     } catch (error) {
       tries.release();
       throw error;
@@ -184,9 +189,9 @@ export class ChainState {
    * Advances the tip to a block that is now durable. Drops the other branches and keeps the previous state for proofs.
    */
   commit(block: StagedBlock, commitQc: Uint8Array): void {
-    const { header, hash, tries, validators, voters } = block;
+    const { header, hash, tries, validators, voters, params } = block;
     const before = this.#tip;
-    this.#tip = { header, hash, tries, commitQc, validators, voters };
+    this.#tip = { header, hash, tries, commitQc, validators, voters, params };
     this.#window.add(header.height, windowOf(block.receipts, block.transactions));
     this.#window.advance(header.height);
     this.#relays.state.apply(block.relays);

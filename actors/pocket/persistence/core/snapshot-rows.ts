@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
-import type { WindowOffsets } from '../../chain/relays/windows.ts';
+import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { type Actor, decodeActor } from '../../chain/state/actor.ts';
 import { decodeParam } from '../../chain/state/params.ts';
@@ -40,13 +40,13 @@ const MAX_PARAM_NAME_CHARACTERS = 128;
 export class SnapshotReader {
   readonly #height: bigint;
   /** Null: the network has no relays. */
-  readonly #offsets: WindowOffsets | null;
+  readonly #relays: RelayRules | null;
   /** The tree and key of the previous value. */
   #last: { tree: string; key: Uint8Array } | null = null;
 
-  constructor(height: bigint, offsets: WindowOffsets | null) {
+  constructor(height: bigint, relays: RelayRules | null) {
     this.#height = height;
-    this.#offsets = offsets;
+    this.#relays = relays;
   }
 
   /**
@@ -83,13 +83,13 @@ export class SnapshotReader {
         return { table: 'param', rows: each(readParam, ({ name }) => new TextEncoder().encode(name)) };
       case 'claim':
       case 'session': {
-        const offsets = this.#offsets;
-        require(offsets !==
+        const relays = this.#relays;
+        require(relays !==
           null, 'it contains sessions, but relays are not enabled on this node: set relays_from_height');
         return {
           table: 'state_value',
           rows: each(
-            (value) => readValue(tree, value, offsets),
+            (value) => readValue(tree, value, relays),
             ({ key }) => key,
           ),
         };
@@ -118,8 +118,8 @@ export class SnapshotReader {
   }
 }
 
-function readValue(tree: ValueRow['tree'], value: Uint8Array, offsets: WindowOffsets): ValueRow {
-  const row = valueRow(tree, value, offsets);
+function readValue(tree: ValueRow['tree'], value: Uint8Array, relays: RelayRules): ValueRow {
+  const row = valueRow(tree, value, relays);
   requireHeights(row.goneHeight);
   return row;
 }

@@ -31,6 +31,7 @@ function block(number: number, parent: number, amount?: bigint): StagedBlock {
     },
     hash: hash(number),
     transactions: [],
+    params: new Map(),
     changes: {
       accounts: amount === undefined ? [] : [{ address: Buffer.from(key, 'hex'), amount }],
       pools: [],

@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { Params } from '../../chain/governance/protocol-state.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import type { RelayLayer } from './relays/layer.ts';
@@ -27,6 +28,8 @@ export interface StagedBlock {
   readonly validators: Validators;
   /** The validator set that decides this block. */
   readonly voters: ValidatorSet;
+  /** The parameters in the state after this block. */
+  readonly params: Params;
   /** Its decoded changes to the relay state. */
   readonly relays: RelayLayer;
   readonly values: readonly ValueRow[];

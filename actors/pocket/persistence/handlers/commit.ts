@@ -73,7 +73,7 @@ function applyCommitted(
   trace: string,
 ): void {
   const { header, hash, receipts, changes } = block;
-  const previousValidators = chain.state.tip.validators;
+  const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
   snapshots.committed(header.height);
   chain.caches.accounts.apply(changes.accounts);
@@ -100,7 +100,8 @@ function applyCommitted(
     hashes: joinHashes(receipts.map((receipt) => receipt.hash)),
     replayKeys: joinHashes(receipts.map((receipt) => receipt.replayKey)),
     accounts: changes.accounts,
-    validators: block.validators === previousValidators ? null : [...block.validators.active.list],
+    validators: block.validators === previous.validators ? null : [...block.validators.active.list],
+    params: block.params === previous.params ? null : [...block.params],
   };
   context.emit('committed', event, trace);
 }

@@ -16,9 +16,12 @@ export async function listSnapshots(
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, journal, snapshots } = store;
-  await chain.replace(async () => buildChainState(await snapshots.restore(deadlineMs), store));
+  await chain.replace(async () =>
+    buildChainState(await snapshots.restore(deadlineMs), { ...store, schedule: context.config }),
+  );
   const { voters, commitQc, ...block } = chain.tip;
-  context.emit('committed', { ...block, hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] }, trace);
+  const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] };
+  context.emit('committed', { ...block, ...transactions, params: [...chain.state.tip.params] }, trace);
   await journal.count(deadlineMs);
   updateGauges(store);
   return { ...block, voters, commitQc };

@@ -1,5 +1,9 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
+import { paramsAt } from '../../chain/governance/activation.ts';
+import { protocolVersion } from '../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
+import { readRelayRules } from '../../chain/relays/relay-rules.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../chain/state/actor.ts';
 import type { BalanceCache } from '../core/balance-cache.ts';
@@ -17,6 +21,11 @@ export function getValidators({ chain }: Store, { at }: Request<'validators'>): 
   return { actors: validators.actors, voters: voters.list.map(({ address }) => address) };
 }
 
+export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'params'> {
+  const { header, params } = chain.state.view(at);
+  return { height: header.height, params: [...params] };
+}
+
 export function getRelayState({ chain }: Store, { at, ...request }: Request<'relays'>): Reply<'relays'> {
   const { view, rules } = chain.state.relays(at);
   const { tries, hash } = chain.state.view(at);
@@ -24,9 +33,12 @@ export function getRelayState({ chain }: Store, { at, ...request }: Request<'rel
   return { ...view.answer(request, rules), staked, blockHash: hash };
 }
 
-export function getSession({ chain }: Store, request: Request<'session'>): Reply<'session'> {
+export function getSession({ chain, context }: Store, request: Request<'session'>): Reply<'session'> {
   const { view, rules } = chain.state.relays(null);
-  return view.session(request, rules, getTipId(chain.state));
+  const tip = getTipId(chain.state);
+  const next = paramsAt(chain.state.tip.params, tip.height + 1n, context.config);
+  const isGoverned = hasRule(protocolVersion(next), 'governance');
+  return view.session(request, isGoverned ? readRelayRules(next, rules.from) : rules, tip);
 }
 
 /** Balances come from the staged branch, else from the cache, else from the database. */

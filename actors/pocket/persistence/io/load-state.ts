@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { storedRelaysStart } from '../../chain/governance/activation.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
@@ -78,10 +79,9 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     const voters = await readVoters(tx(), header, rules);
     const relays = new RelayState();
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
-    // Every network has this parameter from the block that enables relays.
-    const relaysBegan = params.find(({ name }) => name === 'session_grace')?.height ?? null;
-    const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters };
-    return { tip, window, relays, relaysBegan };
+    const byName = new Map(params.map(({ name, value }) => [name, value]));
+    const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters, params: byName };
+    return { tip, window, relays, relaysBegan: storedRelaysStart(params) };
   } catch (error) {
     tries.release();
     throw error;

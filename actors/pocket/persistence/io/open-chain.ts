@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { decodeBlock } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import type { Genesis } from '../../chain/state/genesis.ts';
 import { ChainState } from '../core/chain-state.ts';
@@ -14,14 +15,20 @@ import type { Sql } from './pool.ts';
 import { decodeExecutionResult, deleteProposals, type ProposalRow, readProposals } from './proposals.ts';
 import { writeGenesis } from './write-block.ts';
 
+interface ChainOptions {
+  readonly relays: RelayRules | null;
+  readonly schedule: Schedule;
+  readonly proofs: ProofLimits;
+}
+
 /**
  * Loads the chain from the database. Writes genesis if the database is empty, rebuilds and verifies the state, and
  * restores the staged blocks.
- * @throws GENESIS_MISMATCH, STATE_CORRUPT, RELAYS_HEIGHT
+ * @throws GENESIS_MISMATCH, STATE_CORRUPT, RELAYS_HEIGHT, UPGRADE_MISMATCH
  */
 export async function openChain(
   database: Database,
-  options: { genesis: Genesis; relays: RelayRules | null; proofs: ProofLimits; deadlineMs: number; log: Logger },
+  options: ChainOptions & { genesis: Genesis; deadlineMs: number; log: Logger },
 ): Promise<ChainState> {
   const { genesis, deadlineMs, log } = options;
   const loaded = await database.transaction(
@@ -47,15 +54,36 @@ export async function openChain(
   return chain;
 }
 
-/** @throws RELAYS_HEIGHT */
-export function buildChainState(
-  { tip, window, relays, relaysBegan }: LoadedState,
-  { relays: rules, proofs }: { relays: RelayRules | null; proofs: ProofLimits },
-): ChainState {
-  const { height } = tip.header;
-  const expected = rules === null || height < rules.from ? null : rules.from;
-  if (relaysBegan === expected) return new ChainState(tip, window, proofs, { state: relays, rules });
-  tip.tries.release();
+/** @throws RELAYS_HEIGHT, UPGRADE_MISMATCH */
+export function buildChainState(loaded: LoadedState, { relays: rules, schedule, proofs }: ChainOptions): ChainState {
+  const { tip, window, relays } = loaded;
+  try {
+    requireUpgradeV2(loaded, schedule);
+    requireRelaysStart(loaded, rules);
+  } catch (error) {
+    tip.tries.release();
+    throw error;
+  }
+  return new ChainState(tip, window, proofs, { state: relays, rules });
+}
+
+function requireUpgradeV2({ tip }: LoadedState, { upgradeV2 }: Schedule): void {
+  const stored = storedUpgradeV2(tip.params);
+  const expected = upgradeV2 !== undefined && tip.header.height >= upgradeV2.height ? upgradeV2 : undefined;
+  if (stored?.height === expected?.height && stored?.owner === expected?.owner) return;
+  const fix =
+    stored === undefined
+      ? `block ${expected?.height} was committed in version 1. Set a later height, the same on all nodes`
+      : `set "upgrade_v2": ${JSON.stringify(stored)} in config.json`;
+  throw new CodedError('UPGRADE_MISMATCH', `upgrade_v2 does not match the stored chain: ${fix}`, {
+    stored: stored ?? null,
+    configured: upgradeV2 ?? null,
+  });
+}
+
+function requireRelaysStart({ tip, relaysBegan }: LoadedState, rules: RelayRules | null): void {
+  const expected = rules === null || tip.header.height < rules.from ? null : rules.from;
+  if (relaysBegan === expected) return;
   const fix =
     relaysBegan === null
       ? `block ${expected} was committed without relays. Set a later height, the same on all nodes`

@@ -8,6 +8,8 @@ import type { LedgerRules } from './rules.ts';
 export interface BlockState {
   readonly rules: LedgerRules;
   readonly height: bigint;
+  /** The parameters that this block has changed so far. */
+  readonly changedParams: Map<string, string>;
   readonly accounts: Balances;
   readonly pools: Balances;
   readonly validators: ActorOverlay;

@@ -11,11 +11,12 @@ import { ActorOverlay } from './actor-overlay.ts';
 import { Balances } from './balances.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
 import type { BlockState } from './block-state.ts';
+import { paramChanges } from './governance/param-changes.ts';
 import { checkStatelessRules, getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
 import { applyClaimOrProof, validateClaimOrProof } from './relays/claims.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
-import { paramChanges, rewardProposer, settleClaims } from './relays/settlement.ts';
+import { rewardProposer, settleClaims } from './relays/settlement.ts';
 import { RESULT_OK, toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slashDoubleSign } from './slashing.ts';
@@ -56,6 +57,7 @@ class BlockLedger {
     this.#state = {
       rules,
       height,
+      changedParams: new Map(rules.activated),
       accounts: new Balances(view.accounts),
       pools: new Balances(view.pools),
       validators: new ActorOverlay(view.validators),

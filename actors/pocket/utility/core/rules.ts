@@ -2,10 +2,12 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { type RelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
+import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
+import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
+import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import { type Genesis, maxValidators } from '../../chain/state/genesis.ts';
-import { addedByRelays } from '../../chain/state/params.ts';
 import {
   POOL_APP_STAKE,
   POOL_PROPOSER_REWARD,
@@ -62,8 +64,15 @@ const STAKED_TYPES = [
   { type: ACTOR_SERVICER, name: 'servicer', pool: POOL_SERVICER_STAKE, maxActors: MAX_STAKED_ACTORS },
 ] as const;
 
-/** The ledger's parameters. They are the same on all nodes of a network. */
+/** The rules of one block. They are the same on all nodes of a network. */
 export interface LedgerRules {
+  /** The protocol version. See `hasRule`. */
+  readonly version: number;
+  /** The parameters in force. A change by one of the block's transactions applies from the next block. */
+  readonly params: Params;
+  /** The parameters that change at the start of the block. */
+  readonly activated: Params;
+  readonly schedule: Schedule;
   readonly networkId: string;
   readonly maxBlockBytes: number;
   readonly txWindowBlocks: bigint;
@@ -86,39 +95,56 @@ export interface LedgerRules {
   readonly maxEvidenceAge: bigint;
   /** Hex addresses that nobody can sign for. */
   readonly poolAddresses: ReadonlySet<string>;
-  /** Null if relays are never enabled. */
+  /** The rules of a session that begins in this block. Null if relays are never enabled. */
   readonly relays: RelayRules | null;
-  /** Parameters that the state gets when relays begin. */
-  readonly relayParams: readonly [string, string][];
 }
 
 /**
- * @param relaysFrom first height with relays, where the genesis file is older than them
+ * The rules at genesis. `rulesAt` derives those of a block from them.
  * @throws CodedError UTILITY_PARAM_INVALID, RELAY_PARAMS_INVALID
  */
-export function ledgerRules(file: Genesis, relaysFrom: number | null = null): LedgerRules {
-  const relays = relayRulesOf(file, relaysFrom);
-  const relayParams = relays === null ? [] : addedByRelays(file.params);
-  const genesis = { ...file, params: new Map([...file.params, ...relayParams]) };
-  const stakedTypes = relays === null ? [VALIDATORS] : STAKED_TYPES;
-  const txWindowBlocks = BigInt(genesis.txWindowBlocks);
-  const maxEvidenceAge = whole(genesis, 'validator_max_evidence_age_in_blocks');
+export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom: null }): LedgerRules {
+  const relays = relayRulesOf(genesis, schedule.relaysFrom);
   return {
     networkId: genesis.networkId,
     maxBlockBytes: genesis.maxBlockBytes,
-    txWindowBlocks,
+    txWindowBlocks: BigInt(genesis.txWindowBlocks),
     allowV1Transactions: genesis.allowV1Transactions,
-    fees: fees(genesis),
-    proposerPercentage: whole(genesis, 'proposer_percentage_of_fees', { max: 100n }),
     validatorLimit: maxValidators(genesis),
-    staking: new Map(stakedTypes.map((row) => [row.type, stakingRulesOf(genesis, row, maxEvidenceAge)])),
-    maximumMissedBlocks: whole(genesis, 'validator_maximum_missed_blocks', { min: 1n }),
-    missedBlocksBurnPercentage: whole(genesis, 'missed_blocks_burn_percentage', { max: 100n }),
-    doubleSignBurnPercentage: whole(genesis, 'double_sign_burn_percentage', { max: 100n }),
-    maxEvidenceAge,
     poolAddresses: new Set(POOLS.map(({ address }) => toHex(address))),
+    schedule,
+    activated: new Map(),
+    ...governedRules(relays?.params ?? genesis.params, relays),
+  };
+}
+
+/**
+ * The rules of a block.
+ * @param rules the network's rules at genesis
+ * @param parent the parameters in the state before the block
+ */
+export function rulesAt(rules: LedgerRules, parent: Params, height: bigint): LedgerRules {
+  const activated = activatedAt(parent, height, rules.schedule);
+  const params = withChanges(parent, activated);
+  if (!hasRule(protocolVersion(params), 'governance')) return { ...rules, activated };
+  return { ...rules, activated, ...governedRules(params, readRelayRules(params, rules.relays!.from)) };
+}
+
+/** The rules that depend on parameters. */
+function governedRules(params: Params, relays: RelayRules | null) {
+  const stakedTypes = relays === null ? [VALIDATORS] : STAKED_TYPES;
+  const maxEvidenceAge = whole(params, 'validator_max_evidence_age_in_blocks');
+  return {
+    version: protocolVersion(params),
+    params,
+    fees: fees(params),
+    proposerPercentage: whole(params, 'proposer_percentage_of_fees', { max: 100n }),
+    staking: new Map(stakedTypes.map((row) => [row.type, stakingRulesOf(params, row, maxEvidenceAge)])),
+    maximumMissedBlocks: whole(params, 'validator_maximum_missed_blocks', { min: 1n }),
+    missedBlocksBurnPercentage: whole(params, 'missed_blocks_burn_percentage', { max: 100n }),
+    doubleSignBurnPercentage: whole(params, 'double_sign_burn_percentage', { max: 100n }),
+    maxEvidenceAge,
     relays,
-    relayParams,
   };
 }
 
@@ -153,24 +179,24 @@ export function feeOf(rules: LedgerRules, message: Message): bigint {
   return name === null ? 0n : (rules.fees.get(name) ?? 0n);
 }
 
-function fees(genesis: Genesis): ReadonlyMap<string, bigint> {
-  const names = [...genesis.params.keys()].filter((name) => /^message_.*_fee$/.test(name));
-  return new Map(names.map((name) => [name, whole(genesis, name)]));
+function fees(params: Params): ReadonlyMap<string, bigint> {
+  const names = [...params.keys()].filter((name) => /^message_.*_fee$/.test(name));
+  return new Map(names.map((name) => [name, whole(params, name)]));
 }
 
 function stakingRulesOf(
-  genesis: Genesis,
+  params: Params,
   { type, name, pool, maxActors }: (typeof STAKED_TYPES)[number],
   maxEvidenceAge: bigint,
 ): StakingRules {
   return {
     pool: toHex(pool),
-    minimumStake: whole(genesis, `${name}_minimum_stake`, { min: 1n, max: 2n ** 128n - 1n }),
+    minimumStake: whole(params, `${name}_minimum_stake`, { min: 1n, max: 2n ** 128n - 1n }),
     // An unstaking actor must stay slashable for as long as evidence is accepted.
-    unstakingBlocks: whole(genesis, `${name}_unstaking_blocks`, { min: maxEvidenceAge > 0n ? maxEvidenceAge : 1n }),
-    minimumPauseBlocks: whole(genesis, `${name}_minimum_pause_blocks`),
-    maxPauseBlocks: whole(genesis, `${name}_max_pause_blocks`),
-    maxChains: type === ACTOR_VALIDATOR ? 0 : Number(whole(genesis, `${name}_max_chains`, { max: 1_000n })),
+    unstakingBlocks: whole(params, `${name}_unstaking_blocks`, { min: maxEvidenceAge > 0n ? maxEvidenceAge : 1n }),
+    minimumPauseBlocks: whole(params, `${name}_minimum_pause_blocks`),
+    maxPauseBlocks: whole(params, `${name}_max_pause_blocks`),
+    maxChains: type === ACTOR_VALIDATOR ? 0 : Number(whole(params, `${name}_max_chains`, { max: 1_000n })),
     maxActors,
   };
 }
@@ -178,12 +204,8 @@ function stakingRulesOf(
 /** Far above any sensible height or fee, yet sums still fit the formats. */
 const LARGEST = 2n ** 62n;
 
-function whole(
-  genesis: Genesis,
-  name: string,
-  { min = 0n, max = LARGEST }: { min?: bigint; max?: bigint } = {},
-): bigint {
-  const text = genesis.params.get(name) ?? '';
+function whole(params: Params, name: string, { min = 0n, max = LARGEST }: { min?: bigint; max?: bigint } = {}): bigint {
+  const text = params.get(name) ?? '';
   const value = /^[0-9]{1,39}$/.test(text) ? BigInt(text) : -1n;
   if (value >= min && value <= max) return value;
   throw new CodedError(

@@ -7,6 +7,8 @@ import {
   STEP_COMMIT,
 } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { paramsAfter, type Schedule } from '../../chain/governance/activation.ts';
+import type { Params } from '../../chain/governance/protocol-state.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
@@ -18,7 +20,7 @@ import { applyBlock } from '../core/ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import type { RelayView } from '../core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';
-import { type LedgerRules, ledgerRules, relaysAt } from '../core/rules.ts';
+import { type LedgerRules, ledgerRules, relaysAt, rulesAt } from '../core/rules.ts';
 import { type StateView, validatorsByAddress } from '../core/state-view.ts';
 import { NETWORK, type TestKey } from './fixtures.ts';
 
@@ -37,15 +39,18 @@ export interface RelayStore {
 
 /** A chain of blocks through the pure ledger, each on the state that the one before left: no database, no threads. */
 export class TestChain {
-  readonly rules: LedgerRules;
+  readonly #genesisRules: LedgerRules;
+  /** The parameters in the state. */
+  params: Params;
   height = 0n;
   view: StateView;
   readonly #relays: RelayStore | null;
   #nonce = 0;
 
-  constructor(genesis: string, relays: RelayStore | null = null, relaysFrom: number | null = null) {
+  constructor(genesis: string, relays: RelayStore | null = null, schedule?: Schedule) {
     const { accounts, pools, validators, ...rest } = parseGenesis(genesis);
-    this.rules = ledgerRules({ accounts, pools, validators, ...rest }, relaysFrom);
+    this.#genesisRules = ledgerRules({ accounts, pools, validators, ...rest }, schedule);
+    this.params = rest.params;
     this.#relays = relays;
     this.view = {
       accounts: amountsByAddress(accounts),
@@ -55,6 +60,11 @@ export class TestChain {
       voters: [],
       relays: null,
     };
+  }
+
+  /** The rules of the next block. */
+  get rules(): LedgerRules {
+    return rulesAt(this.#genesisRules, this.params, this.height + 1n);
   }
 
   get active(): string[] {
@@ -84,6 +94,7 @@ export class TestChain {
     const { block, result } = this.execute({ transactions, absent });
     const { changes, receipts } = result;
     this.#relays?.apply(changes);
+    this.params = paramsAfter(this.params, changes.values);
     const validators = new Map(this.view.validators);
     const isValidator = ({ type }: { type: number }): boolean => type === ACTOR_VALIDATOR;
     for (const actor of changes.actors.filter(isValidator)) validators.set(toHex(actor.address), actor);

@@ -36,6 +36,7 @@ interface State {
 export class Store {
   tip: State;
   readonly validators: Actor[];
+  readonly params: [string, string][];
   readonly states = new Map<string, State>();
   readonly journal = new Map<string, { number: bigint; bytes: Uint8Array }>();
   journalWrites = 0;
@@ -47,7 +48,8 @@ export class Store {
   #journaled = 0n;
 
   constructor(genesis: string) {
-    const { accounts, pools, validators } = parseGenesis(genesis);
+    const { accounts, pools, validators, params } = parseGenesis(genesis);
+    this.params = [...params];
     this.validators = validators;
     this.tip = {
       height: 0n,
@@ -167,6 +169,7 @@ function persistenceOf(store: Store) {
             validators: [],
           };
         },
+        params: () => ({ height: store.tip.height, params: store.params }),
         read: (question) => store.read(question),
         validators: () => ({ actors: store.validators, voters: store.validators.map(({ address }) => address) }),
         stage: (question) => store.stage(question),
@@ -181,6 +184,7 @@ function persistenceOf(store: Store) {
             replayKeys: joinHashes(staged!.receipts.map((receipt) => receipt.replayKey)),
             accounts: staged!.changes.accounts,
             validators: null,
+            params: null,
           });
           return { height, validators: [] };
         },

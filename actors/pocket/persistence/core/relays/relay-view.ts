@@ -2,6 +2,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { assignSeats, rankServicers, sessionId, sessionStartedAt } from '../../../chain/relays/session.ts';
+import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -67,7 +68,7 @@ export class RelayView {
     const next = tip.height + 1n;
     const at = height === 0n ? next : height;
     const sessions = this.#sessions();
-    const begun = sessionStartedAt(next, tip.hash, sessions.at(-1), rules.blocksPerSession);
+    const begun = sessionStartedAt(next, tip.hash, sessions.at(-1), rules);
     const start = [...sessions, ...(begun === null || next < rules.from ? [] : [begun])].find(
       (one) => one.height <= at && at < one.height + one.blocks,
     );
@@ -83,7 +84,8 @@ export class RelayView {
         // An unstaking actor stays in the state until the session's last claim is settled.
         asIn(this.#actor(actorMapKey({ type, address: one }))!, start.height),
       );
-    const servicers = seated(ACTOR_SERVICER, rules.servicersPerSession);
+    const { servicersPerSession, fishermenPerSession } = sessionRules(start, rules);
+    const servicers = seated(ACTOR_SERVICER, servicersPerSession);
     if (servicers.length === 0) {
       throw new CodedError(
         'SESSION_EMPTY',
@@ -94,7 +96,7 @@ export class RelayView {
       );
     }
     const { number, blocks } = start;
-    const fishermen = seated(ACTOR_FISHERMAN, rules.fishermenPerSession);
+    const fishermen = seated(ACTOR_FISHERMAN, fishermenPerSession);
     return {
       id,
       number,
@@ -103,6 +105,7 @@ export class RelayView {
       application: asIn(application, start.height),
       servicers,
       fishermen,
+      params: start.params,
     };
   }
 
@@ -113,7 +116,8 @@ export class RelayView {
     if (start === undefined || application === undefined) return 0;
     if (!termAt(application, sessionHeight).chains.includes(service)) return 0;
     const line = this.#lines(ACTOR_SERVICER, start).get(service) ?? [];
-    const seated = assignSeats(line, sessionId(start, service, application.publicKey), rules.servicersPerSession);
+    const { servicersPerSession } = sessionRules(start, rules);
+    const seated = assignSeats(line, sessionId(start, service, application.publicKey), servicersPerSession);
     return seated.some((one) => equalBytes(one, servicer)) ? seated.length : 0;
   }
 

@@ -1,4 +1,6 @@
-import { sessionWindows, type WindowOffsets } from '../../../chain/relays/windows.ts';
+import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
+import { sessionRules } from '../../../chain/relays/session-rules.ts';
+import { sessionWindows } from '../../../chain/relays/windows.ts';
 import { claimKey, decodeClaim } from '../../../chain/state/claim.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ValueChange } from '../../protocol.ts';
@@ -13,18 +15,17 @@ export interface ValueRow {
 }
 
 /** @throws STATE_*, AMOUNT_INVALID */
-export function valueRow(tree: ValueRow['tree'], value: Uint8Array, offsets: WindowOffsets): ValueRow {
+export function valueRow(tree: ValueRow['tree'], value: Uint8Array, rules: RelayRules): ValueRow {
   if (tree === 'claim') {
     const claim = decodeClaim(value);
     return { tree, key: claimKey(claim), value, goneHeight: claim.settleHeight };
   }
   const session = decodeSessionStart(value);
+  const { offsets } = sessionRules(session, rules);
   return { tree, key: sessionKey(session.height), value, goneHeight: sessionWindows(session, offsets).lastSettlement };
 }
 
 /** The rows that a block inserts. */
-export function valueRows(values: readonly ValueChange[], offsets: WindowOffsets): ValueRow[] {
-  return values.flatMap(({ tree, value }) =>
-    tree === 'params' || value === null ? [] : valueRow(tree, value, offsets),
-  );
+export function valueRows(values: readonly ValueChange[], rules: RelayRules): ValueRow[] {
+  return values.flatMap(({ tree, value }) => (tree === 'params' || value === null ? [] : valueRow(tree, value, rules)));
 }

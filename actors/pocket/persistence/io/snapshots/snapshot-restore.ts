@@ -74,7 +74,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
   // Truncate would block readers for the whole restore.
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
-  const reader = new SnapshotReader(header.height, relays?.offsets ?? null);
+  const reader = new SnapshotReader(header.height, relays);
   for await (const { info, bytes } of incoming.chunks()) {
     for (const rows of reader.read(info, bytes)) await writeRows(tx, header.height, rows);
   }

@@ -33,11 +33,12 @@ const verified = new WeakMap<PreparedTransaction, { readonly session: string; re
 export function validateClaimOrProof(book: RelayOverlay, prepared: PreparedTransaction, height: bigint): Claim {
   const { message, validUntilHeight } = prepared.transaction;
   const key = prepared.claim!;
+  const { taken, rules } = book.quotaOf((message as MessageClaim | MessageProof).sessionHeight);
   if (message.type === 'utility.MessageClaim') {
-    requireRoom(book.claimsTaken, book.rules.claimsPerBlock);
+    requireRoom(taken.claims, rules.claimsPerBlock);
     return judgeClaim(book, key, message, height, validUntilHeight);
   }
-  requireRoom(book.proofsTaken, book.rules.proofsPerBlock);
+  requireRoom(taken.proofs, rules.proofsPerBlock);
   return { ...judgeProof(book, key, prepared, message as MessageProof, height), proved: true };
 }
 
@@ -76,7 +77,7 @@ function judgeClaim(book: RelayOverlay, key: string, message: MessageClaim, heig
   }
   const { stake, chains } = termAt(applicationBefore(book, message.application), session.height);
   const cap = claimCap(stake, chains.length, seats);
-  const value = priceOfUnits(units, book.rules);
+  const value = priceOfUnits(units, book.rulesOf(session));
   const { servicer, application, service, sessionHeight, root } = message;
   return {
     ...{ servicer, application, service, sessionHeight, root },
@@ -111,7 +112,7 @@ function judgeProof(
     message.signer,
   );
   const draw = computeDraw(claim, session.proofSeed);
-  if (!needsProof(claim.amount, draw, book.rules)) {
+  if (!needsProof(claim.amount, draw, book.rulesOf(session))) {
     throw new CodedError('PROOF_NOT_NEEDED', 'the claim was not selected for a proof', { key });
   }
   try {

@@ -1,6 +1,9 @@
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionStartedAt } from '../../../chain/relays/session.ts';
+import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
 import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
 import { type Claim, claimKey, encodeClaim } from '../../../chain/state/claim.ts';
@@ -24,10 +27,16 @@ export interface RelayView {
   readonly blockHash: Uint8Array;
 }
 
+interface Taken {
+  claims: number;
+  proofs: number;
+}
+
 const NOBODY: Omit<Term, 'until'> = { chains: [], stake: 0n, gateways: [] };
 
 /** A block's changes to sessions, claims, applications and servicers, overlaid on the parent's state. */
 export class RelayOverlay {
+  /** The rules of this block. Claims and proofs follow `rulesOf` their session. */
   readonly rules: RelayRules;
   readonly actors: ReadonlyMap<number, ActorOverlay>;
   readonly #view: RelayView;
@@ -35,9 +44,8 @@ export class RelayOverlay {
   readonly #claims: Map<string, Claim>;
   readonly #writtenSessions = new Set<bigint>();
   readonly #writtenClaims = new Set<string>();
-  /** The number of claims in this block. */
-  claimsTaken = 0;
-  proofsTaken = 0;
+  /** The number of claims and proofs in this block, by quota. */
+  readonly #taken = new Map<bigint, Taken>();
 
   /** Begins the block. It may start a session, and the parent's hash may become another session's proof seed. */
   constructor(view: RelayView, rules: RelayRules, height: bigint) {
@@ -50,11 +58,41 @@ export class RelayOverlay {
     this.actors = new Map([book(ACTOR_APP), book(ACTOR_SERVICER)]);
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
     this.#claims = new Map(view.claims);
-    const started = sessionStartedAt(height, view.blockHash, view.sessions.at(-1), rules.blocksPerSession);
+    const started = sessionStartedAt(height, view.blockHash, view.sessions.at(-1), rules);
     if (started !== null) this.#putSession(started);
-    for (const session of view.sessions) {
+    if (hasRule(rules.version, 'governance')) this.#keepV1Params();
+    for (const session of this.sessions) {
       if (this.windowsOf(session).proofOpen === height) this.#putSession({ ...session, proofSeed: view.blockHash });
     }
+  }
+
+  /** Sessions that are open when version 2 begins get their parameters before governance can change any. */
+  #keepV1Params(): void {
+    for (const session of this.sessions) {
+      if (session.params.length > 0) continue;
+      this.#putSession({ ...session, params: sessionParams(new Map([...this.rules.params, [PROTOCOL_VERSION, '1']])) });
+    }
+  }
+
+  /** The open sessions, oldest first. The last one is in progress. */
+  get sessions(): SessionStart[] {
+    return [...this.#sessions.values()];
+  }
+
+  rulesOf(session: SessionStart): RelayRules {
+    return sessionRules(session, this.rules);
+  }
+
+  /**
+   * A session's use of the block, and its limits. In protocol version 1 all sessions share one quota. Later each has its own,
+   * so that a lower limit cannot leave the claims of an earlier session without room for their proofs.
+   */
+  quotaOf(sessionHeight: bigint): { taken: Taken; rules: RelayRules } {
+    const key = hasRule(this.rules.version, 'governance') ? sessionHeight : 0n;
+    const taken = this.#taken.get(key) ?? { claims: 0, proofs: 0 };
+    this.#taken.set(key, taken);
+    const session = this.session(sessionHeight);
+    return { taken, rules: session === undefined ? this.rules : this.rulesOf(session) };
   }
 
   session(height: bigint): SessionStart | undefined {
@@ -62,7 +100,7 @@ export class RelayOverlay {
   }
 
   windowsOf(session: SessionStart): SessionWindows {
-    return sessionWindows(session, this.rules.offsets);
+    return sessionWindows(session, this.rulesOf(session).offsets);
   }
 
   /** The number of servicers in a claim's session, or 0 if the claimant has no seat. */
@@ -79,8 +117,7 @@ export class RelayOverlay {
     const key = toHex(claimKey(claim));
     this.#writtenClaims.add(key);
     this.#claims.set(key, claim);
-    if (isNew) this.claimsTaken++;
-    else this.proofsTaken++;
+    this.quotaOf(claim.sessionHeight).taken[isNew ? 'claims' : 'proofs']++;
   }
 
   /** Removes and returns the claims that settle at the end of this height, ordered by key. */

@@ -301,7 +301,7 @@ test('a block may contain no relay-related transactions before relays are activa
   const message = without.sign({ type: 'utility.MessageDelegate', ...delegate }, app);
   assert.throws(() => without.execute({ transactions: [message] }), refused('TX_UNKNOWN_MESSAGE'));
 
-  const later = new TestChain(genesis, new RelaySource(genesis, 60), 60);
+  const later = new TestChain(genesis, new RelaySource(genesis, 60), { relaysFrom: 60 });
   while (later.height < 58n) later.next();
   const early = later.sign(stakeOf(ACTOR_APP, app), app);
   assert.throws(() => later.execute({ transactions: [early] }), refused('TX_ACTOR_TYPE'));

@@ -1,13 +1,10 @@
-import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
 import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
 import { ACTOR_APP, ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
-import { encodeParam } from '../../../chain/state/params.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
-import type { ValueChange } from '../../../persistence/protocol.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
@@ -24,19 +21,9 @@ export function reserve(state: BlockState, { application, amount }: Claim): void
   lowerStake(state, partyOf(state, ACTOR_APP, application), amount);
 }
 
-/** The parameters that the first block with relays adds to an older network. */
-export function paramChanges({ rules, height }: BlockState): ValueChange[] {
-  if (height !== rules.relays?.from) return [];
-  return rules.relayParams.map(([name, value]) => ({
-    tree: 'params',
-    key: sha3_256(new TextEncoder().encode(name)),
-    value: encodeParam({ name, value, height }),
-  }));
-}
-
 /** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, { rules }: RelayOverlay, proposer: string): void {
-  const reward = state.pools.get(REWARDS) / rules.blocksPerSession;
+export function rewardProposer(state: BlockState, book: RelayOverlay, proposer: string): void {
+  const reward = state.pools.get(REWARDS) / book.sessions.at(-1)!.blocks;
   state.pools.add(REWARDS, -reward);
   state.accounts.add(proposer, reward);
 }
@@ -48,10 +35,11 @@ export function settleClaims(state: BlockState, book: RelayOverlay): void {
 }
 
 function settle(state: BlockState, book: RelayOverlay, claim: Claim): void {
-  const { proofSeed } = book.session(claim.sessionHeight)!;
-  const isNeeded = needsProof(claim.amount, computeDraw(claim, proofSeed), book.rules);
+  const session = book.session(claim.sessionHeight)!;
+  const rules = book.rulesOf(session);
+  const isNeeded = needsProof(claim.amount, computeDraw(claim, session.proofSeed), rules);
   const servicer = partyOf(state, ACTOR_SERVICER, claim.servicer);
-  const fine = missingProofFine(claim.amount, book.rules);
+  const fine = missingProofFine(claim.amount, rules);
   if (isNeeded && !claim.proved) {
     giveBack(state, claim);
     const burned = minAmount(fine, servicer.stakedAmount);

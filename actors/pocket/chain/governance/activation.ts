@@ -1,0 +1,115 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { relayRulesOf } from '../relays/relay-rules.ts';
+import { addedByRelays, DEFAULT_OWNER, decodeParam, isOwnerParam, V2_PARAMS } from '../state/params.ts';
+import type { Param } from '../state/state-values.ts';
+import {
+  featureEntry,
+  listFeatures,
+  type Params,
+  PROTOCOL_VERSION,
+  pendingUpgrade,
+  protocolVersion,
+  RELAYS_FROM,
+  UPGRADE_V2,
+  upgradeEntries,
+} from './protocol-state.ts';
+
+/** The switch of a version 1 network to version 2. All its nodes have it in their configuration. */
+export interface UpgradeV2 {
+  readonly height: number;
+  /** Hex address. It replaces the built-in default owner. */
+  readonly owner: string;
+}
+
+/** The rule changes that come from the configuration, because the genesis file predates them. */
+export interface Schedule {
+  /** The first height with relays. */
+  readonly relaysFrom: number | null;
+  readonly upgradeV2?: UpgradeV2 | undefined;
+}
+
+/**
+ * Checks the configured heights against the genesis file. Version 2 needs relays, so they begin with it at the latest.
+ * @throws UPGRADE_CONFIG_INVALID, RELAY_PARAMS_INVALID
+ */
+export function scheduleOf(
+  genesis: { readonly hasRelays: boolean; readonly params: Params },
+  config: { readonly relays_from_height?: number | undefined; readonly upgrade_v2?: UpgradeV2 | undefined },
+): Schedule {
+  const { relays_from_height: configured = null, upgrade_v2: upgradeV2 } = config;
+  if (upgradeV2 === undefined) return { relaysFrom: configured };
+  const refuse = (fix: string): never => {
+    throw new CodedError('UPGRADE_CONFIG_INVALID', `upgrade_v2 in config.json is invalid: ${fix}.`, { ...upgradeV2 });
+  };
+  if (protocolVersion(genesis.params) > 1) refuse('remove it, because this network began at protocol version 2');
+  const { from, blocksPerSession } = relayRulesOf(genesis, configured ?? (genesis.hasRelays ? null : 0))!;
+  const height = BigInt(upgradeV2.height);
+  if (height % blocksPerSession !== 0n) refuse(`the height must be a session start, a multiple of ${blocksPerSession}`);
+  if (height < from) refuse(`the height must be at least relays_from_height, ${from}`);
+  return { relaysFrom: genesis.hasRelays ? null : (configured ?? upgradeV2.height), upgradeV2 };
+}
+
+/**
+ * The parameters that change at the start of a block, before its transactions.
+ * @param parent the parameters in the state before the block
+ */
+export function activatedAt(parent: Params, height: bigint, { relaysFrom, upgradeV2 }: Schedule): Params {
+  const entries: [string, string][] = [];
+  if (relaysFrom === Number(height)) entries.push(...addedByRelays(parent));
+  if (upgradeV2?.height === Number(height)) {
+    entries.push(...addedByV2(new Map([...parent, ...entries]), upgradeV2));
+    if (relaysFrom !== null) entries.push([RELAYS_FROM, String(relaysFrom)]);
+  }
+  const upgrade = pendingUpgrade(parent);
+  if (upgrade?.height === height) entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
+  for (const { name, isEnabled, switchHeight } of listFeatures(parent)) {
+    if (switchHeight === height) entries.push(featureEntry({ name, isEnabled: !isEnabled, switchHeight: null }));
+  }
+  return new Map(entries);
+}
+
+/** The parameters in force in a block. @param parent the parameters in the state before the block */
+export function paramsAt(parent: Params, height: bigint, schedule: Schedule): Params {
+  return withChanges(parent, activatedAt(parent, height, schedule));
+}
+
+/** Returns `params` itself if there are no changes. */
+export function withChanges(params: Params, changes: Params): Params {
+  return changes.size === 0 ? params : new Map([...params, ...changes]);
+}
+
+/** The parameters after a block's changes to the state tries. Returns `params` itself if it changed none. */
+export function paramsAfter(params: Params, values: readonly { tree: string; value: Uint8Array | null }[]): Params {
+  const changed = values.flatMap(({ tree, value }) => (tree === 'params' && value !== null ? decodeParam(value) : []));
+  return withChanges(params, new Map(changed.map(({ name, value }) => [name, value])));
+}
+
+/**
+ * The first height with relays, or null if they have not begun.
+ * @param params the entries of the parameter trie, with the height of their last change
+ */
+export function storedRelaysStart(params: readonly Param[]): bigint | null {
+  const find = (name: string): Param | undefined => params.find((param) => param.name === name);
+  if (find(PROTOCOL_VERSION) !== undefined) return BigInt(find(RELAYS_FROM)?.value ?? 0);
+  // In version 1, this parameter is written only by the block that enables relays.
+  return find('session_grace')?.height ?? null;
+}
+
+/** The switch that a state records, if the network has made one. */
+export function storedUpgradeV2(params: Params): UpgradeV2 | undefined {
+  const [height, owner] = params.get(UPGRADE_V2)?.split(':') ?? [];
+  return owner === undefined ? undefined : { height: Number(height), owner };
+}
+
+function addedByV2(params: Params, upgrade: UpgradeV2): [string, string][] {
+  const entries: [string, string][] = [
+    [PROTOCOL_VERSION, '2'],
+    [UPGRADE_V2, `${upgrade.height}:${upgrade.owner}`],
+  ];
+  for (const [name, defaultValue] of V2_PARAMS) {
+    const value = params.get(name) ?? defaultValue;
+    if (isOwnerParam(name) && value === DEFAULT_OWNER) entries.push([name, upgrade.owner]);
+    else if (!params.has(name)) entries.push([name, value]);
+  }
+  return entries;
+}

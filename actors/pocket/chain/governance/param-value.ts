@@ -1,0 +1,47 @@
+import { toHex } from '../encoding/hex.ts';
+import { DEFAULT_OWNER, isOwnerParam } from '../state/params.ts';
+import { isPoolAddress } from '../state/pools.ts';
+import { PARAM_SPECS } from './parameters.ts';
+import type { Params } from './protocol-state.ts';
+
+const ADDRESS = /^[0-9a-f]{40}$/;
+const INTEGER = /^(?:0|[1-9][0-9]{0,38})$/;
+
+/** Longer than any valid value. */
+export const MAX_PARAM_CHARACTERS = 4_096;
+
+/** How to fix a value that has the wrong type or is out of range; null if it is valid. @param name a known parameter */
+export function checkParamValue(name: string, value: string): string | null {
+  if (isOwnerParam(name)) return checkOwner(value);
+  const { type } = PARAM_SPECS.get(name)!;
+  if (type.kind === 'integer') {
+    const isValid = INTEGER.test(value) && BigInt(value) >= type.min && BigInt(value) <= type.max;
+    return isValid ? null : `expected a whole number from ${type.min} to ${type.max}`;
+  }
+  const list = splitAddresses(value);
+  const isValid = list.length <= type.max && list.every((one, i) => ADDRESS.test(one) && one > (list[i - 1] ?? ''));
+  return isValid ? null : `expected at most ${type.max} different addresses, ascending and separated by commas`;
+}
+
+/** How to fix an address that could never govern; null if it can. */
+export function checkOwner(address: string): string | null {
+  if (!ADDRESS.test(address)) return 'expected an address: 40 hex digits';
+  if (address === DEFAULT_OWNER)
+    return 'expected another address: the private key of the built-in default owner is public';
+  const hasNoKey = /^0+$/.test(address) || isPoolAddress(address);
+  return hasNoKey ? 'expected an address that has a key' : null;
+}
+
+/** The value of an integer parameter. The caller knows that the network has it. */
+export function integerParam(params: Params, name: string): bigint {
+  return BigInt(params.get(name)!);
+}
+
+/** True if a parameter that lists addresses contains this one. */
+export function listsAddress(params: Params, name: string, address: Uint8Array): boolean {
+  return splitAddresses(params.get(name) ?? '').includes(toHex(address));
+}
+
+function splitAddresses(value: string): string[] {
+  return value === '' ? [] : value.split(',');
+}

@@ -1,0 +1,37 @@
+/** The highest protocol version that this software implements. */
+export const LATEST_VERSION = 2;
+
+/** The protocol version from which each rule holds. Code asks `hasRule` and never compares versions itself. */
+export const RULES_SINCE = {
+  /** Parameter changes, upgrades, features and the DAO treasury. Each session keeps its own parameters. */
+  governance: 2,
+  /** Headers carry a VRF proof, whose output seeds sessions and proof draws. */
+  beacon: 2,
+  /** Services have owners and prices. */
+  services: 2,
+  /** Only relays below a service's difficulty target count. */
+  relayMining: 2,
+  geoZones: 2,
+  stakedGateways: 2,
+  revenueShare: 2,
+  /** Fishermen stake and report, and report cards change pay. */
+  reports: 2,
+  /** A service URL with a control character makes its block invalid. */
+  strictUrls: 2,
+  /** A claim or proof without a last valid height makes its block invalid. */
+  boundClaims: 2,
+} as const;
+
+export type ProtocolRule = keyof typeof RULES_SINCE;
+
+/** True if the rule holds in blocks of this protocol version. */
+export function hasRule(version: number, rule: ProtocolRule): boolean {
+  return version >= RULES_SINCE[rule];
+}
+
+/** The features that this software implements. Governance can turn each on and off. All are off at first. */
+export const FEATURES = {
+  burn_fees: "The DAO's share of transaction fees is burned.",
+} as const;
+
+export type FeatureName = keyof typeof FEATURES;
