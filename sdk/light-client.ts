@@ -3,6 +3,7 @@
  * docs/develop/light-client.md.
  */
 
+export { beaconOf } from '../actors/pocket/chain/blocks/beacon.ts';
 export { blockHash, decodeHeader, type Header } from '../actors/pocket/chain/blocks/block.ts';
 export {
   type TrustedHeader,

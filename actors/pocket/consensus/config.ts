@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { UpgradeV2 } from '../chain/governance/activation.ts';
 import type { Genesis } from '../chain/state/genesis.ts';
 
 /** The `consensus` section of the node configuration. Block intervals are set in the genesis file, not here. */
@@ -56,6 +57,7 @@ export interface ConsensusStart {
   /** Paths in it are absolute. */
   consensus: ConsensusConfig;
   genesis: Genesis;
+  upgradeV2?: UpgradeV2 | undefined;
   /** The software version. A journal is replayed only by the version that wrote it. */
   version: string;
 }

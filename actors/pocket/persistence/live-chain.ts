@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { BalanceCache } from './core/balance-cache.ts';
+import { beaconOf } from '../chain/blocks/beacon.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 
@@ -35,6 +36,7 @@ export class LiveChain {
       commitQc,
       voters: [...voters.list],
       validators: [...validators.active.list],
+      beacon: header.beacon && beaconOf(header),
     };
   }
 

@@ -80,8 +80,8 @@ export interface RelayStateReply {
   sessions: SessionStart[];
   /** The requested claims that exist, plus all that are due. */
   claims: Claim[];
-  /** The block whose state this is. */
-  blockHash: Uint8Array;
+  /** The beacon of the block whose state this is. */
+  beacon: Uint8Array;
   /** For each requested claim, the number of servicers in its session; 0 if its servicer is not one of them. */
   seats: number[];
 }
@@ -124,6 +124,8 @@ export interface Tip {
   voters: Validator[];
   /** The validators of the next height. A change to the set takes effect in the block after it. */
   validators: Validator[];
+  /** The block's beacon. Absent in header version 1, where the block hash takes its place. */
+  beacon?: Uint8Array | undefined;
 }
 
 /** The key and height to prove. */
@@ -163,7 +165,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'control',
       10_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators'],
+      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
     ),
     /**
      * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. Missing accounts
@@ -215,7 +217,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'consensus',
       10_000,
       ['at', 'height', 'pausedSince', 'actors', 'claims'],
-      ['actors', 'staked', 'sessions', 'claims', 'seats', 'blockHash'],
+      ['actors', 'staked', 'sessions', 'claims', 'seats', 'beacon'],
     ),
     /** @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY */
     session: question<SessionRequest, Session>(
@@ -316,7 +318,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators'],
+      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
     ),
     /** Stores accepted transactions durably before the client gets its response. */
     journal: question<{ transactions: Uint8Array[] }, object>('bulk', 10_000, ['transactions'], []),

@@ -80,6 +80,16 @@ export const signerProtocol = defineProtocol('signer', {
       ['height', 'round', 'parentHash'],
       ['proof'],
     ),
+    /**
+     * Computes this validator's beacon proof (80 bytes) for a block that it proposes. It is not recorded either.
+     * @throws HEADER_MALFORMED; SIGNER_OUTDATED if the remote signer does not know header version 2
+     */
+    beacon: question<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>(
+      'consensus',
+      5_000,
+      ['height', 'previous'],
+      ['proof'],
+    ),
     /** Returns the safety record, from which consensus restores its lock. */
     record: question<object, SafetyRecord>('control', 5_000, [], ['height', 'round', 'step', 'prepareQc', 'lockedQc']),
     /**

@@ -26,6 +26,7 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
       identity: () => client.identity(),
       sign: (request) => client.ask('sign', request),
       prove: (place) => client.ask('prove', place),
+      beacon: (place) => client.ask('beacon', place),
       record: () => client.ask('record', {}),
       witness: (body) => client.ask('witness', body),
       recognize: (body) => client.ask('recognize', body),

@@ -5,6 +5,7 @@ import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts'
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { LruMap } from '../../../wasm/lru.ts';
+import { proveBeacon } from '../chain/blocks/beacon.ts';
 import { certificateSignBytes, encodeCertificate } from '../chain/consensus/certificate.ts';
 import {
   consensusSignBytes,
@@ -122,6 +123,7 @@ export class Signer {
       identity: () => ({ publicKey: this.publicKey, address: this.address }),
       sign: (request) => ({ signature: counted(() => this.#sign(request)) }),
       prove: (place) => ({ proof: counted(() => this.#prove(place)) }),
+      beacon: (place) => ({ proof: counted(() => this.#proveBeacon(place)) }),
       record: () => this.#safetyRecord(),
       witness: ({ qc }) => ({ ok: counted(() => this.#witness(decodeQc(qc))) }),
       recognize: (message) => ({ ok: counted(() => this.#recognize(message)) }),
@@ -252,6 +254,10 @@ export class Signer {
   /** The signer builds the VRF input itself, so the key never proves an input that the caller chose freely. */
   #prove(place: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
     return vrfProve(this.#seed, electionInput({ ...place, networkId: this.#networkId }));
+  }
+
+  #proveBeacon({ height, previous }: { height: bigint; previous: Uint8Array }): Uint8Array {
+    return proveBeacon(this.#seed, { networkId: this.#networkId, height, previous });
   }
 
   #certify(peerId: string, expiresMs: number): Uint8Array {

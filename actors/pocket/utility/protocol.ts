@@ -1,4 +1,5 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import type { BeaconProof } from '../chain/blocks/block.ts';
 
 export interface SubmitResult {
   /** 0: accepted. 35: already in the mempool. 95: already committed. Other codes are rejections. */
@@ -40,12 +41,14 @@ export const utilityProtocol = defineProtocol('utility', {
         timestamp_ms: bigint;
         proposer: Uint8Array;
         quorumCertificate: Uint8Array;
+        /** Required from protocol version 2 on. */
+        beacon?: BeaconProof | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
       'consensus',
       10_000,
-      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate'],
+      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon'],
       ['block', 'blockHash'],
     ),
     /**

@@ -162,6 +162,7 @@ function showBlock(answer: unknown): [string, string][] {
   const names = ['height', 'network_id', 'timestamp', 'block_hash', 'state_hash', 'parent_hash', 'proposer_addr'];
   return [
     ...names.map((name): [string, string] => [name, String(header[name] ?? '')]),
+    ...(header.beacon === undefined ? [] : [['beacon', String(header.beacon)] satisfies [string, string]]),
     ['transactions', String(block.transactions.length)],
   ];
 }

@@ -1,5 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { VRF_PROOF_BYTES } from '../consensus/ecvrf.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {
   type CodePrefix,
@@ -22,13 +23,25 @@ import {
 import { type BlockHeader, BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
 
 export { HASH_BYTES };
+/** The header version of genesis, and of all blocks before protocol version 2. */
 export const BLOCK_VERSION = 1;
+/** The header version that adds the beacon. */
+export const BEACON_BLOCK_VERSION = 2;
 
 /** There are eleven trees; the bound leaves room. */
 const MAX_STATE_TREES = 32;
 /** Last millisecond of the year 9999, the end of a protobuf timestamp. */
 const MAX_TIMESTAMP_MS = 253_402_300_799_999n;
+const NONE = new Uint8Array();
 const TREE_NAME = /^[a-z][a-z0-9_]{0,31}$/;
+
+/** The header fields from which the block's beacon follows (beacon.ts). */
+export interface BeaconProof {
+  /** The proposer's VRF proof, 80 bytes. */
+  proof: Uint8Array;
+  /** The parent's beacon, 32 bytes. */
+  previous: Uint8Array;
+}
 
 /**
  * A header is complete when it is proposed and never changes. A draft, which the proposer passes to persistence, has
@@ -57,6 +70,8 @@ export interface Header {
   parentHash: Uint8Array;
   /** bodyRoot of the transactions, 32 bytes. */
   bodyRoot: Uint8Array;
+  /** Present exactly in version 2. */
+  beacon?: BeaconProof;
 }
 
 export interface Block {
@@ -142,6 +157,8 @@ function headerFields(header: Header, prefix: CodePrefix) {
     version: header.version,
     parentHash: header.parentHash,
     bodyRoot: header.bodyRoot,
+    beaconProof: header.beacon?.proof ?? NONE,
+    prevBeacon: header.beacon?.previous ?? NONE,
   };
 }
 
@@ -167,6 +184,9 @@ function headerOf(wire: BlockHeader, prefix: CodePrefix): Header {
     parentHash: wire.parentHash,
     bodyRoot: wire.bodyRoot,
   };
+  if (wire.beaconProof.length + wire.prevBeacon.length > 0) {
+    header.beacon = { proof: wire.beaconProof, previous: wire.prevBeacon };
+  }
   checkHeader(header, prefix);
   return header;
 }
@@ -182,8 +202,8 @@ function hashOf(hex: string, prefix: CodePrefix, field: string): Uint8Array {
 
 /** Checks the fields of a draft or complete header. */
 function checkHeader(header: Header, prefix: CodePrefix): void {
-  if (header.version !== BLOCK_VERSION) {
-    throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node supports only block version ${BLOCK_VERSION}`, {
+  if (header.version !== BLOCK_VERSION && header.version !== BEACON_BLOCK_VERSION) {
+    throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node supports only block versions ${BLOCK_VERSION} and ${BEACON_BLOCK_VERSION}`, {
       version: header.version,
     });
   }
@@ -205,6 +225,17 @@ function checkHeader(header: Header, prefix: CodePrefix): void {
     ensure(isEmptyOr(HASH_BYTES, header[field]), prefix, field, 'must be 32 bytes');
   }
   checkTrees(header.stateTreeHashes, prefix);
+  checkBeacon(header, prefix);
+}
+
+function checkBeacon({ version, height, beacon }: Header, prefix: CodePrefix): void {
+  if (version === BLOCK_VERSION) {
+    ensure(beacon === undefined, prefix, 'beacon_proof', 'must be empty in version 1');
+    return;
+  }
+  ensure(height > 0n, prefix, 'version', 'must be 1 in the genesis block');
+  ensure(beacon?.proof.length === VRF_PROOF_BYTES, prefix, 'beacon_proof', 'must be 80 bytes');
+  ensure(beacon.previous.length === HASH_BYTES, prefix, 'prev_beacon', 'must be 32 bytes');
 }
 
 function checkTrees(trees: Header['stateTreeHashes'], prefix: CodePrefix): void {

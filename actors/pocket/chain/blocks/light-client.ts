@@ -2,11 +2,13 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeQc, STEP_COMMIT, verifyQc } from '../consensus/consensus.ts';
 import { type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
+import { continuesBeacon, hasValidBeaconProof } from './beacon.ts';
 import { blockHash, type Header } from './block.ts';
 
 /** A trusted header, against which later ones are verified. */
 export interface TrustedHeader {
-  readonly header: Pick<Header, 'networkId' | 'height' | 'timestamp_ms' | 'stateHash' | 'nextValSetHash'>;
+  /** With the whole header, the next one is also checked to continue its beacon. */
+  readonly header: Header | Pick<Header, 'networkId' | 'height' | 'timestamp_ms' | 'stateHash' | 'nextValSetHash'>;
   /** Its blockHash, 32 bytes. */
   readonly hash: Uint8Array;
 }
@@ -67,7 +69,7 @@ export function verifyDecided(
   return next;
 }
 
-/** Checks that this is the trusted set, that it is the header's set, and that it committed the header. */
+/** Checks that this is the trusted set, that it is the header's set, that it committed the header, and the beacon proof. */
 function requireDecided(
   { header, hash }: VerifiedHeader,
   commitQc: Uint8Array,
@@ -87,6 +89,9 @@ function requireDecided(
     throw refuse('LIGHT_QC_FOREIGN', header, 'its certificate is for another block or another step');
   }
   verify(qc, validators, header.networkId);
+  if (!hasValidBeaconProof(header, validators)) {
+    throw refuse('LIGHT_HEADER_INVALID', header, "its beacon proof is not its proposer's");
+  }
 }
 
 function requireSuccession(trusted: TrustedHeader, header: Header): void {
@@ -97,9 +102,11 @@ function requireSuccession(trusted: TrustedHeader, header: Header): void {
   check(header.networkId === before.networkId, `it belongs to network ${header.networkId}`);
   check(header.height > before.height, `height ${before.height} is already trusted`);
   check(header.timestamp_ms > before.timestamp_ms, 'its time is not after that of the trusted header');
+  if ('version' in before) check(header.version >= before.version, 'its version is lower than that of the trusted header');
   if (header.height > before.height + 1n) return;
   check(equalBytes(header.parentHash, trusted.hash), 'its parent is not the trusted block');
   check(equalBytes(header.prevStateHash, before.stateHash), 'its previous state hash is not the trusted one');
+  if ('version' in before) check(continuesBeacon(header, before), 'its previous beacon is not the trusted one');
 }
 
 function refuse(code: string, header: Header, reason: string): CodedError {

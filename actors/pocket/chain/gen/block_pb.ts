@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file block.proto.
  */
 export const file_block: GenFile = /*@__PURE__*/
-  fileDesc("CgtibG9jay5wcm90bxIEY29yZSLdAgoLQmxvY2tIZWFkZXISDgoGaGVpZ2h0GAEgASgEEhIKCm5ldHdvcmtfaWQYAiABKAkSEgoKc3RhdGVfaGFzaBgDIAEoCRIXCg9wcmV2X3N0YXRlX2hhc2gYBCABKAkSGAoQcHJvcG9zZXJfYWRkcmVzcxgFIAEoDBIaChJxdW9ydW1fY2VydGlmaWNhdGUYBiABKAwSLQoJdGltZXN0YW1wGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIuChFzdGF0ZV90cmVlX2hhc2hlcxgIIAMoCzITLmNvcmUuU3RhdGVUcmVlSGFzaBIUCgx2YWxfc2V0X2hhc2gYCSABKAkSGQoRbmV4dF92YWxfc2V0X2hhc2gYCiABKAkSDwoHdmVyc2lvbhgLIAEoDRITCgtwYXJlbnRfaGFzaBgMIAEoDBIRCglib2R5X3Jvb3QYDSABKAwiKwoNU3RhdGVUcmVlSGFzaBILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAkiRgoFQmxvY2sSJwoMYmxvY2tfaGVhZGVyGAEgASgLMhEuY29yZS5CbG9ja0hlYWRlchIUCgx0cmFuc2FjdGlvbnMYAiADKAxiBnByb3RvMw", [file_google_protobuf_timestamp]);
+  fileDesc("CgtibG9jay5wcm90bxIEY29yZSKIAwoLQmxvY2tIZWFkZXISDgoGaGVpZ2h0GAEgASgEEhIKCm5ldHdvcmtfaWQYAiABKAkSEgoKc3RhdGVfaGFzaBgDIAEoCRIXCg9wcmV2X3N0YXRlX2hhc2gYBCABKAkSGAoQcHJvcG9zZXJfYWRkcmVzcxgFIAEoDBIaChJxdW9ydW1fY2VydGlmaWNhdGUYBiABKAwSLQoJdGltZXN0YW1wGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIuChFzdGF0ZV90cmVlX2hhc2hlcxgIIAMoCzITLmNvcmUuU3RhdGVUcmVlSGFzaBIUCgx2YWxfc2V0X2hhc2gYCSABKAkSGQoRbmV4dF92YWxfc2V0X2hhc2gYCiABKAkSDwoHdmVyc2lvbhgLIAEoDRITCgtwYXJlbnRfaGFzaBgMIAEoDBIRCglib2R5X3Jvb3QYDSABKAwSFAoMYmVhY29uX3Byb29mGA4gASgMEhMKC3ByZXZfYmVhY29uGA8gASgMIlMKC0JlYWNvbklucHV0Eg4KBmRvbWFpbhgBIAEoCRISCgpuZXR3b3JrX2lkGAIgASgJEg4KBmhlaWdodBgDIAEoBBIQCghwcmV2aW91cxgEIAEoDCIrCg1TdGF0ZVRyZWVIYXNoEgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCSJGCgVCbG9jaxInCgxibG9ja19oZWFkZXIYASABKAsyES5jb3JlLkJsb2NrSGVhZGVyEhQKDHRyYW5zYWN0aW9ucxgCIAMoDGIGcHJvdG8z", [file_google_protobuf_timestamp]);
 
 /**
  * Fields 1 to 10 are the published ones. Hashes are lower-case hex there, and stay so.
@@ -86,6 +86,20 @@ export type BlockHeader = Message<"core.BlockHeader"> & {
    * @generated from field: bytes body_root = 13;
    */
   bodyRoot: Uint8Array;
+
+  /**
+   * From version 2: the proposer's ECVRF proof over a BeaconInput.
+   *
+   * @generated from field: bytes beacon_proof = 14;
+   */
+  beaconProof: Uint8Array;
+
+  /**
+   * From version 2: the parent's beacon. With it, the proof can be verified without the parent.
+   *
+   * @generated from field: bytes prev_beacon = 15;
+   */
+  prevBeacon: Uint8Array;
 };
 
 /**
@@ -94,6 +108,40 @@ export type BlockHeader = Message<"core.BlockHeader"> & {
  */
 export const BlockHeaderSchema: GenMessage<BlockHeader> = /*@__PURE__*/
   messageDesc(file_block, 0);
+
+/**
+ * The input of the beacon proof. Never sent.
+ *
+ * @generated from message core.BeaconInput
+ */
+export type BeaconInput = Message<"core.BeaconInput"> & {
+  /**
+   * @generated from field: string domain = 1;
+   */
+  domain: string;
+
+  /**
+   * @generated from field: string network_id = 2;
+   */
+  networkId: string;
+
+  /**
+   * @generated from field: uint64 height = 3;
+   */
+  height: bigint;
+
+  /**
+   * @generated from field: bytes previous = 4;
+   */
+  previous: Uint8Array;
+};
+
+/**
+ * Describes the message core.BeaconInput.
+ * Use `create(BeaconInputSchema)` to create a new message.
+ */
+export const BeaconInputSchema: GenMessage<BeaconInput> = /*@__PURE__*/
+  messageDesc(file_block, 1);
 
 /**
  * @generated from message core.StateTreeHash
@@ -115,7 +163,7 @@ export type StateTreeHash = Message<"core.StateTreeHash"> & {
  * Use `create(StateTreeHashSchema)` to create a new message.
  */
 export const StateTreeHashSchema: GenMessage<StateTreeHash> = /*@__PURE__*/
-  messageDesc(file_block, 1);
+  messageDesc(file_block, 2);
 
 /**
  * @generated from message core.Block
@@ -137,5 +185,5 @@ export type Block = Message<"core.Block"> & {
  * Use `create(BlockSchema)` to create a new message.
  */
 export const BlockSchema: GenMessage<Block> = /*@__PURE__*/
-  messageDesc(file_block, 2);
+  messageDesc(file_block, 3);
 

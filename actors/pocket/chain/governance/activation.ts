@@ -13,6 +13,7 @@ import {
   UPGRADE_V2,
   upgradeEntries,
 } from './protocol-state.ts';
+import { hasRule } from './versions.ts';
 
 /** The switch of a version 1 network to version 2. All its nodes have it in their configuration. */
 export interface UpgradeV2 {
@@ -93,6 +94,12 @@ export function storedRelaysStart(params: readonly Param[]): bigint | null {
   if (find(PROTOCOL_VERSION) !== undefined) return BigInt(find(RELAYS_FROM)?.value ?? 0);
   // In version 1, this parameter is written only by the block that enables relays.
   return find('session_grace')?.height ?? null;
+}
+
+/** The first height whose header has a beacon proof, or null if none is scheduled. No transaction can change it. */
+export function firstBeaconHeight(genesisParams: Params, upgradeV2: UpgradeV2 | undefined): bigint | null {
+  if (hasRule(protocolVersion(genesisParams), 'beacon')) return 1n;
+  return upgradeV2 === undefined ? null : BigInt(upgradeV2.height);
 }
 
 /** The switch that a state records, if the network has made one. */

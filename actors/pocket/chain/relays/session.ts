@@ -9,14 +9,14 @@ import { sessionParams } from './session-rules.ts';
 
 /**
  * Seat assignment. A session depends only on the state before its first block. The seed, which is the previous block's
- * hash, ranks the servicers of a service. All applications share that ranking, and each is served by a contiguous range
+ * beacon, ranks the servicers of a service. All applications share that ranking, and each is served by a contiguous range
  * of it.
  */
 
 /** The session that starts at block `height`, or null. @param last the previous session, if any */
 export function sessionStartedAt(
   height: bigint,
-  parentHash: Uint8Array,
+  parentBeacon: Uint8Array,
   last: SessionStart | undefined,
   { blocksPerSession, version, params }: Pick<RelayRules, 'blocksPerSession' | 'version' | 'params'>,
 ): SessionStart | null {
@@ -29,7 +29,7 @@ export function sessionStartedAt(
     height: start,
     number,
     blocks: blocksPerSession,
-    seed: parentHash,
+    seed: parentBeacon,
     proofSeed: new Uint8Array(),
     params: own,
   };

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { hasValidBeaconProof } from '../blocks/beacon.ts';
 import { blockHash, decodeHeader, type Header } from '../blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../consensus/consensus.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';
@@ -156,6 +157,7 @@ function manifestOf(parts: ManifestParts): SnapshotManifest {
   ensure(equalBytes(qc.blockHash, blockHash(header)), 'SNAPSHOT', 'commit_qc', 'must name the hash of the header');
   const isNamed = equalBytes(validatorSetHash(voters), header.valSetHash);
   ensure(isNamed, 'SNAPSHOT', 'voters', 'must match the validator set hash in the header');
+  ensure(hasValidBeaconProof(header, voters), 'SNAPSHOT', 'header', "must have its proposer's beacon proof");
   checkChunks(parts.chunks);
   return { header, commitQc: parts.commitQc, voters, chunks: parts.chunks };
 }

@@ -26,6 +26,8 @@ export type CoreRequest =
       timestamp_ms: bigint;
       proposer: Uint8Array;
       quorumCertificate: Uint8Array;
+      /** The parent's beacon, if the block needs a beacon proof from the signer. */
+      previousBeacon?: Uint8Array;
     }
   /** With `isDecided`, the block is about to be committed and can be fetched again, so staging need not be durable. */
   | { kind: 'execute'; block: Uint8Array; blockHash: Uint8Array; isDecided: boolean }

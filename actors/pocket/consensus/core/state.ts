@@ -27,6 +27,8 @@ export interface Settings {
   readonly resendMs: number;
   readonly maxClockDriftMs: number;
   readonly election: LeaderElection;
+  /** The first height whose header has a beacon proof. Null if no such height is scheduled. */
+  readonly beaconFrom: bigint | null;
   /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
   readonly snapshotThresholdBlocks: number;
 }

@@ -1,3 +1,4 @@
+import { firstBeaconHeight } from '../../chain/governance/activation.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
@@ -111,7 +112,7 @@ export class Driver {
   }
 }
 
-function toSettings({ genesis, consensus }: ConsensusStart, self: Uint8Array): Settings {
+function toSettings({ genesis, upgradeV2, consensus }: ConsensusStart, self: Uint8Array): Settings {
   const { networkId, blockInterval_ms, emptyBlockInterval_ms, maxBlockBytes, leaderElection } = genesis;
   const { timeout_ms, timeout_cap_ms, resend_ms, max_clock_drift_ms, snapshot_threshold_blocks } = consensus;
   return {
@@ -125,6 +126,7 @@ function toSettings({ genesis, consensus }: ConsensusStart, self: Uint8Array): S
     resendMs: resend_ms,
     maxClockDriftMs: max_clock_drift_ms,
     election: leaderElection,
+    beaconFrom: firstBeaconHeight(genesis.params, upgradeV2),
     snapshotThresholdBlocks: snapshot_threshold_blocks,
   };
 }

@@ -82,11 +82,8 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
       const { proof } = await peers.signer.ask(kind, place, { trace });
       return { kind: 'proved', id, proof };
     }
-    case 'propose': {
-      const { kind, ...question } = ask;
-      const { block } = await peers.utility.ask(kind, question, { trace });
-      return { kind: 'proposed', id, block };
-    }
+    case 'propose':
+      return { kind: 'proposed', id, block: await propose(peers, ask, trace) };
     case 'execute':
       await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
       return { kind: 'executed', id };
@@ -105,6 +102,17 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
     default:
       return fetchFrom(peers, id, ask);
   }
+}
+
+/** Has the ledger build a block, with the signer's beacon proof if it needs one. */
+async function propose(
+  { signer, utility }: Peers,
+  { kind, previousBeacon: previous, ...terms }: Extract<CoreRequest, { kind: 'propose' }>,
+  trace: string,
+): Promise<Uint8Array> {
+  const beacon = previous && { ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })), previous };
+  const { block } = await utility.ask(kind, { ...terms, beacon }, { trace });
+  return block;
 }
 
 /** Writes the parts of a snapshot to the database. */

@@ -10,5 +10,6 @@ export const TEST_SETTINGS: Omit<Settings, 'networkId' | 'self'> = {
   resendMs: 500,
   maxClockDriftMs: 5_000,
   election: 'round_robin',
+  beaconFrom: null,
   snapshotThresholdBlocks: 0,
 };

@@ -8,7 +8,7 @@ import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { accountEntries, actorEntries, valueEntries } from './entries.ts';
-import { completeHeader } from './header.ts';
+import { completeHeader, requireBeacon } from './header.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
 import { buildRelayLayer } from './relays/layer.ts';
 import { RelayState } from './relays/relay-state.ts';
@@ -139,6 +139,7 @@ export class ChainState {
     const parent = this.view(block.header.parentHash);
     const height = parent.header.height + 1n;
     this.#staging.requireRoom(height, this.#tip.header.height);
+    requireBeacon(block.header, parent.header, parent.validators.active);
     const added = windowOf(receipts, transactions);
     const tries = this.#update(parent.tries, {
       account: accountEntries(changes.accounts),

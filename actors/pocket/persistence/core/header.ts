@@ -1,5 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { continuesBeacon, hasValidBeaconProof } from '../../chain/blocks/beacon.ts';
 import { bodyRoot, type Header } from '../../chain/blocks/block.ts';
+import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 
 /** The expected header fields, derived from the block's parent, transactions and execution. */
@@ -36,6 +38,13 @@ export function completeHeader(header: Header, facts: HeaderFacts): Header {
   complete.stateHash = facts.stateHash;
   complete.stateTreeHashes = facts.stateTreeHashes.map(({ name, root }) => ({ name, root }));
   return complete;
+}
+
+/** @param validators the validators of the header's height @throws HEADER_INVALID */
+export function requireBeacon(header: Header, parent: Header, validators: ValidatorSet): void {
+  const { proof = new Uint8Array(), previous = new Uint8Array() } = header.beacon ?? {};
+  if (!continuesBeacon(header, parent)) throw invalid('prev_beacon', "the parent's beacon", toHex(previous));
+  if (!hasValidBeaconProof(header, validators)) throw invalid('beacon_proof', "the proposer's VRF proof", toHex(proof));
 }
 
 function requireState(header: Header, facts: HeaderFacts): void {

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { beaconOf, continuesBeacon } from '../../chain/blocks/beacon.ts';
 import { blockHash, bodyRoot, decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
@@ -17,6 +18,8 @@ export interface BlockRow {
   /** Null, like the size, if only the header is stored. */
   readonly transactions: number | null;
   readonly size_bytes: number | null;
+  /** Null in header version 1. */
+  readonly beacon: Uint8Array | null;
 }
 
 /** A row of the `tx` table. The execution result is omitted, because it cannot be checked here. */
@@ -59,7 +62,8 @@ export function* findBlockFaults(
     header.timestamp_ms === row.timestamp_ms &&
     equalBytes(header.stateHash, row.state_hash) &&
     equalBytes(header.parentHash, row.parent_hash) &&
-    equalBytes(header.proposerAddress, row.proposer);
+    equalBytes(header.proposerAddress, row.proposer) &&
+    isBeaconCopied(header, row.beacon);
   if (!isCopied) yield 'the columns do not match the header';
   if (parent !== null && !follows(header, parent)) yield 'the block does not follow its parent';
   if (row.height > 0n && !isDecided(row)) yield 'the commit certificate is unreadable or belongs to another block';
@@ -98,8 +102,15 @@ function follows(header: Header, parent: StoredHeader): boolean {
   return (
     header.height === parent.header.height + 1n &&
     equalBytes(header.parentHash, parent.hash) &&
-    equalBytes(header.prevStateHash, parent.header.stateHash)
+    equalBytes(header.prevStateHash, parent.header.stateHash) &&
+    continuesBeacon(header, parent.header)
   );
+}
+
+function isBeaconCopied(header: Header, column: Uint8Array | null): boolean {
+  if (header.beacon === undefined) return column === null;
+  const beacon = orNull(() => beaconOf(header));
+  return beacon !== null && column !== null && equalBytes(beacon, column);
 }
 
 function isDecided({ height, hash, commit_qc }: BlockRow): boolean {

@@ -1,3 +1,4 @@
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { paramsAt } from '../../chain/governance/activation.ts';
@@ -28,14 +29,15 @@ export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'p
 
 export function getRelayState({ chain }: Store, { at, ...request }: Request<'relays'>): Reply<'relays'> {
   const { view, rules } = chain.state.relays(at);
-  const { tries, hash } = chain.state.view(at);
+  const { tries, header } = chain.state.view(at);
   const staked = RELAY_ACTOR_TYPES.map((type) => ({ type, count: tries.size(actorTree(type)) }));
-  return { ...view.answer(request, rules), staked, blockHash: hash };
+  return { ...view.answer(request, rules), staked, beacon: beaconOf(header) };
 }
 
 export function getSession({ chain, context }: Store, request: Request<'session'>): Reply<'session'> {
   const { view, rules } = chain.state.relays(null);
-  const tip = getTipId(chain.state);
+  const { header } = chain.state.tip;
+  const tip = { height: header.height, beacon: beaconOf(header) };
   const next = paramsAt(chain.state.tip.params, tip.height + 1n, context.config);
   const isGoverned = hasRule(protocolVersion(next), 'governance');
   return view.session(request, isGoverned ? readRelayRules(next, rules.from) : rules, tip);

@@ -1,3 +1,4 @@
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
@@ -31,6 +32,7 @@ const BLOCKS: CopyTarget = {
     commit_qc: 'bytea',
     transactions: 'int4',
     size_bytes: 'int4',
+    beacon: 'bytea',
   },
 };
 const TRANSACTIONS: CopyTarget = {
@@ -212,7 +214,8 @@ function blockRow({ header, hash, commitQc, transactions }: BlockEntry): ColumnV
   const bytes = encodeHeader(header);
   const count = transactions?.length ?? null;
   const size = transactions?.reduce((sum, { length }) => sum + length, bytes.length) ?? null;
-  return [height, hash, bytes, stateHash, parentHash, proposerAddress, timestamp_ms, commitQc, count, size];
+  const beacon = header.beacon === undefined ? null : beaconOf(header);
+  return [height, hash, bytes, stateHash, parentHash, proposerAddress, timestamp_ms, commitQc, count, size, beacon];
 }
 
 function balancesOf(table: 'account' | 'pool'): CopyTarget {

@@ -10,7 +10,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import { BLOCK_VERSION, bodyRoot, decodeHeader, encodeHeader, type Header } from '../../chain/blocks/block.ts';
+import { BEACON_BLOCK_VERSION, type BeaconProof, BLOCK_VERSION, bodyRoot, decodeHeader, encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -200,6 +200,8 @@ export function draft(
     parentQc?: Uint8Array;
     actors?: Actor[];
     removedActors?: ActorKey[];
+    /** Makes it a header of version 2. */
+    beacon?: BeaconProof;
   } = {},
 ): { header: Uint8Array; transactions: Uint8Array[]; changes: ChangeSet; receipts: ReceiptRow[] } {
   const payments = options.payments ?? [];
@@ -218,7 +220,7 @@ export function draft(
     stateTreeHashes: [],
     valSetHash: new Uint8Array(),
     nextValSetHash: new Uint8Array(),
-    version: BLOCK_VERSION,
+    ...(options.beacon ? { version: BEACON_BLOCK_VERSION, beacon: options.beacon } : { version: BLOCK_VERSION }),
     parentHash: parent.blockHash,
     bodyRoot: bodyRoot(transactions),
   };

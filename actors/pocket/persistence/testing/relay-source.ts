@@ -17,12 +17,12 @@ export class RelaySource {
     this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: [] }));
   }
 
-  answer(request: RelayRequest, blockHash: Uint8Array): RelayStateReply {
+  answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {
     const staked = [1, 2, 3].map((type) => ({ type, count: this.#count(type) }));
-    return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, blockHash };
+    return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, beacon };
   }
 
-  session(request: SessionRequest, tip: { height: bigint; hash: Uint8Array }): Session {
+  session(request: SessionRequest, tip: { height: bigint; beacon: Uint8Array }): Session {
     return new RelayView(this.#state, []).session(request, this.#rules, tip);
   }
 

@@ -1,3 +1,4 @@
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -71,6 +72,11 @@ export function renderBlock(header: Header, transactions: Uint8Array[], commitQc
         parent_hash: toHex(header.parentHash),
         body_root: toHex(header.bodyRoot),
         block_hash: toHex(blockHash(header)),
+        ...(header.beacon && {
+ beacon: toHex(beaconOf(header)),
+ beacon_proof: toHex(header.beacon.proof),
+ prev_beacon: toHex(header.beacon.previous),
+ }),
       },
       transactions: transactions.map(toHex),
     },

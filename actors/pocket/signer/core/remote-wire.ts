@@ -11,7 +11,9 @@ import type { SignerProtocol } from '../protocol.ts';
  * matched by ID. Payloads are msgpack maps. Both ends validate them against the schemas below, so a misbehaving peer
  * can only lose its connection.
  */
-export const REMOTE_PROTOCOL = '/potoroo/signer/1';
+export const REMOTE_PROTOCOL = '/potoroo/signer/2';
+/** The same without `beacon`. A signer that has only this version cannot read headers of version 2. */
+export const REMOTE_PROTOCOL_V1 = '/potoroo/signer/1';
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
 /** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */
@@ -57,6 +59,7 @@ const BODIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['body']> } = {
   identity: nothing,
   sign: z.strictObject(message),
   prove: z.strictObject({ height, round, parentHash: bytes(32, 32) }),
+  beacon: z.strictObject({ height, previous: bytes(32, 32) }),
   record: nothing,
   witness: z.strictObject({ qc }),
   recognize: z.strictObject({ ...message, signature }),
@@ -76,6 +79,7 @@ const REPLIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['reply']> } = {
   identity,
   sign: z.strictObject({ signature }),
   prove: z.strictObject({ proof: bytes(80, 80) }),
+  beacon: z.strictObject({ proof: bytes(80, 80) }),
   record: z.strictObject({
     height,
     round,

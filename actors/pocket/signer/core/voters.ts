@@ -93,6 +93,6 @@ function nextSet(header: Header, validators: readonly Voter[]): ValidatorSet {
 function genesisBefore(header: Header, networkId: string, set: ValidatorSet): TrustedHeader {
   const { parentHash, prevStateHash } = header;
   const nextValSetHash = validatorSetHash(set);
-  const genesis = { ...header, networkId, height: 0n, timestamp_ms: 0n, stateHash: prevStateHash, nextValSetHash };
+  const genesis = { networkId, height: 0n, timestamp_ms: 0n, stateHash: prevStateHash, nextValSetHash };
   return { header: genesis, hash: parentHash };
 }

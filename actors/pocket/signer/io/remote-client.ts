@@ -7,6 +7,7 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../..
 import { backoffMs } from '../../../../runtime/libp2p/backoff.ts';
 import type { Frame } from '../../../../runtime/libp2p/frame.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import { decodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {
   decodeResponse,
@@ -15,6 +16,7 @@ import {
   FRAME_REQUEST,
   parseReply,
   REMOTE_PROTOCOL,
+  REMOTE_PROTOCOL_V1,
   type RemoteMethod,
   type RemoteMethods,
   type RemoteRequest,
@@ -35,6 +37,7 @@ const REPLACED_WAIT_MS = 15_000;
 const UNREACHED = 'SIGNER_UNREACHABLE';
 /** The most pending requests. Signing, witnessing and certifying each send one at a time. */
 const MAX_OPEN = 64;
+const OUTDATED = SIGNER_ERRORS.SIGNER_OUTDATED;
 
 export interface RemoteClientOptions {
   /** Multiaddr that ends with the signer's peer id. */
@@ -73,6 +76,8 @@ export class RemoteClient {
   #said: string | undefined;
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
+  /** True if the signer does not know header version 2. */
+  #isOutdated = false;
   #replaced = false;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
@@ -113,10 +118,11 @@ export class RemoteClient {
     }
   }
 
-  /** @throws SIGNER_UNREACHABLE, MAILBOX_FULL, or the signer's own error */
+  /** @throws SIGNER_UNREACHABLE, SIGNER_OUTDATED, MAILBOX_FULL, or the signer's own error */
   async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
+    if (this.#isOutdated && needsBeacon({ ask, body } as RemoteRequest)) throw new CodedError('SIGNER_OUTDATED', OUTDATED);
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
@@ -180,6 +186,7 @@ export class RemoteClient {
       metrics.connected.set(1);
       metrics.connects.inc({ outcome: 'connected' });
       log.info({ address, validator: toHex(identity.address) }, 'remote signer connected');
+      if (this.#isOutdated) log.warn({ address, code: 'SIGNER_OUTDATED' }, OUTDATED);
     } catch (error) {
       stream?.close('the handshake failed');
       if (this.#stopped) return;
@@ -193,7 +200,8 @@ export class RemoteClient {
     const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
-      const stream = await connection.newStream(REMOTE_PROTOCOL, { signal });
+      const stream = await connection.newStream([REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1], { signal });
+      this.#isOutdated = stream.protocol === REMOTE_PROTOCOL_V1;
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {
@@ -293,4 +301,9 @@ export class RemoteClient {
       { address },
     );
   }
+}
+
+/** True for requests that an outdated signer would not understand. It would close the connection on an unknown method. */
+function needsBeacon({ ask, body }: RemoteRequest): boolean {
+  return ask === 'beacon' || (ask === 'trust' && decodeHeader(body.header).beacon !== undefined);
 }

@@ -12,6 +12,7 @@ import {
   FRAME_ANSWER,
   FRAME_REQUEST,
   REMOTE_PROTOCOL,
+  REMOTE_PROTOCOL_V1,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
 import type { SignerHandlers } from '../signer.ts';
@@ -65,7 +66,7 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle(REMOTE_PROTOCOL, (stream, connection) => server.#onStream(stream, connection), {
+    await host.handle([REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1], (stream, connection) => server.#onStream(stream, connection), {
       maxInboundStreams: MAX_STREAMS,
     });
     try {
@@ -139,6 +140,8 @@ export class RemoteServer {
         return answers.sign(body);
       case 'prove':
         return answers.prove(body);
+      case 'beacon':
+        return answers.beacon(body);
       case 'record':
         return answers.record(body);
       case 'witness':

@@ -17,7 +17,13 @@ import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
-import { TEST_NETWORK, testValidators } from '../../chain/testing/fixtures.ts';
+import { proveBeacon } from '../../chain/blocks/beacon.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { decodeRequest, encodeResponse, FRAME_ANSWER, REMOTE_PROTOCOL_V1 } from '../core/remote-wire.ts';
+import { createLinkHost } from './link-host.ts';
+import { LinkStream } from './link-stream.ts';
+import { TEST_NETWORK, testHeader, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
@@ -173,6 +179,35 @@ describe('a remote signer', () => {
     assert.ok(vrfVerify(publicKey, electionInput({ ...place, networkId: TEST_NETWORK }), proof));
     const certify = { peerId: nodeId, expires_ms: Date.now() + 60_000 };
     assert.ok((await client.ask('certify', certify)).certificate.length > 64);
+    const next = { height: 5n, previous: blockHash };
+    const beacon = await client.ask('beacon', next);
+    assert.equal(toHex(beacon.proof), toHex(proveBeacon(seed, { ...next, networkId: TEST_NETWORK })));
+  });
+
+  it('that predates the beacon keeps its connection, and the node says that it must be upgraded', async () => {
+    const host = await createLinkHost({ key: serverKey!, listen: ['/ip4/127.0.0.1/tcp/0'], gate: {} });
+    ends.push(() => host.stop());
+    const identity = { publicKey, address: validators[0]!.address };
+    const asked: string[] = [];
+    await host.handle(REMOTE_PROTOCOL_V1, (stream) => {
+      const link: LinkStream = new LinkStream(stream, systemClock, {
+        frame: ({ payload }) => {
+          const { id, ask } = decodeRequest(payload);
+          asked.push(ask);
+          link.send(FRAME_ANSWER, encodeResponse({ id, body: identity }));
+        },
+        closed: () => undefined,
+      });
+    });
+    await host.start();
+    const { log, warnings } = listening();
+    const client = await node(String(host.getMultiaddrs()[0]), { log });
+    assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
+    await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
+    const header = encodeHeader({ ...testHeader(), version: 2, beacon: { proof: new Uint8Array(80), previous: blockHash } });
+    await assert.rejects(client.ask('trust', { header, commitQc: blockHash, validators: [] }), { code: 'SIGNER_OUTDATED' });
+    await client.ask('identity', {});
+    assert.deepEqual(asked, ['hello', 'identity']);
   });
 
   it('can disconnect and return: requests in between fail as transient, and earlier signatures remain recorded', async () => {

@@ -1,9 +1,10 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { BLOCK_VERSION, type Block, bodyRoot, HASH_BYTES, type Header } from '../../chain/blocks/block.ts';
+import { BEACON_BLOCK_VERSION, type BeaconProof, BLOCK_VERSION, type Block, bodyRoot, HASH_BYTES, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 import type { StateView } from './state-view.ts';
 
@@ -21,6 +22,8 @@ export interface ProposalTerms {
   readonly timestamp_ms: bigint;
   readonly proposer: Uint8Array;
   readonly quorumCertificate: Uint8Array;
+  /** Present from protocol version 2 on. Persistence verifies it when the block is staged. */
+  readonly beacon?: BeaconProof | undefined;
 }
 
 /** Bytes that state hash and tree roots add to a draft header: at most 32 trees of about 110 bytes each. */
@@ -46,7 +49,7 @@ export function draftHeader(
     stateTreeHashes: [],
     valSetHash: new Uint8Array(),
     nextValSetHash: new Uint8Array(),
-    version: BLOCK_VERSION,
+    ...(terms.beacon ? { version: BEACON_BLOCK_VERSION, beacon: terms.beacon } : { version: BLOCK_VERSION }),
     parentHash: terms.parent,
     bodyRoot: bodyRoot(transactions),
   };
@@ -62,6 +65,7 @@ export function checkProposal(terms: ProposalTerms, parent: Parent, rules: Ledge
   if (terms.height !== parent.height + 1n) refuse(`the parent has height ${parent.height}`);
   if (terms.timestamp_ms <= parent.timestamp_ms) refuse(`the time is not after the parent's ${parent.timestamp_ms}`);
   if (!isActive(terms.proposer, parent, rules)) refuse('the proposer is not an active validator');
+  if (hasRule(rules.version, 'beacon') !== (terms.beacon !== undefined)) refuse(beaconRule(rules));
 }
 
 /** The signers of the certificate in a proposal request. @throws CodedError PROPOSAL_INVALID */
@@ -94,6 +98,12 @@ export function checkSuccession(header: Header, parent: Parent, rules: LedgerRul
   check(equalBytes(header.prevStateHash, parent.stateHash), "its previous state hash is not the parent's");
   check(header.timestamp_ms > parent.timestamp_ms, "its time is not after the parent's");
   check(isActive(header.proposerAddress, parent, rules), 'its proposer is not an active validator');
+  check(hasRule(rules.version, 'beacon') === (header.beacon !== undefined), beaconRule(rules));
+}
+
+function beaconRule({ version }: LedgerRules): string {
+  const needs = hasRule(version, 'beacon') ? 'must have' : 'cannot have';
+  return `headers of protocol version ${version} ${needs} a beacon proof (all nodes need the same upgrade_v2)`;
 }
 
 /** True for a member of the validator set of the height after the parent. */

@@ -33,7 +33,7 @@ export interface TestBlock {
 
 /** What a chain asks persistence for, where it has relays. */
 export interface RelayStore {
-  answer(request: RelayRequest, blockHash: Uint8Array): RelayStateReply;
+  answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
   apply(changes: ChangeSet): void;
 }
 

@@ -1,3 +1,4 @@
+import { beaconOf } from '../../../chain/blocks/beacon.ts';
 import { STEP_DECIDE } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
@@ -59,7 +60,8 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], validators
   const { height, stateHash, timestamp_ms } = header;
   const { qc, bytes: commitQc } = certified;
   const voters = [...s.validators.list];
-  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators });
+  const beacon = header.beacon && beaconOf(header);
+  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators, beacon });
 }
 
 export function onCommitFailed(s: State, code: string) {

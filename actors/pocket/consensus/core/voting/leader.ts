@@ -84,6 +84,7 @@ function proposeWhenDue(s: State) {
   const dueMs = proposalDueMs(s);
   if (s.nowMs < dueMs) return waitUntil(s, dueMs);
   const nextMs = tip.timestamp_ms + 1n;
+  const hasBeacon = settings.beaconFrom !== null && s.height >= settings.beaconFrom;
   const presentMs = BigInt(Math.floor(wallClockMs(s)));
   ask(s, {
     kind: 'propose',
@@ -92,6 +93,7 @@ function proposeWhenDue(s: State) {
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     quorumCertificate: buildFullCommitQc(s) ?? new Uint8Array(),
+    ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
   });
 }
 

@@ -33,7 +33,7 @@ export class RelayView {
   answer(
     { height, pausedSince, actors, claims }: RelayRequest,
     rules: RelayRules,
-  ): Omit<RelayStateReply, 'staked' | 'blockHash'> {
+  ): Omit<RelayStateReply, 'staked' | 'beacon'> {
     const due = this.#dueClaims(height);
     const asked = claims.flatMap((place) => this.#claim(toHex(claimKey(place))) ?? []);
     const found = new Map<string, Actor>();
@@ -57,18 +57,18 @@ export class RelayView {
 
   /**
    * The servicers of an application, with all actors as they were at the start of the session.
-   * @param tip the height and hash of this view's block
+   * @param tip the height and beacon of this view's block
    * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY
    */
   session(
     { application: address, service, height }: SessionRequest,
     rules: RelayRules,
-    tip: { readonly height: bigint; readonly hash: Uint8Array },
+    tip: { readonly height: bigint; readonly beacon: Uint8Array },
   ): Session {
     const next = tip.height + 1n;
     const at = height === 0n ? next : height;
     const sessions = this.#sessions();
-    const begun = sessionStartedAt(next, tip.hash, sessions.at(-1), rules);
+    const begun = sessionStartedAt(next, tip.beacon, sessions.at(-1), rules);
     const start = [...sessions, ...(begun === null || next < rules.from ? [] : [begun])].find(
       (one) => one.height <= at && at < one.height + one.blocks,
     );

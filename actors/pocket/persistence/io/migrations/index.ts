@@ -9,6 +9,7 @@ import { plainProposals } from './008-plain-proposals.ts';
 import { history } from './009-history.ts';
 import { hashPrefix } from './010-hash-prefix.ts';
 import { keyedLookups } from './011-keyed-lookups.ts';
+import { beacon } from './012-beacon.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -24,4 +25,5 @@ export const MIGRATIONS: readonly Migration[] = [
   history,
   hashPrefix,
   keyedLookups,
+  beacon,
 ];

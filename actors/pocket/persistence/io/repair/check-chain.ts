@@ -1,4 +1,7 @@
-import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { hasValidBeaconProof, type ValidatorKeys } from '../../../chain/blocks/beacon.ts';
+import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { findDifferingTrees } from '../../core/header.ts';
 import {
   type BlockRow,
@@ -41,8 +44,8 @@ export interface ChainReport {
 }
 
 /**
- * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body
- * and parent, the index against the transactions, and the state rebuilt from the rows against the header's state hash.
+ * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
+ * parent and beacon proof, the index against the transactions, and the state rebuilt from the rows against the header's state hash.
  * @param onProgress called after each height
  */
 export async function checkChain(
@@ -57,8 +60,8 @@ export async function checkChain(
   const blocks = await HeightRows.open<BlockRow>(
     tx,
     'block',
-    `select height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions, size_bytes
-      from block where height >= ${stateFrom} order by height`,
+    `select height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions, size_bytes,
+      beacon from block where height >= ${stateFrom} order by height`,
   );
   const index = await HeightRows.open<IndexRow>(
     tx,
@@ -67,6 +70,7 @@ export async function checkChain(
       from tx order by height, index`,
   );
   const state = await StateReplay.open(tx, stateFrom);
+  const keys = await readValidatorKeys(tx);
   const faults = new Faults();
   let parent: StoredHeader | null = null;
   let transactions = 0;
@@ -78,6 +82,7 @@ export async function checkChain(
       for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
       if (!body.every(isIndexed)) faults.add('index', 'the index does not match the transactions', next);
       parent = tryDecode(row);
+      if (parent !== null && !hasValidBeaconProof(parent.header, keys)) faults.add('blocks', 'the beacon proof is invalid', next);
       const tries = await state.advance(next, body);
       if (parent !== null) checkState(parent, tries, faults);
       transactions += body.length;
@@ -90,6 +95,16 @@ export async function checkChain(
     state.release();
   }
   return { height: latest, stateFrom, transactions, soundTo: faults.soundTo(stateFrom, latest), faults: faults.list };
+}
+
+/** The keys of all validators in the stored history, including those that decided a restored snapshot. */
+async function readValidatorKeys(tx: Transaction): Promise<ValidatorKeys> {
+  const staked = await tx()<{ address: Uint8Array; publicKey: Uint8Array }[]>`
+    select distinct address, public_key as "publicKey" from actor where actor_type = ${ACTOR_VALIDATOR} and not removed`;
+  const restored = await tx()<{ voters: Uint8Array }[]>`select voters from beginning`;
+  const all = [...staked, ...restored.flatMap(({ voters }) => decodeValidatorSet(voters).list)];
+  const keys = new Map(all.map((one) => [toHex(one.address), one]));
+  return { byAddress: (address) => keys.get(address) };
 }
 
 function checkState({ header }: StoredHeader, tries: StateTries, faults: Faults): void {

@@ -4,6 +4,8 @@ import type postgres from 'postgres';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
+import { proveBeacon } from '../../../chain/blocks/beacon.ts';
+import { decodeHeader, encodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
@@ -19,6 +21,7 @@ import {
   type TestServer,
   testGenesis,
   testServer,
+  VALIDATOR,
 } from '../../testing/harness.ts';
 import { Database } from '../database.ts';
 import { STATE_TABLES } from '../state-tables.ts';
@@ -222,5 +225,33 @@ describe('a stopped chain', () => {
       const rest = await goOn(LAST);
       assert.deepEqual(rest, hashes.slice(-rest.length), what);
     }
+  });
+
+  it('with a beacon accepts only valid proofs, shows it in SQL, and is found damaged with a wrong proof', async () => {
+    await chainOf(1n);
+    const actor = await startActor(server.url, { schema, genesis: GENESIS });
+    const proved = (height: bigint, previous: Uint8Array, prover = VALIDATOR) => ({
+      beacon: { previous, proof: proveBeacon(seedOf(prover), { networkId: 'test', height, previous }) },
+    });
+    let tip = await actor.ask.tip({});
+    try {
+      tip = await advance(actor, proved(2n, tip.blockHash));
+      for (const wrong of [{}, proved(3n, tip.blockHash), proved(4n, tip.beacon!), proved(3n, tip.beacon!, 1)]) {
+        await assert.rejects(advance(actor, wrong), { code: 'HEADER_INVALID', message: /beacon/ });
+      }
+      tip = await advance(actor, proved(3n, tip.beacon!));
+    } finally {
+      await actor.stop();
+    }
+    const [last] = await sql`select header, beacon from block_by_hash(${toHex(tip.blockHash)})`;
+    assert.equal(last!.beacon, toHex(tip.beacon!));
+    assert.deepEqual((await check()).faults, []);
+
+    const header = decodeHeader(last!.header);
+    const forged = encodeHeader({ ...header, ...proved(3n, header.beacon!.previous, 1) });
+    await sql`update block set header = ${forged} where height = 3`;
+    const { faults, soundTo } = await check();
+    assert.ok(faults.some(({ message }) => message === 'the beacon proof is invalid'));
+    assert.equal(soundTo, 2n);
   });
 });

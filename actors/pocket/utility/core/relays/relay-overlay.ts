@@ -23,8 +23,8 @@ export interface RelayView {
   readonly claims: ReadonlyMap<string, Claim>;
   /** By hex claim key: the number of servicers in the session, or 0 if the claimant has no seat. */
   readonly seats: ReadonlyMap<string, number>;
-  /** The parent's hash. */
-  readonly blockHash: Uint8Array;
+  /** The parent's beacon. */
+  readonly beacon: Uint8Array;
 }
 
 interface Taken {
@@ -47,7 +47,7 @@ export class RelayOverlay {
   /** The number of claims and proofs in this block, by quota. */
   readonly #taken = new Map<bigint, Taken>();
 
-  /** Begins the block. It may start a session, and the parent's hash may become another session's proof seed. */
+  /** Begins the block. It may start a session, and the parent's beacon may become another session's proof seed. */
   constructor(view: RelayView, rules: RelayRules, height: bigint) {
     this.rules = rules;
     this.#view = view;
@@ -58,11 +58,11 @@ export class RelayOverlay {
     this.actors = new Map([book(ACTOR_APP), book(ACTOR_SERVICER)]);
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
     this.#claims = new Map(view.claims);
-    const started = sessionStartedAt(height, view.blockHash, view.sessions.at(-1), rules);
+    const started = sessionStartedAt(height, view.beacon, view.sessions.at(-1), rules);
     if (started !== null) this.#putSession(started);
     if (hasRule(rules.version, 'governance')) this.#keepV1Params();
     for (const session of this.sessions) {
-      if (this.windowsOf(session).proofOpen === height) this.#putSession({ ...session, proofSeed: view.blockHash });
+      if (this.windowsOf(session).proofOpen === height) this.#putSession({ ...session, proofSeed: view.beacon });
     }
   }
 

@@ -39,7 +39,7 @@ export function relayView({ claims: asked }: RelayRequest, answer: RelayStateRep
     sessions: answer.sessions,
     claims: new Map(answer.claims.map((claim) => [toHex(claimKey(claim)), claim])),
     seats: new Map(asked.map((place, i) => [toHex(claimKey(place)), answer.seats[i]!])),
-    blockHash: answer.blockHash,
+    beacon: answer.beacon,
   };
 }
 
