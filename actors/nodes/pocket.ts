@@ -146,7 +146,7 @@ export function supervisionGroups(
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
     child<UtilityStart>('pocket/utility', { utility, genesis, ...schedule }),
-    child<ConsensusStart>('pocket/consensus', { consensus, genesis, version }),
+    child<ConsensusStart>('pocket/consensus', { consensus, genesis, upgradeV2: schedule.upgradeV2, version }),
   ];
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);

@@ -88,7 +88,9 @@ function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswe
               'Next validators',
               <Hex key="next" value={header.next_val_set_hash} what="next validator set hash" isWhole />,
             ],
-            ...(header.beacon ? [['Beacon', <Hex key="beacon" value={header.beacon} what="beacon" isWhole />] as const] : []),
+            ...(header.beacon
+              ? [['Beacon', <Hex key="beacon" value={header.beacon} what="beacon" isWhole />] as const]
+              : []),
             ...Object.entries(header.state_tree_hashes).map(
               ([tree, root]) =>
                 [`Trie ${tree}`, <Hex key={tree} value={root} what={`root of ${tree}`} isWhole />] as const,

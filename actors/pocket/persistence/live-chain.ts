@@ -1,6 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { BalanceCache } from './core/balance-cache.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
+import { BalanceCache } from './core/balance-cache.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 

@@ -269,7 +269,7 @@ test('a block is invalid only if it would store a NUL character', () => {
     sessions: [],
     claims: new Map(),
     seats: new Map(),
-    blockHash: new Uint8Array(32),
+    beacon: new Uint8Array(32),
   };
   const view = {
     accounts: new Map([[app.hex, BALANCE]]),

@@ -9,7 +9,12 @@ import { beaconOf, proveBeacon } from './beacon.ts';
 import { blockHash, decodeHeader, encodeHeader, type Header } from './block.ts';
 import { trustHeader, verifyDecided, verifyHeader } from './light-client.ts';
 
-const [outsider, ...validators] = testValidators(5) as [TestValidator, TestValidator, TestValidator, ...TestValidator[]];
+const [outsider, ...validators] = testValidators(5) as [
+  TestValidator,
+  TestValidator,
+  TestValidator,
+  ...TestValidator[],
+];
 const [proposer, other] = validators;
 const set = validatorSet(validators);
 const plain = testHeaders(5, () => validators);
@@ -19,11 +24,19 @@ function childOf(parent: Header, input: Partial<Parameters<typeof proveBeacon>[1
   const header = plain[Number(parent.height)]!;
   const { previous = beaconOf(parent) } = input;
   const proof = proveBeacon(prover.seed, { networkId: TEST_NETWORK, height: header.height, previous, ...input });
-  return { ...header, parentHash: blockHash(parent), proposerAddress: proposer.address, version: 2, beacon: { proof, previous } };
+  return {
+    ...header,
+    parentHash: blockHash(parent),
+    proposerAddress: proposer.address,
+    version: 2,
+    beacon: { proof, previous },
+  };
 }
 
 function qcOf(header: Header): Uint8Array {
-  return encodeQc(testQc(validators, { height: header.height, round: 0, step: STEP_COMMIT, blockHash: blockHash(header) }));
+  return encodeQc(
+    testQc(validators, { height: header.height, round: 0, step: STEP_COMMIT, blockHash: blockHash(header) }),
+  );
 }
 
 const follow = (trusted: Header, header: Header) => verifyHeader(trustHeader(trusted), header, qcOf(header), set);
@@ -53,11 +66,15 @@ test('the beacon starts from the last block hash, and the contents of a block do
   assert.deepEqual(beaconOf(childOf(retried)), beaconOf(fourth));
   assert.notDeepEqual(beaconOf(fourth), beaconOf(third));
   // Chains depend on the exact input of the proof.
-  assert.equal(toHex(beaconOf(fourth)), 'PINNED');
+  assert.equal(toHex(beaconOf(fourth)), '565648c8e518a6e33e1dc53b313ced2f548661df32da8bae0cda435cd8badb52');
 });
 
 test('the light client crosses from version 1 to version 2, block by block or by skipping', () => {
-  for (const [trusted, header] of [[lastPlain, third], [third, fourth], [first, fourth]] as const) {
+  for (const [trusted, header] of [
+    [lastPlain, third],
+    [third, fourth],
+    [first, fourth],
+  ] as const) {
     assert.equal(follow(trusted, header).header, header);
   }
 });
@@ -73,7 +90,12 @@ test('a certified header with a wrong proof is refused by the light client and i
   const chunks = [{ tree: 'account' as const, hash: new Uint8Array(32), bytes: 9, rows: 1 }];
   const manifestOf = (header: Header) =>
     decodeSnapshotManifest(
-      encodeSnapshotManifest({ header: encodeHeader(header), commitQc: qcOf(header), voters: encodeValidatorSet(set), chunks }),
+      encodeSnapshotManifest({
+        header: encodeHeader(header),
+        commitQc: qcOf(header),
+        voters: encodeValidatorSet(set),
+        chunks,
+      }),
     );
   assert.deepEqual(manifestOf(fourth).header, fourth);
   const trustedSet = { networkId: TEST_NETWORK, validatorsHash: first.valSetHash };

@@ -51,7 +51,9 @@ export function hasValidBeaconProof(header: Header, validators: ValidatorKeys): 
   if (beacon === undefined) return true;
   const proposer = validators.byAddress(toHex(proposerAddress));
   if (proposer === undefined) return false;
-  return vrfVerify(proposer.publicKey, encodeInput({ networkId, height, previous: beacon.previous }), beacon.proof) !== null;
+  return (
+    vrfVerify(proposer.publicKey, encodeInput({ networkId, height, previous: beacon.previous }), beacon.proof) !== null
+  );
 }
 
 /** True if the header's proof is over its parent's beacon. Once a chain has the beacon, every later header needs it. */

@@ -112,7 +112,7 @@ test('a malformed header is rejected', () => {
     assert.throws(() => encodeHeader(header), { code: 'HEADER_MALFORMED' }, Object.keys(change)[0]);
     assert.throws(() => encodeBlock(blockWith(change)), { code: 'BLOCK_MALFORMED' }, Object.keys(change)[0]);
   }
-  assert.throws(() => encodeHeader({ ...testHeader(), version: 2 }), { code: 'BLOCK_VERSION_UNSUPPORTED' });
+  assert.throws(() => encodeHeader({ ...testHeader(), version: 3 }), { code: 'BLOCK_VERSION_UNSUPPORTED' });
 });
 
 test('a timestamp finer than a millisecond is refused', () => {

@@ -203,9 +203,13 @@ function hashOf(hex: string, prefix: CodePrefix, field: string): Uint8Array {
 /** Checks the fields of a draft or complete header. */
 function checkHeader(header: Header, prefix: CodePrefix): void {
   if (header.version !== BLOCK_VERSION && header.version !== BEACON_BLOCK_VERSION) {
-    throw new CodedError('BLOCK_VERSION_UNSUPPORTED', `this node supports only block versions ${BLOCK_VERSION} and ${BEACON_BLOCK_VERSION}`, {
-      version: header.version,
-    });
+    throw new CodedError(
+      'BLOCK_VERSION_UNSUPPORTED',
+      `this node supports only block versions ${BLOCK_VERSION} and ${BEACON_BLOCK_VERSION}`,
+      {
+        version: header.version,
+      },
+    );
   }
   ensure(isUint64(header.height), prefix, 'height', 'must be from 0 to 2^64 - 1');
   ensure(NETWORK_ID.test(header.networkId), prefix, 'network_id', 'must be 1 to 64 printable ASCII characters');

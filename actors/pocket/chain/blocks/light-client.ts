@@ -102,7 +102,8 @@ function requireSuccession(trusted: TrustedHeader, header: Header): void {
   check(header.networkId === before.networkId, `it belongs to network ${header.networkId}`);
   check(header.height > before.height, `height ${before.height} is already trusted`);
   check(header.timestamp_ms > before.timestamp_ms, 'its time is not after that of the trusted header');
-  if ('version' in before) check(header.version >= before.version, 'its version is lower than that of the trusted header');
+  if ('version' in before)
+    check(header.version >= before.version, 'its version is lower than that of the trusted header');
   if (header.height > before.height + 1n) return;
   check(equalBytes(header.parentHash, trusted.hash), 'its parent is not the trusted block');
   check(equalBytes(header.prevStateHash, before.stateHash), 'its previous state hash is not the trusted one');

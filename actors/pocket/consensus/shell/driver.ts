@@ -1,5 +1,5 @@
-import { firstBeaconHeight } from '../../chain/governance/activation.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { firstBeaconHeight } from '../../chain/governance/activation.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { ConsensusStart } from '../config.ts';

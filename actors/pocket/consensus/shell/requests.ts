@@ -110,7 +110,10 @@ async function propose(
   { kind, previousBeacon: previous, ...terms }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
 ): Promise<Uint8Array> {
-  const beacon = previous && { ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })), previous };
+  const beacon = previous && {
+    ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
+    previous,
+  };
   const { block } = await utility.ask(kind, { ...terms, beacon }, { trace });
   return block;
 }

@@ -1,5 +1,5 @@
-import { beaconOf } from '../../chain/blocks/beacon.ts';
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { paramsAt } from '../../chain/governance/activation.ts';
 import { protocolVersion } from '../../chain/governance/protocol-state.ts';

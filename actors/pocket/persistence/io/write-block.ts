@@ -1,5 +1,5 @@
-import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';

@@ -10,7 +10,15 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import { BEACON_BLOCK_VERSION, type BeaconProof, BLOCK_VERSION, bodyRoot, decodeHeader, encodeHeader, type Header } from '../../chain/blocks/block.ts';
+import {
+  BEACON_BLOCK_VERSION,
+  type BeaconProof,
+  BLOCK_VERSION,
+  bodyRoot,
+  decodeHeader,
+  encodeHeader,
+  type Header,
+} from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';

@@ -22,8 +22,9 @@ export class RelaySource {
     return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, beacon };
   }
 
-  session(request: SessionRequest, tip: { height: bigint; beacon: Uint8Array }): Session {
-    return new RelayView(this.#state, []).session(request, this.#rules, tip);
+  /** Test chains have no headers, so the tip's hash stands for its beacon. */
+  session(request: SessionRequest, { height, hash }: { height: bigint; hash: Uint8Array }): Session {
+    return new RelayView(this.#state, []).session(request, this.#rules, { height, beacon: hash });
   }
 
   apply(changes: ChangeSet): void {

@@ -122,7 +122,8 @@ export class RemoteClient {
   async ask<K extends RemoteMethod>(ask: K, body: RemoteMethods[K]['body']): Promise<RemoteMethods[K]['reply']> {
     const stream = this.#stream;
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
-    if (this.#isOutdated && needsBeacon({ ask, body } as RemoteRequest)) throw new CodedError('SIGNER_OUTDATED', OUTDATED);
+    if (this.#isOutdated && needsBeacon({ ask, body } as RemoteRequest))
+      throw new CodedError('SIGNER_OUTDATED', OUTDATED);
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);

@@ -66,9 +66,13 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle([REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1], (stream, connection) => server.#onStream(stream, connection), {
-      maxInboundStreams: MAX_STREAMS,
-    });
+    await host.handle(
+      [REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1],
+      (stream, connection) => server.#onStream(stream, connection),
+      {
+        maxInboundStreams: MAX_STREAMS,
+      },
+    );
     try {
       await host.start();
     } catch (error) {

@@ -13,20 +13,20 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
+import { proveBeacon } from '../../chain/blocks/beacon.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
 import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
-import { proveBeacon } from '../../chain/blocks/beacon.ts';
-import { encodeHeader } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { decodeRequest, encodeResponse, FRAME_ANSWER, REMOTE_PROTOCOL_V1 } from '../core/remote-wire.ts';
-import { createLinkHost } from './link-host.ts';
-import { LinkStream } from './link-stream.ts';
 import { TEST_NETWORK, testHeader, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
+import { decodeRequest, encodeResponse, FRAME_ANSWER, REMOTE_PROTOCOL_V1 } from '../core/remote-wire.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
 import { Signer } from '../signer.ts';
+import { createLinkHost } from './link-host.ts';
+import { LinkStream } from './link-stream.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
 import { SignerIdentityCache } from './signer-identity-cache.ts';
@@ -204,8 +204,14 @@ describe('a remote signer', () => {
     const client = await node(String(host.getMultiaddrs()[0]), { log });
     assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
     await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
-    const header = encodeHeader({ ...testHeader(), version: 2, beacon: { proof: new Uint8Array(80), previous: blockHash } });
-    await assert.rejects(client.ask('trust', { header, commitQc: blockHash, validators: [] }), { code: 'SIGNER_OUTDATED' });
+    const header = encodeHeader({
+      ...testHeader(),
+      version: 2,
+      beacon: { proof: new Uint8Array(80), previous: blockHash },
+    });
+    await assert.rejects(client.ask('trust', { header, commitQc: blockHash, validators: [] }), {
+      code: 'SIGNER_OUTDATED',
+    });
     await client.ask('identity', {});
     assert.deepEqual(asked, ['hello', 'identity']);
   });

@@ -1,5 +1,13 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { BEACON_BLOCK_VERSION, type BeaconProof, BLOCK_VERSION, type Block, bodyRoot, HASH_BYTES, type Header } from '../../chain/blocks/block.ts';
+import {
+  BEACON_BLOCK_VERSION,
+  type BeaconProof,
+  BLOCK_VERSION,
+  type Block,
+  bodyRoot,
+  HASH_BYTES,
+  type Header,
+} from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';

@@ -82,7 +82,8 @@ export async function checkChain(
       for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
       if (!body.every(isIndexed)) faults.add('index', 'the index does not match the transactions', next);
       parent = tryDecode(row);
-      if (parent !== null && !hasValidBeaconProof(parent.header, keys)) faults.add('blocks', 'the beacon proof is invalid', next);
+      if (parent !== null && !hasValidBeaconProof(parent.header, keys))
+        faults.add('blocks', 'the beacon proof is invalid', next);
       const tries = await state.advance(next, body);
       if (parent !== null) checkState(parent, tries, faults);
       transactions += body.length;
