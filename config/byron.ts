@@ -1,144 +1,138 @@
-import { resolve } from 'node:path';
-import * as z from 'zod';
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import type { ForgeStart } from '../actors/byron/forge/config.ts';
-import { type NetworkConfig, networkConfigSchema } from '../actors/byron/network/config.ts';
-import { type TelemetryConfig, telemetryConfigSchema } from '../actors/telemetry/config.ts';
+import { type NetworkConfig, type NetworkStart, networkConfigSchema } from '../actors/byron/network/config.ts';
+import type { TraceName } from '../actors/byron/traces.ts';
+import { type TelemetryStart, telemetryConfigSchema } from '../actors/telemetry/config.ts';
+import { CodedError } from '../runtime/errors.ts';
 import type { HomeLayout } from '../runtime/files/home-layout.ts';
-import { loadConfigFile } from './load.ts';
-import { logSchema, type NodeConfig, section, supervisionSchema } from './schema.ts';
+import { readByronConfigFile } from './byron/file.ts';
+import { type Logging, readLogging } from './byron/logging.ts';
+import type { ByronConfigFile } from './byron/schema.ts';
+import type { NodeConfig } from './schema.ts';
 
-/** Maps cardano-node's severities to log levels. */
-const SEVERITIES = {
-  Debug: 'debug',
-  Info: 'info',
-  Notice: 'info',
-  Warning: 'warn',
-  Error: 'error',
-  Critical: 'error',
-  Alert: 'error',
-  Emergency: 'error',
-} as const;
+const PROMETHEUS = { host: '127.0.0.1', port: 12_798 };
 
-const file = (standard: string, meaning: string) =>
-  z.string().min(1).default(standard).describe(`${meaning}. Relative to the node home`);
-const number = (standard: number, meaning: string) => z.int().min(0).max(65_535).default(standard).describe(meaning);
-const hash = z
-  .string()
-  .regex(/^[0-9a-f]{64}$/)
-  .optional();
-
-/**
- * A Byron node's configuration. Settings shared with cardano-node keep its key names, and its other keys are ignored.
- * Lowercase sections are specific to Potoroo.
- */
-const byronConfigSchema = z.object({
-  ByronGenesisFile: z
-    .string()
-    .min(1)
-    .optional()
-    .describe('Genesis file, relative to the node home (default: genesis.json)'),
-  GenesisFile: z.string().min(1).optional().describe('Older name of ByronGenesisFile'),
-  ByronGenesisHash: hash.describe('Expected hash of the genesis file, if set'),
-  PBftSignatureThreshold: z
-    .number()
-    .gt(0)
-    .max(1)
-    .default(0.22)
-    .describe(
-      'Fraction of the last k blocks that one genesis key may sign. With n keys it must be at least 1/n + 1/k, or the chain halts',
-    ),
-  'LastKnownBlockVersion-Major': number(0, 'Major protocol version that this node declares in its blocks'),
-  'LastKnownBlockVersion-Minor': number(0, 'Minor part of that protocol version'),
-  'LastKnownBlockVersion-Alt': z.int().min(0).max(255).default(0).describe('Alternative part of that protocol version'),
-  ApplicationName: z
-    .string()
-    .regex(/^[ -~]{1,12}$/)
-    .default('potoroo')
-    .describe('Software name that this node declares in its blocks, up to 12 ASCII characters'),
-  ApplicationVersion: z
-    .int()
-    .min(0)
-    .max(0xffff_ffff)
-    .default(1)
-    .describe('Software version that this node declares in its blocks'),
-  minSeverity: z
-    .enum(Object.keys(SEVERITIES) as (keyof typeof SEVERITIES)[])
-    .default('Info')
-    .describe('Minimum severity to log'),
-  hasPrometheus: z
-    .tuple([z.string().min(1), z.int().min(0).max(65_535)])
-    .default(['127.0.0.1', 12_798])
-    .describe('Host and port of /metrics. Port 0 picks a free port'),
-  database: file('db', 'Database directory'),
-  log: section(logSchema.omit({ level: true })),
-  supervision: section(supervisionSchema),
-  network: section(
-    networkConfigSchema.extend({
-      socket: z
-        .string()
-        .default('node.socket')
-        .describe('Unix socket for local clients such as wallets, relative to the node home. Empty disables it'),
-      topology_file: z
-        .string()
-        .default('topology.json')
-        .describe(
-          'Topology file, with localRoots and publicRoots or with Producers, relative to the node home. If empty, no peers are dialled',
-        ),
-    }),
-  ),
-  forge: z
-    .strictObject({
-      key_file: file('keys/delegate.json', 'Delegate key that signs blocks, mode 0600'),
-      certificate_file: file('keys/certificate.json', 'Delegation certificate from a genesis key to the delegate key'),
-      record_file: file(
-        'forge/record',
-        'Record of the last signed slot. Keep it with the key, never copy it to a second node, and never delete it',
-      ),
-    })
-    .optional()
-    .describe('Enables block forging. Without this section the node only follows the chain'),
-});
+/** cardano-node's command-line flags. They override the file, and their paths are relative to the working directory. */
+export interface ByronOverrides {
+  readonly config?: string;
+  readonly topology?: string;
+  readonly genesisFile?: string;
+  readonly databasePath?: string;
+  readonly socketPath?: string;
+  readonly hostAddr?: string;
+  readonly port?: number;
+  readonly signingKey?: string;
+  readonly delegationCertificate?: string;
+}
 
 /** The start parameters of a Byron node's actors. All paths are absolute. */
 export interface ByronConfig {
   readonly genesis_file: string;
   /** Undefined accepts any genesis file. */
   readonly genesis_hash: string | undefined;
+  /** Whether addresses carry the network magic. If undefined, they do except on mainnet. */
+  readonly requiresMagic: boolean | undefined;
   readonly database: string;
   readonly signatureShare: number;
   readonly log: NodeConfig['log'];
+  readonly traces: readonly TraceName[];
   readonly supervision: NodeConfig['supervision'];
   readonly network: NetworkConfig;
-  readonly telemetry: TelemetryConfig;
+  readonly listener: NonNullable<NetworkStart['listener']>;
+  readonly nodeId: number | undefined;
+  readonly telemetry: TelemetryStart;
   /** Undefined if the node does not forge. */
   readonly forge: Omit<ForgeStart, 'genesis'> | undefined;
+  /** The keys of the file that have no effect. */
+  readonly ignoredKeys: readonly string[];
 }
 
+/** Resolves a path from a flag, or else from the file, or else the default. An empty path stays empty. */
+type PathResolver = (flag: string | undefined, setting: string | undefined, standard: string) => string;
+
 /** @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
-export function loadByronConfig({ home, metricsAddress }: HomeLayout): ByronConfig {
-  const file = loadConfigFile(home, byronConfigSchema, 'create one as described in docs/byron/cluster.md');
-  const at = (path: string): string => (path === '' ? '' : resolve(home, path));
-  const { network, log, forge, hasPrometheus } = file;
-  const [host, port] = hasPrometheus;
+export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}): ByronConfig {
+  const name = flags.config === undefined ? findConfigFile(layout) : resolve(flags.config);
+  const { settings: file, ignored } = readByronConfigFile(name);
+  const path: PathResolver = (flag, setting, standard) => {
+    if (flag !== undefined) return flag && resolve(flag);
+    return setting === undefined ? resolve(layout.home, standard) : setting && resolve(dirname(name), setting);
+  };
+  /** A file that the node only reads may also lie beside the configuration file. */
+  const input: PathResolver = (flag, setting, standard) =>
+    path(flag, setting ?? (existsSync(join(layout.home, standard)) ? undefined : standard), standard);
+
+  const { network, forge } = file;
+  const logging = readLogging(file);
+  const isForging = (forge ?? flags.signingKey ?? flags.delegationCertificate) !== undefined;
   return {
-    genesis_file: at(file.ByronGenesisFile ?? file.GenesisFile ?? 'genesis.json'),
-    genesis_hash: file.ByronGenesisHash,
-    database: at(file.database),
-    signatureShare: file.PBftSignatureThreshold,
-    log: { ...log, file: at(log.file), level: SEVERITIES[file.minSeverity] },
+    genesis_file: input(flags.genesisFile, file.ByronGenesisFile ?? file.GenesisFile, 'genesis.json'),
+    // Beside ByronGenesisFile, the older keys describe the Shelley genesis.
+    genesis_hash: file.ByronGenesisHash ?? (file.ByronGenesisFile === undefined ? file.GenesisHash : undefined),
+    requiresMagic: file.RequiresNetworkMagic,
+    database: path(flags.databasePath, file.database ?? file.DatabasePath, 'db'),
+    signatureShare: Math.min(1, file.PBftSignatureThreshold),
+    log: { ...file.log, file: path(undefined, file.log.file, ''), level: logging.level },
+    traces: logging.traces,
     supervision: file.supervision,
-    network: { ...network, socket: at(network.socket), topology_file: at(network.topology_file) },
-    telemetry: telemetryConfigSchema.parse({ host, port, address_file: metricsAddress }),
-    forge: forge && {
-      key_file: at(forge.key_file),
-      certificate_file: at(forge.certificate_file),
-      record_file: at(forge.record_file),
-      version: [
-        file['LastKnownBlockVersion-Major'],
-        file['LastKnownBlockVersion-Minor'],
-        file['LastKnownBlockVersion-Alt'],
-      ],
-      application: { name: file.ApplicationName, version: file.ApplicationVersion },
+    network: networkConfigSchema.parse({
+      ...network,
+      host: flags.hostAddr ?? network.host,
+      port: flags.port ?? network.port,
+      socket: path(flags.socketPath, network.socket ?? file.SocketPath, 'node.socket'),
+      topology_file: input(flags.topology, network.topology_file, 'topology.json'),
+      peer_sharing: network.peer_sharing ?? file.PeerSharing,
+      max_connections: network.max_connections ?? file.AcceptedConnectionsLimit?.hardLimit,
+      known_peers: network.known_peers ?? file.TargetNumberOfKnownPeers,
+      established_peers: network.established_peers ?? file.TargetNumberOfEstablishedPeers,
+      active_peers: network.active_peers ?? file.TargetNumberOfActivePeers,
+    }),
+    listener: {
+      address_file: join(layout.run, 'network.url'),
+      settings: {
+        host: flags.hostAddr === undefined ? 'network.host' : '--host-addr',
+        port: flags.port === undefined ? 'network.port' : '--port',
+      },
     },
+    nodeId: file.NodeId,
+    telemetry: telemetryOf(file, logging, layout),
+    forge: isForging
+      ? {
+          key_file: input(flags.signingKey, forge?.key_file, 'keys/delegate.json'),
+          certificate_file: input(flags.delegationCertificate, forge?.certificate_file, 'keys/certificate.json'),
+          record_file: path(undefined, forge?.record_file, 'forge/record'),
+          version: [
+            file['LastKnownBlockVersion-Major'],
+            file['LastKnownBlockVersion-Minor'],
+            file['LastKnownBlockVersion-Alt'],
+          ],
+          application: { name: file.ApplicationName, version: file.ApplicationVersion },
+          endEpoch: file.TestShelleyHardForkAtEpoch,
+        }
+      : undefined,
+    ignoredKeys: ignored,
+  };
+}
+
+/** @throws HOME_MISSING */
+function findConfigFile({ home, config }: HomeLayout): string {
+  const found = [config, join(home, 'config.yaml')].find((name) => existsSync(name));
+  if (found !== undefined) return found;
+  const message = `${home} has no config.json: create one as described in docs/byron/cluster.md, or name a file with --config`;
+  throw new CodedError('HOME_MISSING', message, { home });
+}
+
+function telemetryOf(
+  { hasPrometheus, hasEKG }: ByronConfigFile,
+  { prometheus }: Logging,
+  { run, metricsAddress }: HomeLayout,
+): TelemetryStart {
+  const named = (key: string) => ({ host: key, port: key });
+  const isBackend = hasPrometheus === undefined && prometheus !== undefined;
+  return {
+    ...telemetryConfigSchema.parse({ ...(hasPrometheus ?? prometheus ?? PROMETHEUS), address_file: metricsAddress }),
+    settings: named(isBackend ? 'the PrometheusSimple backend in TraceOptions, or set hasPrometheus' : 'hasPrometheus'),
+    ...(hasEKG && { ekg: { ...hasEKG, address_file: join(run, 'ekg.url'), settings: named('hasEKG') } }),
   };
 }

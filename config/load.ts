@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/files/file.ts';
 import { homeLayout } from '../runtime/files/home-layout.ts';
-import { lineOf, parseJson } from '../runtime/files/text.ts';
+import { lineOf, type ParsedText, parseJson } from '../runtime/files/text.ts';
 import { shownValue } from '../runtime/logging/secrets.ts';
 import { type NodeConfig, nodeConfigSchema } from './schema.ts';
 
@@ -16,23 +16,14 @@ const UNREADABLE = 'CONFIG_UNREADABLE';
  * @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID
  */
 export function loadConfig(home: string): NodeConfig {
-  return absolutePaths(loadConfigFile(home, nodeConfigSchema), homeLayout(home).home);
-}
-
-/** Loads a home's config.json with the given schema. @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID */
-export function loadConfigFile<T>(
-  home: string,
-  schema: z.ZodType<T>,
-  advice = 'create a home with `potoroo init` (docs/operate/home.md)',
-): T {
   const layout = homeLayout(home);
   try {
-    return parseBy(schema, readConfigText(layout.config), layout.config);
+    return absolutePaths(parseConfig(readConfigText(layout.config), layout.config), layout.home);
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw error;
     throw new CodedError(
       'HOME_MISSING',
-      `${layout.home} has no config.json: ${advice}, or select another with --home`,
+      `${layout.home} has no config.json: create a home with \`potoroo init\` (docs/operate/home.md), or select another with --home`,
       {
         home: layout.home,
       },
@@ -52,14 +43,15 @@ export function readConfigText(name: string): string {
 
 /** Checks the text of a config.json; `name` is the file name for messages. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
 export function parseConfig(text: string, name = 'config.json'): NodeConfig {
-  return parseBy(nodeConfigSchema, text, name);
+  const value = parseJson(text, { name, code: UNREADABLE });
+  return checkConfig(nodeConfigSchema, { value, lineOf: (path) => lineOf(text, path) }, name);
 }
 
-function parseBy<T>(schema: z.ZodType<T>, text: string, name: string): T {
-  const json = parseJson(text, { name, code: UNREADABLE });
-  const result = schema.safeParse(json);
+/** Checks a parsed configuration file against its schema. @throws CONFIG_INVALID */
+export function checkConfig<T>(schema: z.ZodType<T>, parsed: ParsedText, name: string): T {
+  const result = schema.safeParse(parsed.value);
   if (result.success) return result.data;
-  throw invalid(schema, name, text, json, result.error.issues[0]!);
+  throw invalid(schema, name, parsed, result.error.issues[0]!);
 }
 
 function absolutePaths(config: NodeConfig, home: string): NodeConfig {
@@ -85,12 +77,12 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
 }
 
 /** Builds an error that names the key and its value, with the schema's description as advice. */
-function invalid(schema: z.ZodType, name: string, text: string, json: unknown, issue: z.core.$ZodIssue): CodedError {
+function invalid(schema: z.ZodType, name: string, parsed: ParsedText, issue: z.core.$ZodIssue): CodedError {
   const unknownKey = issue.code === 'unrecognized_keys' ? issue.keys[0]! : null;
   const path = unknownKey === null ? issue.path : [...issue.path, unknownKey];
   const key = path.map(String).join('.') || '(file)';
-  const shown = shownValue(valueAt(json, path), unknownKey === null);
-  const line = lineOf(text, path);
+  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null);
+  const line = parsed.lineOf(path);
   const described = schemaAt(schema, issue.path);
   const fix =
     unknownKey === null

@@ -14,14 +14,18 @@ const NEEDED = [
       Registry: './lib/registry.js',
     },
   ],
-  // Fastify and its plugins load these for test injection and YAML output, which we do not use.
+  // Fastify and its plugins load this for test injection, which we do not use.
   [/[\\/]light-my-request[\\/]index\.js$/, {}],
-  [/[\\/]yaml[\\/]dist[\\/]index\.js$/, {}],
 ];
 
 export const leanPackages = {
   name: 'lean-packages',
-  setup({ onLoad }) {
+  setup({ onResolve, onLoad }) {
+    // Fastify's Swagger plugin loads this for YAML output, which we do not use. Our own imports get the real package.
+    onResolve({ filter: /^yaml$/ }, ({ path, importer }) =>
+      importer.includes('@fastify') ? { path, namespace: 'empty' } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
     for (const [filter, parts] of NEEDED) {
       const lines = Object.entries(parts).map(([name, file]) => `export { default as ${name} } from '${file}';`);
       onLoad({ filter }, () => ({ contents: lines.join('\n') }));

@@ -1,13 +1,13 @@
 import type { ByronConfig } from '../../config/byron.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import type { CodedError } from '../../runtime/errors.ts';
 import type { ActorStatus, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
-import { toHex } from '../../wasm/bytes.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { ForgeStart } from '../byron/forge/config.ts';
 import { readGenesisFile } from '../byron/genesis-file.ts';
 import type { NetworkStart } from '../byron/network/config.ts';
+import { readTopologyFile } from '../byron/network/io/topology-file.ts';
 import type { StorageStart } from '../byron/storage/config.ts';
-import type { TelemetryConfig } from '../telemetry/config.ts';
+import type { TelemetryStart } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
@@ -34,9 +34,13 @@ export interface ByronNode {
 
 /** Starts a Byron node. @throws the coded error of the part that failed to start, or SUPERVISOR_STOPPED */
 export async function startByronNode(options: ByronNodeOptions): Promise<ByronNode> {
-  const { config, stopping } = options;
+  const { config, stopping, log } = options;
+  if (config.ignoredKeys.length > 0) log.info({ keys: config.ignoredKeys }, 'these configuration keys have no effect');
+  // Fail before the database is opened, which can take minutes.
+  readTopologyFile(config);
   shareKernels();
-  const supervisor = createSupervisor(groups(config, readGenesisText(config)), config, options);
+  const { text } = readGenesisFile(config.genesis_file, config.requiresMagic, config.genesis_hash);
+  const supervisor = createSupervisor(groups(config, text), config, options);
   let isStarting = true;
   void stopping.then(() => (isStarting ? supervisor.stop() : undefined));
   try {
@@ -51,30 +55,30 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
     restart: (actor) => supervisor.restart(actor),
     async reload({ log }) {
       await supervisor.renewLog(log.level);
+      // An invalid file would keep the network actor from starting again.
+      readTopologyFile(config);
       await supervisor.restart('network');
     },
     stop: () => supervisor.stop(),
   };
 }
 
-/** @throws BYRON_GENESIS */
-function readGenesisText({ genesis_file: name, genesis_hash: expected }: ByronConfig): string {
-  const { text, genesis } = readGenesisFile(name);
-  const hash = toHex(genesis.hash);
-  if (expected === undefined || hash === expected) return text;
-  const message = `${name} has hash ${hash}, but ByronGenesisHash in config.json is ${expected}. One of them belongs to another network.`;
-  throw new CodedError('BYRON_GENESIS', message, { file: name, hash, expected });
-}
-
 /** In start order. A telemetry failure does not stop the node. */
 function groups(config: ByronConfig, genesis: string): GroupSpec[] {
-  const { supervision, database, signatureShare, network, forge, telemetry } = config;
+  const { supervision, database, signatureShare, requiresMagic, traces, network, listener, nodeId, forge, telemetry } =
+    config;
   const chain = [
-    childSpec(supervision, 'byron/storage', { database, genesis, signatureShare } satisfies StorageStart),
-    childSpec(supervision, 'byron/network', { network, genesis } satisfies NetworkStart),
+    childSpec(supervision, 'byron/storage', {
+      database,
+      genesis,
+      signatureShare,
+      requiresMagic,
+      traces,
+    } satisfies StorageStart),
+    childSpec(supervision, 'byron/network', { network, genesis, listener, nodeId, traces } satisfies NetworkStart),
     ...(forge === undefined ? [] : [childSpec(supervision, 'byron/forge', { ...forge, genesis } satisfies ForgeStart)]),
   ];
-  const metrics = [childSpec(supervision, 'telemetry', telemetry satisfies TelemetryConfig)];
+  const metrics = [childSpec(supervision, 'telemetry', telemetry satisfies TelemetryStart)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
     backoffGroup(config, 'observation', metrics),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { HttpAddress } from '../../runtime/http/listen.ts';
 
 /** Section `telemetry` of the configuration. */
 export const telemetryConfigSchema = z.strictObject({
@@ -48,3 +49,9 @@ export const telemetryConfigSchema = z.strictObject({
 });
 
 export type TelemetryConfig = z.infer<typeof telemetryConfigSchema>;
+
+/** The actor's start parameters. Only a Byron node sets the additional ones. */
+export interface TelemetryStart extends TelemetryConfig, Pick<HttpAddress, 'settings'> {
+  /** The address of the EKG endpoint. */
+  readonly ekg?: Omit<HttpAddress, 'section'>;
+}

@@ -3,20 +3,21 @@ import { hostname } from 'node:os';
 import { type Behaviour, type Context, defineActor } from '../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../runtime/actor/main-protocol.ts';
 import { closeHttp } from '../../runtime/http/listen.ts';
-import type { TelemetryConfig } from './config.ts';
+import type { TelemetryStart } from './config.ts';
 import { CheckpointStore } from './io/checkpoint-store.ts';
 import { createCollector } from './io/collector.ts';
-import { createMetricsServer, listen } from './io/server.ts';
+import { createMetricsServer, listen, serveEkg } from './io/server.ts';
 import type { Traces } from './io/traces/traces.ts';
 import { telemetryMetrics, traceMetrics } from './metrics.ts';
 import { type TelemetryProtocol, telemetryProtocol } from './protocol.ts';
 
 /** Loads the saved totals before it listens, so that a scraper never sees a counter reset. */
-function start(context: Context<TelemetryProtocol, TelemetryConfig>): Behaviour<TelemetryProtocol> {
+function start(context: Context<TelemetryProtocol, TelemetryStart>): Behaviour<TelemetryProtocol> {
   const { clock, config, log } = context;
   const metrics = telemetryMetrics(context.metrics);
   const memory = new CheckpointStore(context.peer(mainProtocol), log);
   let server: Server | undefined;
+  let ekg: Server | undefined;
   let traces: Traces | undefined;
   return {
     tell: {},
@@ -28,10 +29,12 @@ function start(context: Context<TelemetryProtocol, TelemetryConfig>): Behaviour<
       traces = await openTraces(context);
       server = createMetricsServer({ collect, traces, log });
       await listen(server, config, log);
+      if (config.ekg) ekg = await serveEkg(config.ekg, { collect, clock, log });
     },
     async stop() {
       traces?.stop();
       if (server) await closeHttp(server);
+      if (ekg) await closeHttp(ekg);
     },
   };
 }
@@ -43,7 +46,7 @@ async function openTraces({
   log,
   metrics,
   tracer,
-}: Context<TelemetryProtocol, TelemetryConfig>): Promise<Traces | undefined> {
+}: Context<TelemetryProtocol, TelemetryStart>): Promise<Traces | undefined> {
   if (tracer === undefined) return undefined;
   const { Traces } = await import('./io/traces/traces.ts');
   const { otlp_url } = config;
@@ -54,7 +57,7 @@ async function openTraces({
   return new Traces({ clock, log, tracer, metrics: traceMetrics(metrics), exporter });
 }
 
-export default defineActor<TelemetryProtocol, TelemetryConfig>({
+export default defineActor<TelemetryProtocol, TelemetryStart>({
   protocol: telemetryProtocol,
   uses: [mainProtocol],
   listens: [],

@@ -30,7 +30,8 @@ export function takeFileLock(path: string): LockAttempt {
 export function placeLock(path: string, text: string, mayReplace: (text: string) => boolean): boolean {
   // The process id would not be unique, because two containers can use the same ids.
   const own = `${path}.${randomBytes(6).toString('hex')}`;
-  writeFileSync(own, text, { mode: 0o600 });
+  // Flushed, so that a power failure does not leave an empty lock, which could be another program's.
+  writeFileSync(own, text, { mode: 0o600, flush: true });
   try {
     // `link` fails if the lock exists, and creates it atomically, so no reader sees partial content. The second attempt
     // follows the removal of a stale lock.

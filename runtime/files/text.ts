@@ -15,6 +15,13 @@ export interface Source {
   readonly code: string;
 }
 
+/** A parsed file, and where its values stand. */
+export interface ParsedText {
+  readonly value: unknown;
+  /** The 1-based line of the value at a path, or of its nearest existing parent. */
+  lineOf(path: readonly PropertyKey[]): number;
+}
+
 /**
  * Decodes a file as editors, shells and spreadsheets save it: UTF-8 or UTF-16, with or without a byte order mark.
  * @throws CodedError with the code of the source

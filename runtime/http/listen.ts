@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { Server } from 'node:http';
+import type { Server as HttpServer } from 'node:http';
+import type { Server } from 'node:net';
 import { CodedError } from '../errors.ts';
 import { writeFileAtomically } from '../files/atomic-write.ts';
 
@@ -9,6 +10,8 @@ export interface ListenAddress {
   readonly port: number;
   /** The configuration section that has the host and port, such as `rpc`. */
   readonly section: string;
+  /** The names of the settings, if they are not `host` and `port` in that section. */
+  readonly settings?: { readonly host: string; readonly port: string };
 }
 
 /** Converts a `listen` failure into an error that names the configuration key to change. */
@@ -17,7 +20,7 @@ export function listenError(error: unknown, place: ListenAddress): unknown {
   const at = `${place.host}:${place.port}`;
   const failure = (errorCode: string, key: string, problem: string): CodedError =>
     new CodedError(errorCode, `${problem} ${key}`, { host: place.host, port: place.port, key });
-  const port = `${place.section}.port`;
+  const { host, port } = place.settings ?? { host: `${place.section}.host`, port: `${place.section}.port` };
   if (code === 'EADDRINUSE') {
     return failure('PORT_BUSY', port, `${at} is in use by another program: stop it or change`);
   }
@@ -25,7 +28,7 @@ export function listenError(error: unknown, place: ListenAddress): unknown {
     return failure('PORT_FORBIDDEN', port, `no permission to listen on ${at}: change`);
   }
   if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') {
-    return failure('HOST_UNKNOWN', `${place.section}.host`, `this machine has no address ${place.host}: change`);
+    return failure('HOST_UNKNOWN', host, `this machine has no address ${place.host}: change`);
   }
   return error;
 }
@@ -52,7 +55,7 @@ export function publishedPort(path: string): number {
   }
 }
 
-/** The listen address of a node:http server. Port 0 picks a free port, preferring the previous one. */
+/** The listen address of a TCP or HTTP server. Port 0 picks a free port, preferring the previous one. */
 export interface HttpAddress extends ListenAddress {
   /** The file to write the URL to. If it is empty, no file is written. */
   readonly address_file: string;
@@ -95,7 +98,7 @@ function bind(server: Server, host: string, port: number): Promise<void> {
 }
 
 /** Closes open connections immediately, because none of them is worth waiting for. */
-export async function closeHttp(server: Server): Promise<void> {
+export async function closeHttp(server: HttpServer): Promise<void> {
   if (!server.listening) return;
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
   server.closeAllConnections();

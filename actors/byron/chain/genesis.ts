@@ -10,8 +10,7 @@ import type { Parameters } from './parameters.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 
-/** Mainnet is the only network whose addresses carry no network magic. */
-const MAIN_MAGIC = 764_824_073;
+export const MAIN_MAGIC = 764_824_073;
 const SIGNATURE_BYTES = 64;
 
 const number = z.union([z.string().regex(/^\d{1,20}$/), z.int().nonnegative()]).transform(BigInt);
@@ -66,9 +65,14 @@ export interface Genesis {
   readonly entries: readonly GenesisEntry[];
 }
 
-/** @param text the genesis file, as published @throws CodedError BYRON_GENESIS */
-export function readGenesis(text: string): Genesis {
+/**
+ * @param text the genesis file, as published
+ * @param requiresMagic whether addresses carry the network magic. By default they do, except on mainnet.
+ * @throws CodedError BYRON_GENESIS
+ */
+export function readGenesis(text: string, requiresMagic?: boolean): Genesis {
   const json = parse(text);
+  if (json instanceof Object && 'systemStart' in json) throw wrong('it is a Shelley genesis file');
   const result = FILE.safeParse(json);
   if (!result.success) {
     const issue = result.error.issues[0];
@@ -76,7 +80,7 @@ export function readGenesis(text: string): Genesis {
   }
   const file = result.data;
   const { k, protocolMagic } = file.protocolConsts;
-  const addressMagic = protocolMagic === MAIN_MAGIC ? undefined : protocolMagic;
+  const addressMagic = (requiresMagic ?? protocolMagic !== MAIN_MAGIC) ? protocolMagic : undefined;
   const { softforkRule, txFeePolicy, ...plain } = file.blockVersionData;
   const balances = [...redeemable(file.avvmDistr, addressMagic), ...ordinary(file.nonAvvmBalances)];
   if (balances.reduce((sum, [, lovelace]) => sum + lovelace, 0n) > LOVELACE_MAX)

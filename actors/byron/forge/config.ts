@@ -12,4 +12,6 @@ export interface ForgeStart {
   /** The protocol version that forged blocks endorse. */
   readonly version: Version;
   readonly application: { readonly name: string; readonly version: number };
+  /** The first epoch of the next era, if it is configured. No block is forged from then on. */
+  readonly endEpoch?: number | undefined;
 }

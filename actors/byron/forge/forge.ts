@@ -6,7 +6,7 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
-import { type Genesis, readGenesis } from '../chain/genesis.ts';
+import { type Genesis, MAIN_MAGIC, readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
 import { type ForgedBlock, makeBlock, makeBoundaryBlock } from '../chain/make-block.ts';
 import { slotAt, slotStartMs } from '../chain/slots.ts';
@@ -65,9 +65,14 @@ export class Forge {
   /** Waits for the next slot. */
   start(): void {
     if (this.#isStopped) return;
-    const { clock } = this.#environment;
+    const { clock, log } = this.#environment;
     const present = this.#present();
     const slot = present > this.#last ? present : this.#last + 1n;
+    const { endEpoch } = this.#config;
+    if (endEpoch !== undefined && slot >= BigInt(endEpoch) * BigInt(10 * this.#genesis.k)) {
+      log.warn({ slot, epoch: endEpoch }, 'forging has stopped: TestShelleyHardForkAtEpoch ends the Byron era');
+      return;
+    }
     const waitMs = Math.max(0, slotStartMs(this.#genesis, slot) - clock.now());
     this.#cancel = clock.after(Math.min(waitMs, LONGEST_WAIT_MS), () => {
       if (waitMs > LONGEST_WAIT_MS) this.start();
@@ -111,10 +116,10 @@ export class Forge {
   /** Requests the block template. On an empty private chain, it first adds the boundary block that every node creates. */
   async #prospect(slot: bigint): Promise<BlockTemplate> {
     const { storage } = this.#environment;
-    const { magic, hash, addressMagic } = this.#genesis;
+    const { magic, hash } = this.#genesis;
     const delegate = hashKey(this.#keys.delegate);
     const prospect = await storage.ask('prospect', { slot, delegate });
-    if (prospect.standing !== 'empty' || addressMagic === undefined) return prospect;
+    if (prospect.standing !== 'empty' || magic === MAIN_MAGIC) return prospect;
     await storage.ask('add', { blocks: [makeBoundaryBlock(magic, hash, 0n, 0n).bytes] });
     return storage.ask('prospect', { slot, delegate });
   }

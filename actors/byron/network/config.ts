@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import type { HttpAddress } from '../../../runtime/http/listen.ts';
+import type { TraceName } from '../traces.ts';
 
 const peers = (most: number, standard: number) => z.int().min(0).max(most).default(standard);
 
@@ -22,7 +24,7 @@ export const networkConfigSchema = z.strictObject({
   topology_file: z
     .string()
     .default('')
-    .describe('Topology file, with localRoots and publicRoots or with Producers. If empty, no peers are dialled'),
+    .describe('Topology file, in any of the formats of cardano-node. If empty, no peers are dialled'),
   peer_sharing: z.boolean().default(true).describe('Enable the peer-sharing mini-protocol'),
   max_connections: z
     .int()
@@ -47,4 +49,9 @@ export interface NetworkStart {
   network: NetworkConfig;
   /** Text of the genesis file. */
   genesis: string;
+  /** The file in which the listen address is published, and the settings that errors name. */
+  listener?: Pick<HttpAddress, 'address_file' | 'settings'>;
+  /** This node's entry in a topology file that lists several nodes. */
+  nodeId?: number | undefined;
+  traces?: readonly TraceName[];
 }

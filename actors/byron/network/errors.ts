@@ -7,9 +7,8 @@ export const BYRON_NETWORK_ERRORS = {
     'The handshake was refused by one side: the network magic differs, or there is no common protocol version.',
   PEER_CHAIN:
     "This node cannot follow the peer's chain: it has an invalid header or block, or forks more than k blocks back.",
-  TOPOLOGY_INVALID:
-    'The topology file matches neither the Producers format nor the localRoots format. The message names the field.',
+  TOPOLOGY_INVALID: 'The topology file is in none of the formats of cardano-node. The message gives the cause.',
   SOCKET_BUSY:
-    "Another process is listening on the node's Unix socket. Stop it, or set network.socket to another path.",
+    "Another process is listening on the node's Unix socket. Stop it, or choose another path with --socket-path.",
   SOCKET_UNUSABLE: 'The Unix socket path is too long, or is taken by a file that is not a socket.',
 } as const;

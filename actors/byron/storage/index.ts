@@ -19,7 +19,7 @@ export default defineActor<StorageProtocol, StorageStart>({
   listens: [],
   async start(context) {
     const { clock, log, config } = context;
-    const genesis = readGenesis(config.genesis);
+    const genesis = readGenesis(config.genesis, config.requiresMagic);
     const metrics = storageMetrics(context.metrics);
     let follow: (takenBack: readonly VolatileBlock[]) => void = () => undefined;
     const chain = await ChainDb.open({

@@ -1,7 +1,11 @@
+import { rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from 'pino';
+import type { Clock } from '../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
 import { listenHttp } from '../../../runtime/http/listen.ts';
-import type { TelemetryConfig } from '../config.ts';
+import type { TelemetryStart } from '../config.ts';
+import { findEkgSubtree, toEkgTree } from '../core/ekg.ts';
 import { EXPOSITION_TYPE } from '../core/exposition.ts';
 import { TELEMETRY_ERRORS } from '../errors.ts';
 import type { Traces } from './traces/traces.ts';
@@ -24,9 +28,36 @@ interface Served {
   readonly log: Logger;
 }
 
-/** Serves /metrics, /health and /traces. A failed request gets an error response and never crashes the actor. */
+/** Responds to a GET or HEAD request. */
+type Route = (path: string, response: ServerResponse) => Promise<void>;
+
+/** Serves /metrics, /health and /traces. */
 export function createMetricsServer(served: Served): Server {
-  const { log } = served;
+  return createReadOnlyServer((path, response) => answer(path, response, served), served.log);
+}
+
+/** Serves the `cardano_` metrics as EKG's JSON. If the address is unusable, this logs why and the node runs without it. */
+export async function serveEkg(
+  address: NonNullable<TelemetryStart['ekg']>,
+  { collect, clock, log }: Omit<Served, 'traces'> & { readonly clock: Clock },
+): Promise<Server> {
+  const server = createReadOnlyServer(async (path, response) => {
+    const found = findEkgSubtree(toEkgTree(await collect(), clock.now()), path);
+    if (found === undefined) return sendError(response, 404, 'ROUTE_NOT_FOUND');
+    send(response, 200, JSON_TYPE, JSON.stringify(found));
+  }, log);
+  try {
+    log.info({ url: await listenHttp(server, { ...address, section: 'telemetry' }) }, 'EKG server listening');
+    server.on('error', (error) => log.error({ err: error }, 'EKG server error'));
+  } catch (error) {
+    rmSync(address.address_file, { force: true });
+    log.error({ error: toErrorRecord(error) }, 'could not start the EKG server; continuing without it');
+  }
+  return server;
+}
+
+/** A failed request gets an error response and never crashes the actor. */
+function createReadOnlyServer(route: Route, log: Logger): Server {
   const server = createServer(
     {
       maxHeaderSize: HEADER_BYTES,
@@ -36,7 +67,7 @@ export function createMetricsServer(served: Served): Server {
       connectionsCheckingInterval: 1_000,
     },
     (request, response) => {
-      answer(request, response, served).catch((error: unknown) => {
+      dispatch(request, response, route).catch((error: unknown) => {
         log.error({ err: error }, 'cannot collect metrics');
         sendError(response, 503, 'METRICS_UNAVAILABLE');
       });
@@ -48,14 +79,18 @@ export function createMetricsServer(served: Served): Server {
   return server;
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, { collect, traces }: Served): Promise<void> {
+async function dispatch(request: IncomingMessage, response: ServerResponse, route: Route): Promise<void> {
   // Request bodies are ignored.
   request.resume();
   if (request.method !== 'GET' && request.method !== 'HEAD') return sendError(response, 405, 'METHOD_NOT_ALLOWED');
-  const [path] = (request.url ?? '').split('?');
+  const [path = ''] = (request.url ?? '').split('?');
+  return route(path, response);
+}
+
+async function answer(path: string, response: ServerResponse, { collect, traces }: Served): Promise<void> {
   if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect());
   if (path === '/health') return send(response, 200, JSON_TYPE, '{"live":true}');
-  if (path?.startsWith(TRACES)) {
+  if (path.startsWith(TRACES)) {
     if (traces === undefined) return sendError(response, 404, 'TRACES_OFF');
     return send(response, 200, JSON_TYPE, JSON.stringify(traces.spansOf(path.slice(TRACES.length))));
   }
@@ -72,7 +107,7 @@ function send(response: ServerResponse, status: number, type: string, body: stri
 }
 
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-export async function listen(server: Server, config: TelemetryConfig, log: Logger): Promise<void> {
+export async function listen(server: Server, config: TelemetryStart, log: Logger): Promise<void> {
   const url = await listenHttp(server, { ...config, section: 'telemetry' });
   server.on('error', (error) => log.error({ err: error }, 'metrics server error'));
   log.info({ url: `${url}/metrics` }, 'metrics server listening');

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { toHex } from '../../../../wasm/bytes.ts';
-import type { Genesis } from '../../chain/genesis.ts';
+import { type Genesis, MAIN_MAGIC } from '../../chain/genesis.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
 import type { Ledger, LedgerState } from './ledger.ts';
 import { ledgerError } from './ledger-error.ts';
@@ -25,6 +25,7 @@ const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natu
 const FILE = z.object({
   format: z.literal(FORMAT),
   genesis: hash,
+  requiresMagic: z.boolean().optional(),
   tip: z.object({ hash, slot: natural, number: natural, isBoundary: z.boolean() }).optional(),
   delegation: z.object({
     active: z.array(mandate),
@@ -58,7 +59,8 @@ export function saveState({ genesis, state }: Pick<Ledger, 'genesis' | 'state'>)
     const { transaction, index } = parseUtxoKey(key);
     return [transaction, index, address, lovelace];
   });
-  const file = { format: FORMAT, genesis: genesis.hash, ...state, signers: state.signers.list(), outputs };
+  const network = { genesis: genesis.hash, requiresMagic: genesis.addressMagic !== undefined };
+  const file = { format: FORMAT, ...network, ...state, signers: state.signers.list(), outputs };
   return JSON.stringify(file, (_, value) => {
     if (typeof value === 'bigint') return value.toString();
     return value instanceof Uint8Array ? toHex(value) : value;
@@ -78,6 +80,9 @@ export function loadState(text: string, genesis: Genesis): LedgerState {
   const { tip, delegation, updates, signers, outputs, genesis: of } = result.data;
   if (toHex(of) !== toHex(genesis.hash))
     throw ledgerError('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
+  // The setting decides the genesis UTxO. Files without it were written with the default.
+  if ((result.data.requiresMagic ?? genesis.magic !== MAIN_MAGIC) !== (genesis.addressMagic !== undefined))
+    throw ledgerError('BYRON_STATE', 'The ledger state was saved with another value of RequiresNetworkMagic.');
   return {
     tip,
     delegation,

@@ -1,31 +1,39 @@
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { parseJsonOrYaml } from '../../../../runtime/files/yaml.ts';
 
-const port = z.int().min(1).max(65_535);
-const place = z.object({ address: z.string().min(1), port });
 const count = z.int().min(0).max(1_000);
+const port = z
+  .int({ error: ({ input }) => (input === undefined ? 'missing. SRV records are not supported' : undefined) })
+  .min(1)
+  .max(65_535);
+const host = z
+  .string()
+  .trim()
+  .refine((text) => /^[\w.-]+$|^[\da-f.]*:[\da-f.]*:[\da-f.:]*(%\w+)?$/i.test(text), {
+    error: 'expected a host name or an IP address, without a port',
+  });
+const accessPoints = z.array(z.object({ address: host, port }));
+const roots = z.object({ accessPoints, advertise: z.boolean().default(false) });
+const valencies = { valency: count.optional(), hotValency: count.optional(), warmValency: count.optional() };
+const group = roots.extend({ ...valencies, behindFirewall: z.boolean().optional() });
+const producers = z.array(z.object({ addr: host, port, valency: count.default(1) }));
 
-/** The current topology format. */
-const ROOTS = z.object({
-  localRoots: z
-    .array(
-      z.object({
-        accessPoints: z.array(place),
-        advertise: z.boolean().default(false),
-        valency: count.optional(),
-        hotValency: count.optional(),
-        warmValency: count.optional(),
-      }),
-    )
-    .default([]),
-  publicRoots: z.array(z.object({ accessPoints: z.array(place), advertise: z.boolean().default(false) })).default([]),
-  bootstrapPeers: z.array(place).nullish(),
-});
+/** 2019: one file for a whole cluster. */
+const CLUSTER = z.array(z.object({ nodeId: z.int(), nodeAddress: z.object({ port: z.int() }), producers }));
 
-/** The 2019 topology format. */
-const PRODUCERS = z.object({
-  Producers: z.array(z.object({ addr: z.string().min(1), port, valency: count.default(1) })),
+const FILE = z.object({
+  // From 2020.
+  Producers: producers.optional(),
+  // The first P2P format, of 2021.
+  LocalRoots: z.object({ groups: z.array(z.object({ localRoots: roots, ...valencies })) }).optional(),
+  PublicRoots: z.array(z.object({ publicRoots: roots })).optional(),
+  // The current format.
+  localRoots: z.array(group).optional(),
+  publicRoots: z.array(roots).optional(),
+  bootstrapPeers: accessPoints.nullish(),
 });
+const KEYS = Object.keys(FILE.shape);
 
 /** A peer's host name or IP address, and its port, as configured. */
 export interface AccessPoint {
@@ -47,34 +55,71 @@ export interface Topology {
   readonly public: readonly AccessPoint[];
 }
 
-/** @param text a topology file in either format @throws TOPOLOGY_INVALID */
-export function readTopology(text: string): Topology {
-  const json = parse(text);
-  if (typeof json === 'object' && json !== null && 'Producers' in json) {
-    const { Producers } = checked(PRODUCERS, json);
-    const local = Producers.map(({ addr, port, valency }) => ({
-      places: [{ address: addr, port }],
-      hot: valency,
-      warm: valency,
-      advertise: false,
-    }));
-    return { local, public: [] };
+/** Selects a node in a file that lists several: by its id if it has one, and otherwise by its port. */
+export interface OwnNode {
+  readonly id?: number | undefined;
+  readonly port?: number;
+}
+
+/** @param text a topology file in any of cardano-node's formats @throws TOPOLOGY_INVALID */
+export function readTopology(text: string, own: OwnNode = {}): Topology {
+  const { value } = parseJsonOrYaml(text, { name: 'invalid topology file', code: 'TOPOLOGY_INVALID' });
+  if (Array.isArray(value)) return fromCluster(checked(CLUSTER, value), own);
+  const file = checked(FILE, value);
+  checkKeys(Object.keys(value as object));
+  const formats = [
+    fromProducers(file.Producers ?? []),
+    fromRoots(
+      file.LocalRoots?.groups.map(({ localRoots, ...rest }) => ({ ...localRoots, ...rest })),
+      file.PublicRoots?.map(({ publicRoots }) => publicRoots),
+    ),
+    fromRoots(file.localRoots, [...(file.publicRoots ?? []), { accessPoints: file.bootstrapPeers ?? [] }]),
+  ];
+  const [used, second] = formats.filter((one) => one.public.length > 0 || one.local.some(hasPeers));
+  if (second !== undefined) throw invalid('It lists peers in two formats: keep Producers, LocalRoots or localRoots');
+  return used ?? { local: [], public: [] };
+}
+
+/** Other keys are allowed, because tools add their own. A file with no known key would silently give no peers. */
+function checkKeys(keys: readonly string[]): void {
+  const unknown = keys.filter((key) => !KEYS.includes(key));
+  for (const key of unknown) {
+    const meant = KEYS.findLast((known) => known.toLowerCase() === key.toLowerCase());
+    if (meant !== undefined) throw invalid(`${key} must be spelled ${meant}`);
   }
-  const { localRoots, publicRoots, bootstrapPeers } = checked(ROOTS, json);
-  const local = localRoots.map(({ accessPoints, advertise, valency, hotValency, warmValency }) => {
+  if (unknown.includes('wallet') || unknown.includes('nodes'))
+    throw invalid("This is cardano-sl's format. Its peers use the old protocol: see `potoroo byron proxy`");
+  if (unknown.length > 0 && unknown.length === keys.length) throw invalid(`It has none of the keys ${KEYS.join(', ')}`);
+}
+
+function fromCluster(nodes: z.output<typeof CLUSTER>, { id, port }: OwnNode): Topology {
+  const [node, other] = nodes.filter((one) => (id === undefined ? one.nodeAddress.port === port : one.nodeId === id));
+  if (node !== undefined && other === undefined) return fromProducers(node.producers);
+  const wanted = id === undefined ? `port ${port}` : `nodeId ${id}`;
+  throw invalid(`It lists nodes, and exactly one must have ${wanted}. Select this node with NodeId or --port`);
+}
+
+function fromProducers(list: z.output<typeof producers>): Topology {
+  return fromRoots(
+    list.map(({ addr, port, valency }) => ({ accessPoints: [{ address: addr, port }], advertise: false, valency })),
+  );
+}
+
+function fromRoots(
+  groups: readonly z.output<typeof group>[] = [],
+  publicRoots: readonly { accessPoints: readonly AccessPoint[] }[] = [],
+): Topology {
+  // Peers behind a firewall dial this node.
+  const dialled = groups.filter(({ behindFirewall }) => !behindFirewall);
+  const local = dialled.map(({ accessPoints, advertise, valency, hotValency, warmValency }) => {
     const hot = hotValency ?? valency ?? accessPoints.length;
     return { places: accessPoints, hot, warm: Math.max(hot, warmValency ?? hot), advertise };
   });
-  const roots = publicRoots.flatMap(({ accessPoints }) => accessPoints);
-  return { local, public: [...roots, ...(bootstrapPeers ?? [])] };
+  return { local, public: publicRoots.flatMap(({ accessPoints }) => accessPoints) };
 }
 
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw invalid(`it is not JSON: ${(error as Error).message}`);
-  }
+function hasPeers({ places }: LocalGroup): boolean {
+  return places.length > 0;
 }
 
 function checked<T>(schema: z.ZodType<T>, json: unknown): T {

@@ -1,5 +1,6 @@
-import { chmodSync, lstatSync, rmSync } from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { dirname } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { localChainSync } from '../core/protocols/chain-sync.ts';
@@ -21,6 +22,7 @@ import { serveMempool } from './responder/tx-monitor.ts';
 const MAX_CLIENTS = 128;
 /** Linux allows 107 bytes, macOS 103. */
 const MAX_PATH_BYTES = 103;
+const SETTINGS = '--socket-path, network.socket or SocketPath';
 /** Owner and group. */
 const MODE = 0o660;
 
@@ -103,11 +105,12 @@ async function makeRoom(path: string): Promise<void> {
       `the path is longer than ${MAX_PATH_BYTES} bytes. Use a shorter one, for example in /run or /tmp`,
     );
   }
+  mkdirSync(dirname(path), { recursive: true });
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (!found) return;
   if (!found.isSocket()) throw unusable(path, 'the path exists and is not a socket. Move that file away');
   if (await isAnswering(path)) {
-    throw new CodedError('SOCKET_BUSY', `another process is listening on ${path}. Stop it, or change network.socket`, {
+    throw new CodedError('SOCKET_BUSY', `another process is listening on ${path}. Stop it, or change ${SETTINGS}`, {
       path,
     });
   }
@@ -126,5 +129,5 @@ function isAnswering(path: string): Promise<boolean> {
 }
 
 function unusable(path: string, why: string): CodedError {
-  return new CodedError('SOCKET_UNUSABLE', `cannot listen on ${path} (network.socket): ${why}`, { path });
+  return new CodedError('SOCKET_UNUSABLE', `cannot listen on ${path} (${SETTINGS}): ${why}`, { path });
 }

@@ -3,7 +3,6 @@ import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { readParsed } from '../../../../runtime/files/file.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
@@ -11,15 +10,13 @@ import type { NetworkStart } from '../config.ts';
 import { ChangeNotifier } from '../core/change-notifier.ts';
 import { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
-import { readTopology, type Topology } from '../core/topology.ts';
 import { NetworkMetrics } from '../metrics.ts';
 import type { ByronPeer } from '../protocol.ts';
 import type { NetworkContext } from './context.ts';
 import { LocalServer } from './local-server.ts';
 import { ConnectionManager } from './peers/connection-manager.ts';
 import { StorageClient } from './storage-client.ts';
-
-const TOPOLOGY_BYTES_MAX = 1_000_000;
+import { readTopologyFile } from './topology-file.ts';
 
 export interface Environment {
   readonly storage: Peer<StorageProtocol>;
@@ -42,9 +39,10 @@ export class Network {
   }
 
   /** @throws BYRON_GENESIS, TOPOLOGY_INVALID, PORT_BUSY, SOCKET_BUSY and other listen errors */
-  static async listen({ network: config, genesis: text }: NetworkStart, environment: Environment): Promise<Network> {
+  static async listen(start: NetworkStart, environment: Environment): Promise<Network> {
     const { clock, random, log } = environment;
-    const genesis = readGenesis(text);
+    const config = start.network;
+    const genesis = readGenesis(start.genesis);
     const storage = new StorageClient(environment.storage, clock, random);
     const metrics = new NetworkMetrics(environment.metrics, {
       peers: (phase) => peers.count(phase),
@@ -66,9 +64,9 @@ export class Network {
       claimed: new ChangeNotifier(),
     };
     const offer = { magic: genesis.magic, initiatorOnly: false, peerSharing: config.peer_sharing, query: false };
-    const peers = new ConnectionManager(config, topologyOf(config.topology_file), offer, shared, log);
+    const peers = new ConnectionManager(config, readTopologyFile(start), offer, shared, log);
     const clients = config.socket === '' ? undefined : new LocalServer(config.socket, offer, shared, log);
-    await peers.listen();
+    await peers.listen(start.listener);
     try {
       await clients?.listen();
     } catch (error) {
@@ -108,9 +106,4 @@ export class Network {
     this.#peers.stop(reason);
     this.#clients?.stop(reason);
   }
-}
-
-function topologyOf(file: string): Topology {
-  if (file === '') return { local: [], public: [] };
-  return readParsed({ name: file, code: 'TOPOLOGY_INVALID', maxBytes: TOPOLOGY_BYTES_MAX }, readTopology);
 }

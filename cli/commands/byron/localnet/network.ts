@@ -35,11 +35,11 @@ export class ByronLocalnet {
   /** @param script the path of the CLI */
   constructor(layout: LocalnetLayout, status: ByronLocalnetStatus, script: string, note: (text: string) => void) {
     const home = homeLayout(layout.home(1));
-    const { signatureShare, genesis_file } = loadByronConfig(home);
+    const { signatureShare, genesis_file, requiresMagic } = loadByronConfig(home);
     this.#layout = layout;
     this.#status = status;
     this.#note = note;
-    this.genesis = readGenesisFile(genesis_file).genesis;
+    this.genesis = readGenesisFile(genesis_file, requiresMagic).genesis;
     this.payments = new Transfers(readAccounts(layout), this.genesis);
     const options = { script, command: ['byron'], note, changed: () => this.#write() };
     this.members = status.nodes.map((one) => ({

@@ -1,8 +1,8 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
-import { listenError } from '../../../../../runtime/http/listen.ts';
-import type { NetworkConfig } from '../../config.ts';
+import { listenHttp } from '../../../../../runtime/http/listen.ts';
+import type { NetworkConfig, NetworkStart } from '../../config.ts';
 import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../core/address.ts';
 import { type Action, Governor, type PeerStatus } from '../../core/governor.ts';
 import type { NegotiatedVersion, VersionData } from '../../core/protocols/handshake.ts';
@@ -64,17 +64,10 @@ export class ConnectionManager {
     this.#server.maxConnections = config.max_connections;
   }
 
-  /** @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-  async listen(): Promise<void> {
+  /** A port that was picked automatically is kept across restarts. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
+  async listen(listener: NetworkStart['listener'] = { address_file: '' }): Promise<void> {
     const { host, port } = this.#config;
-    await new Promise<void>((resolve, reject) => {
-      const failed = (error: Error): void => reject(listenError(error, { host, port, section: 'network' }));
-      this.#server.once('error', failed);
-      this.#server.listen({ host, port }, () => {
-        this.#server.off('error', failed);
-        resolve();
-      });
-    });
+    await listenHttp(this.#server, { host, port, section: 'network', ...listener });
     this.#server.on('error', (error) => this.#log.warn({ err: error }, 'could not accept a connection'));
     const address = this.#server.address();
     if (typeof address === 'object' && address) this.#port = address.port;
