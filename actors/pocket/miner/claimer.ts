@@ -145,7 +145,7 @@ export class Claimer {
     const late = work.late > 0 ? `${work.late} relays were served after the claim was submitted` : '';
     const known = { upokt: String(amount), settle_height: String(settle_height), reason: late };
     work.earning = { ...work.earning, ...known, state: proved ? 'proved' : 'claimed' };
-    // The hash of the block before the proof window decides the draw.
+    // The beacon of the block before the proof window decides the draw.
     if (proved || moment.height < windows.proofOpen - 1n || moment.height >= windows.proofClose) return;
     const draw = await this.#drawOf(work, windows);
     if (draw === null || !needsProof(amount, draw, rules)) return;
@@ -155,8 +155,8 @@ export class Claimer {
 
   /** Null if the node started from a snapshot after the draw. */
   async #drawOf(work: PendingClaim, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
-    const hash = await this.#parts.api.blockHash(proofOpen - 1n);
-    return hash && computeDraw({ ...work.place, root: await rootOf(work) }, hash);
+    const beacon = await this.#parts.api.beacon(proofOpen - 1n);
+    return beacon && computeDraw({ ...work.place, root: await rootOf(work) }, beacon);
   }
 
   #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {

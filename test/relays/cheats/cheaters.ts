@@ -103,7 +103,7 @@ export class Cheaters {
     await this.#mustFail('a second claim', claimOf(truth, honest), honest, windows.claimClose);
 
     await this.#reaches(windows.proofOpen);
-    const seed = (await this.#chain.blockHash(windows.proofOpen - 1n))!;
+    const seed = (await this.#chain.beacon(windows.proofOpen - 1n))!;
     await this.#mustPass(truth.prove(seed, honest), honest, windows.proofClose);
     for (const { how, lie, key } of lies) {
       await this.#mustFail(`the proof of who ${how}`, lie.prove(seed, key), key, windows.proofClose);

@@ -25,7 +25,8 @@ export type OpenClaim = z.infer<typeof claimSchema>;
 
 const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int() });
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
-const hashesSchema = z.array(z.object({ block_hash: z.string().regex(/^[0-9a-f]{64}$/) }));
+const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
+const hashesSchema = z.array(z.object({ block_hash: hashSchema, beacon: hashSchema.optional() }));
 const submitSchema = z.object({ code: z.int(), message: z.string() });
 const txSchema = z.object({ height: z.int().transform(BigInt) });
 const stakeSchema = z.object({ staked_amount: amountSchema });
@@ -89,10 +90,10 @@ export class ChainApi {
     return this.#networkId;
   }
 
-  /** Null where the node does not have the block. */
-  async blockHash(height: bigint): Promise<Uint8Array | null> {
+  /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */
+  async beacon(height: bigint): Promise<Uint8Array | null> {
     const [block] = await this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
-    return block === undefined ? null : fromHex(block.block_hash);
+    return block === undefined ? null : fromHex(block.beacon ?? block.block_hash);
   }
 
   /** The height of the block that contains a transaction. Null if there is none. */

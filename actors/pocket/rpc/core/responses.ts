@@ -355,6 +355,7 @@ export const hashesResponse = z
     z.strictObject({
       height: integer('Height.'),
       block_hash: hex('Hash of the block.'),
+      beacon: hex('Beacon of the block. From header version 2.').optional(),
       state_hash: hex('State hash after the block.'),
       timestamp_ms: integer('Time of the block, ms since the epoch.'),
       hashes: z.array(z.string()).describe('Transactions in order, hex.'),

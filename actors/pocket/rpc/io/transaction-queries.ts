@@ -62,12 +62,21 @@ export function transactionQueries(database: Database) {
     async hashes(from: bigint, to: bigint): Promise<HashesResponse> {
       const rows = await database.query(
         'tx_hashes',
-        (sql) => sql<{ height: bigint; hash: string; state_hash: string; timestamp_ms: bigint; hashes: string }[]>`
-        select b.height, b.hash, b.state_hash, b.timestamp_ms, coalesce((
+        (sql) => sql<
+          {
+            height: bigint;
+            hash: string;
+            beacon: string | null;
+            state_hash: string;
+            timestamp_ms: bigint;
+            hashes: string;
+          }[]
+        >`
+        select b.height, b.hash, b.beacon, b.state_hash, b.timestamp_ms, coalesce((
             select string_agg(t.hash, ',' order by t.index) from v_transactions t where t.height = b.height
           ), '') as hashes
         from (
-          select height, hash, state_hash, timestamp_ms, transactions,
+          select height, hash, beacon, state_hash, timestamp_ms, transactions,
             sum(transactions) over (order by height) as running
           from v_blocks where height between ${from} and ${to} and transactions is not null
         ) b
@@ -76,6 +85,7 @@ export function transactionQueries(database: Database) {
       return rows.map((row) => ({
         height: row.height,
         block_hash: row.hash,
+        ...(row.beacon === null ? {} : { beacon: row.beacon }),
         state_hash: row.state_hash,
         timestamp_ms: row.timestamp_ms,
         hashes: row.hashes === '' ? [] : row.hashes.split(','),
