@@ -71,7 +71,13 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
     consensus: { ...config.consensus, journal_file: at(config.consensus.journal_file) },
     rpc: { ...config.rpc, address_file: at(config.rpc.address_file) },
     telemetry: { ...config.telemetry, address_file: at(config.telemetry.address_file) },
-    servicer: { ...config.servicer, password_file: at(config.servicer.password_file) },
+    servicer: {
+      ...config.servicer,
+      password_file: at(config.servicer.password_file),
+      services: Object.fromEntries(
+        Object.entries(config.servicer.services).map(([id, one]) => [id, { ...one, ca_file: at(one.ca_file) }]),
+      ),
+    },
     gateway: { ...config.gateway, password_file: at(config.gateway.password_file) },
   };
 }

@@ -2,12 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type * as z from 'zod';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type GatewayConfig, gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
 import gateway from '../../actors/pocket/gateway/index.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import miner from '../../actors/pocket/miner/index.ts';
-import { type ServicerConfig, servicerConfigSchema } from '../../actors/pocket/servicer/config.ts';
+import { servicerConfigSchema } from '../../actors/pocket/servicer/config.ts';
 import servicer from '../../actors/pocket/servicer/index.ts';
 import type { Behaviour } from '../../runtime/actor/actor.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
@@ -47,7 +48,11 @@ export class RelayWorld {
   }
 
   /** A servicer for service 0021. */
-  async servicer(number: number, backend: string, config: Partial<ServicerConfig> = {}): Promise<TestServicer> {
+  async servicer(
+    number: number,
+    backend: string,
+    config: z.input<typeof servicerConfigSchema> = {},
+  ): Promise<TestServicer> {
     const key = testKey(number);
     const home = join(this.folder, `servicer-${number}`);
     const keys = join(home, 'keys');

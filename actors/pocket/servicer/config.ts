@@ -9,15 +9,41 @@ const httpUrl = z
 
 const serviceIdSchema = z.string().regex(/^[0-9A-Za-z]{4}$/, 'must be a service ID: four letters or digits');
 
+const socketUrl = z
+  .string()
+  .refine(
+    (text) => text === '' || (URL.canParse(text) && /^(?:ws|http)s?:$/.test(new URL(text).protocol)),
+    'must be a URL such as ws://127.0.0.1:8546',
+  );
+
+const methodsSchema = z
+  .array(
+    z
+      .string()
+      .regex(/^\*?[\w.:/-]*\*?[\w.:/-]*\*?$/, 'must be a method name, in which * matches any text')
+      .min(1),
+  )
+  .max(1_024)
+  .default([]);
+
 const backendSchema = z.strictObject({
-  url: httpUrl.describe("URL of the backend. A relay's path is appended to its path and cannot leave it."),
+  url: httpUrl.describe(
+    "URL of the backend. A relay's path is appended to its path and cannot leave it. Its query and login are sent with every request.",
+  ),
+  ws_url: socketUrl.default('').describe("URL of the backend's WebSocket. If empty, `url` is used."),
+  ca_file: z
+    .string()
+    .default('')
+    .describe(
+      "PEM file with the certificate authorities to trust for this backend, relative to the home. If empty, Node.js's own and NODE_EXTRA_CA_CERTS are trusted.",
+    ),
   timeout_ms: z.int().min(10).max(600_000).default(10_000).describe('Timeout for one backend request.'),
   max_answer_bytes: z
     .int()
     .min(1_024)
     .max(64 * 2 ** 20)
     .default(10 * 2 ** 20)
-    .describe('Maximum size of a backend response.'),
+    .describe('Maximum size of a backend response after decompression, and of a WebSocket message.'),
   connections: z.int().min(1).max(10_000).default(64).describe('Maximum number of concurrent backend requests.'),
   max_queue: z
     .int()
@@ -25,6 +51,43 @@ const backendSchema = z.strictObject({
     .max(100_000)
     .default(1_024)
     .describe('Maximum number of backend requests in progress or queued. Further relays are rejected.'),
+  max_streams: z
+    .int()
+    .min(0)
+    .max(100_000)
+    .default(1_024)
+    .describe('Maximum number of open streams and WebSockets to the backend, in addition to `connections`.'),
+  backend_batch: z
+    .int()
+    .min(0)
+    .max(256)
+    .default(32)
+    .describe(
+      'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off.',
+    ),
+  allowed_methods: methodsSchema.describe(
+    'If not empty, only these JSON-RPC methods are served, for example ["eth_*", "net_version"].',
+  ),
+  denied_methods: methodsSchema.describe('JSON-RPC methods that are never served, for example ["admin_*", "debug_*"].'),
+  mask_results: z
+    .boolean()
+    .default(true)
+    .describe(
+      "If true, the backend's address and credentials are also masked in successful responses. Headers and error responses are always masked.",
+    ),
+  health_check: z
+    .strictObject({
+      path: z
+        .string()
+        .regex(/^\/[!-~]*$/, 'must begin with /')
+        .default('/')
+        .describe('Path of the request.'),
+      body: z.string().default('').describe('JSON text to POST. If empty, the request is a GET.'),
+    })
+    .optional()
+    .describe(
+      'A request that must return a 2xx status, sent every 5 seconds. Without it, only the connection is checked.',
+    ),
   headers: z
     .record(z.string().regex(/^[0-9A-Za-z-]+$/), z.string())
     .default({})

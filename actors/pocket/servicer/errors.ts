@@ -13,8 +13,16 @@ export const SERVICER_ERRORS = {
     'The batch is not signed by the application or by a gateway that it had delegated to when the session began (403).',
   RELAY_SIGNATURE_INVALID: "The batch's signature is invalid (403).",
   RELAY_NOT_RECORDED: 'The servicer could not record the relays, so it withheld the responses (503).',
+  RELAY_STORE_DOWN:
+    'The servicer cannot reach its Valkey server, so it served none of the relays (503). Try another servicer.',
+  RELAY_STORE_FULL:
+    "The servicer's Valkey server is out of memory, so it served none of the relays (503). Try another servicer.",
   RELAY_SERVER_FULL: 'The servicer is overloaded (503). Try another servicer.',
   RELAY_ROUTE_UNKNOWN: 'Unknown route (404). Send relays to POST /v1/relays.',
+} as const;
+
+export const BACKEND_ERRORS = {
+  BACKEND_CA_UNREADABLE: "A service's ca_file is missing or contains no certificate. Point it to a PEM file.",
 } as const;
 
 export type ServicerErrorCode = keyof typeof SERVICER_ERRORS;
@@ -32,6 +40,8 @@ const STATUS: { readonly [code in ServicerErrorCode]?: number } = {
   RELAY_SIGNER_UNKNOWN: 403,
   RELAY_SIGNATURE_INVALID: 403,
   RELAY_NOT_RECORDED: 503,
+  RELAY_STORE_DOWN: 503,
+  RELAY_STORE_FULL: 503,
   RELAY_SERVER_FULL: 503,
   RELAY_ROUTE_UNKNOWN: 404,
 };

@@ -8,12 +8,15 @@ import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
-import { Backend } from './io/backend.ts';
+import { Backends } from './io/backends.ts';
 import { SessionCache } from './io/session-cache.ts';
+import { StakeMonitor } from './io/stake-monitor.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
+import { LocalRelayStore } from './relay-store.ts';
+import { answerStatus } from './status-routes.ts';
 
-/** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
+/** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
   context: Context<ServicerProtocol, ServicerStart>,
 ): Promise<{ sessions: SessionCache; stop(): Promise<void> }> {
@@ -24,26 +27,37 @@ async function open(
   const api = new NodeApi({ url: servicer.node_url, address_file: nodeAddressFile });
   const chain = new ChainView({ api, clock, log });
   const miner = context.peer(minerProtocol);
-  const backends = new Map(Object.entries(servicer.services).map(([id, one]) => [id, new Backend(one)]));
-  metrics.watch(backends);
+  const backends = new Backends(servicer.services, metrics, log);
+  const store = new LocalRelayStore(miner);
+  const addresses = keys.map(({ address }) => address);
+  const stakes = new StakeMonitor({ api, addresses, backends: backends.byService, clock, log });
+  const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, store };
+  metrics.watch(status);
   const sessions = new SessionCache({ api, chain, miner, clock, maxAgeMs: servicer.max_chain_age_ms });
   const intake = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
-    ...{ sessions, backends, miner, metrics, log },
+    backends: backends.byService,
+    ...{ sessions, miner, metrics, log },
   });
-  const server = createRelayServer(servicer, intake, log);
+  const server = createRelayServer(
+    servicer,
+    {
+      answer: async (request, body) => answerStatus(request, status) ?? intake.answer(request, body),
+      refuse: (error) => intake.refuse(error),
+    },
+    log,
+  );
   const url = await listenHttp(server, { ...servicer, address_file: addressFile, section: 'servicer' });
   chain.start();
-  log.info(
-    { url, servicers: keys.map(({ address }) => address), services: [...backends.keys()] },
-    'servicer listening',
-  );
+  void stakes.start();
+  log.info({ url, servicers: addresses, services: Object.keys(servicer.services) }, 'servicer listening');
   return {
     sessions,
     async stop() {
       chain.stop();
+      stakes.stop();
       await closeHttp(server);
-      await Promise.all([api.close(), ...[...backends.values()].map((one) => one.close())]);
+      await Promise.all([api.close(), backends.close()]);
     },
   };
 }

@@ -1,4 +1,8 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { Backend } from './io/backend.ts';
+import type { KeyStatus } from './io/stake-monitor.ts';
+import type { RelayStore } from './relay-store.ts';
+import type { StatusSources } from './status-routes.ts';
 
 export function servicerMetrics(registry: Registry) {
   const registers = [registry];
@@ -9,14 +13,48 @@ export function servicerMetrics(registry: Registry) {
     buckets: [0.0005, 0.002, 0.01, 0.05, 0.2, 1, 5, 30],
     registers,
   });
-  let watched: ReadonlyMap<string, { readonly calls: number }> = new Map();
+  let watched: ReadonlyMap<string, Backend> = new Map();
+  const backendGauge = (name: string, help: string, read: (backend: Backend) => number): Gauge =>
+    new Gauge({
+      ...{ name, help, labelNames: ['service'], registers },
+      collect() {
+        this.reset();
+        for (const [service, backend] of watched) this.set({ service }, read(backend));
+      },
+    });
+  backendGauge(
+    'potoroo_servicer_backend_calls',
+    'Backend requests in progress or queued, by service.',
+    ({ calls }) => calls,
+  );
+  backendGauge(
+    'potoroo_servicer_backend_streams',
+    'Open streams and WebSockets to the backend, by service.',
+    ({ streams }) => streams,
+  );
+  backendGauge(
+    'potoroo_servicer_backend_up',
+    '1 if the backend of the service is up, 0 if it is down or failing.',
+    ({ health }) => Number(health.state === 'up'),
+  );
+  let keys: ReadonlyMap<string, KeyStatus> = new Map();
   new Gauge({
-    name: 'potoroo_servicer_backend_calls',
-    help: 'Backend requests in progress or queued, by service.',
-    labelNames: ['service'] as const,
+    name: 'potoroo_servicer_keys',
+    help: 'Servicer keys of this process by state: staked, unstaked, paused, unstaking or unknown.',
+    labelNames: ['state'] as const,
     registers,
     collect() {
-      for (const [service, { calls }] of watched) this.set({ service }, calls);
+      this.reset();
+      for (const { state } of keys.values()) this.inc({ state });
+    },
+  });
+  let store: Pick<RelayStore, 'problem'> = { problem: null };
+  new Gauge({
+    name: 'potoroo_servicer_store_up',
+    help: '0 while relays are refused because Valkey is down or full, otherwise 1.',
+    registers,
+    collect() {
+      this.set(Number(store.problem === null));
     },
   });
   return {
@@ -32,13 +70,27 @@ export function servicerMetrics(registry: Registry) {
       labelNames: ['code'] as const,
       registers,
     }),
+    backendFailures: new Counter({
+      name: 'potoroo_servicer_backend_failures_total',
+      help: 'Failed backend requests and health checks, by service and cause, such as ECONNREFUSED, HTTP_TIMEOUT or STATUS_429.',
+      labelNames: ['service', 'cause'] as const,
+      registers,
+    }),
+    joined: new Counter({
+      name: 'potoroo_servicer_backend_joined_calls_total',
+      help: 'Calls that were answered as part of a joined backend request, by service.',
+      labelNames: ['service'] as const,
+      registers,
+    }),
     // Resolved once: looking up a series by its labels costs as much as verifying a signature in a batch.
     check: duration.labels('check'),
     backend: duration.labels('backend'),
     record: duration.labels('record'),
-    /** Reports the queue lengths of these backends on every scrape. */
-    watch(backends: ReadonlyMap<string, { readonly calls: number }>): void {
-      watched = backends;
+    /** Reports the state of these on every scrape. */
+    watch(sources: StatusSources): void {
+      watched = sources.backends;
+      keys = sources.stakes.keys;
+      store = sources.store;
     },
   };
 }

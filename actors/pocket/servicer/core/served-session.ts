@@ -4,6 +4,7 @@ import { equalBytes } from '../../chain/encoding/hex.ts';
 import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
+import type { RelayLogId } from '../../miner/protocol.ts';
 import { SERVICER_ERRORS, type ServicerErrorCode } from '../errors.ts';
 
 /** The parts of a session that a servicer needs. */
@@ -23,6 +24,7 @@ export interface SessionTerms {
 /** One servicer's view of a session: its signers, its last height and its spending allowance. */
 export class ServedSession {
   readonly id: Uint8Array;
+  readonly logId: RelayLogId;
   /** The session is no longer served once this block is committed. */
   readonly lastHeight: bigint;
   /** The number of batches in progress. */
@@ -36,9 +38,11 @@ export class ServedSession {
    * @param units compute units that were served before a restart
    * @throws RELAY_NOT_IN_SESSION
    */
-  constructor(terms: SessionTerms, servicer: Uint8Array, rules: RelayRules, units: bigint) {
-    if (!terms.servicers.some((one) => equalBytes(one, servicer))) throw createServicerError('RELAY_NOT_IN_SESSION');
+  constructor(terms: SessionTerms, logId: RelayLogId, rules: RelayRules, units: bigint) {
+    if (!terms.servicers.some((one) => equalBytes(one, logId.servicer)))
+      throw createServicerError('RELAY_NOT_IN_SESSION');
     this.id = terms.id;
+    this.logId = logId;
     this.lastHeight = sessionWindows(terms, rules.offsets).graceEnd;
     this.#signers = terms.signers;
     this.#rules = rules;

@@ -1,43 +1,68 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Readable } from 'node:stream';
+import type { Logger } from 'pino';
+import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { HttpClient } from '../../../../runtime/http/client.ts';
-import {
-  filterRequestHeaders,
-  filterResponseHeaders,
-  findRequestProblem,
-  normalizeHeaderName,
-} from '../../chain/relays/http-policy.ts';
-import { ANSWER, encodeHttpResponse, type HttpHeader, type HttpRequest } from '../../chain/relays/relay.ts';
+import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import { findRequestProblem } from '../../chain/relays/http-policy.ts';
+import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
+import type { BackendHealth } from '../core/backend-health.ts';
+import { MethodFilter } from '../core/method-filter.ts';
+import { BackendClient, type BackendRequest } from './backend-client.ts';
+import { BackendMonitor } from './backend-monitor.ts';
+import { CallJoiner } from './call-joiner.ts';
+import { ResponseFilter } from './response-filter.ts';
 
-const CODES: Readonly<Record<string, number>> = {
-  HTTP_TIMEOUT: ANSWER.BACKEND_TIMEOUT,
-  // As with a timeout, the request may have been executed, so a gateway must not retry a write.
-  HTTP_BROKEN: ANSWER.BACKEND_TIMEOUT,
-  HTTP_TOO_LARGE: ANSWER.ANSWER_TOO_LARGE,
-};
+const STREAM_TYPE =
+  /^\s*(?:text\/event-stream|application\/(?:(?:x-)?(?:ndjson|jsonl|jsonlines)|json-seq|stream\+json))\s*(?:;|$)/i;
 const NOTHING = new Uint8Array();
 
 /** The result of a relay: its code and, if it was served, the canonical response. */
 export interface BackendOutcome {
   readonly code: number;
   readonly payload: Uint8Array;
+  /**
+   * The body of a streamed response, whose payload is then only the head. No timeout or size limit applies to it. The caller must read
+   * it to its end or destroy it.
+   */
+  readonly stream?: Readable;
+}
+
+export interface CallOptions {
+  /** Aborts the backend's request or stream. */
+  readonly signal?: AbortSignal | undefined;
+  /** True if server-sent events and NDJSON may be returned as a stream. */
+  readonly canStream?: boolean;
+}
+
+/** Where a backend reports what happens. */
+export interface BackendObservers {
+  readonly log: Logger;
+  readonly joined: { inc(calls: number): void };
+  countFailure(cause: string): void;
 }
 
 /** The backend of one service. Its failures affect only its own relays. */
 export class Backend {
-  readonly #config: BackendConfig;
-  readonly #origin: HttpClient;
-  readonly #credentials: readonly string[];
-  /** Names of the configured headers. A client cannot add a second value to them. */
-  readonly #configuredNames: ReadonlySet<string>;
+  readonly config: BackendConfig;
+  readonly #client: BackendClient;
+  readonly #methods: MethodFilter;
+  readonly #filter: ResponseFilter;
+  readonly #joiner: CallJoiner;
+  readonly #monitor: BackendMonitor;
   #calls = 0;
 
-  constructor(config: BackendConfig) {
-    this.#config = config;
-    this.#origin = new HttpClient(config.url, { connections: config.connections, maxBytes: config.max_answer_bytes });
-    this.#credentials = Object.entries(config.headers).flat();
-    this.#configuredNames = new Set(Object.keys(config.headers).map(normalizeHeaderName));
+  /** @throws BACKEND_CA_UNREADABLE */
+  constructor(config: BackendConfig, observers: BackendObservers) {
+    const client = new BackendClient(config);
+    const log = observers.log.child({ backend: client.url.origin });
+    this.config = config;
+    this.#client = client;
+    this.#methods = new MethodFilter(config.allowed_methods, config.denied_methods);
+    this.#filter = new ResponseFilter(config, client.url);
+    this.#joiner = new CallJoiner({ ...observers, config, client, log });
+    this.#monitor = new BackendMonitor({ ...observers, config, client, log, filter: this.#filter });
   }
 
   /** The number of requests in progress or queued. */
@@ -45,51 +70,105 @@ export class Backend {
     return this.#calls;
   }
 
-  async call({ method, path, headers, body }: HttpRequest): Promise<BackendOutcome> {
-    if (findRequestProblem({ method, path }) !== null) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
-    if (this.#calls >= this.#config.max_queue) return { code: ANSWER.BUSY, payload: NOTHING };
+  /** The number of open streams and WebSockets. */
+  get streams(): number {
+    return this.#client.streams;
+  }
+
+  get health(): Pick<BackendHealth, 'state' | 'cause'> {
+    return this.#monitor.health;
+  }
+
+  /** Starts the health checks. Resolves after the first one, whatever its result. */
+  watch(): Promise<void> {
+    return this.#monitor.start();
+  }
+
+  /** Never rejects. */
+  async call(request: HttpRequest, options: CallOptions = {}): Promise<BackendOutcome> {
+    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
+    if (this.#calls >= this.config.max_queue) return { code: ANSWER.BUSY, payload: NOTHING };
     this.#calls++;
     try {
-      const answer = await this.#origin.call({
-        ...{ method, path, timeoutMs: this.#config.timeout_ms },
-        headers: this.#forwarded(headers),
-        body: body.length === 0 ? null : body,
-      });
-      const payload = encodeHttpResponse({
-        status: answer.status,
-        headers: filterResponseHeaders(toHeaderList(answer.headers)),
-        body: answer.body,
-      });
-      return { code: ANSWER.SERVED, payload };
+      const result = await this.#send(this.#client.prepare(request), options);
+      this.#monitor.onResponse(result.status);
+      const payload = encodeHttpResponse(this.#filter.response(request, result));
+      if (result.stream === undefined) return { code: ANSWER.SERVED, payload };
+      return { code: ANSWER.SERVED, payload, stream: this.#filter.stream(result.stream) };
     } catch (error) {
-      return { code: CODES[toErrorRecord(error).code] ?? ANSWER.BACKEND_DOWN, payload: NOTHING };
+      this.#monitor.onError(error);
+      return { code: toAnswerCode(error), payload: NOTHING };
     } finally {
       this.#calls--;
     }
   }
 
-  close(): Promise<void> {
-    return this.#origin.close();
+  /**
+   * Opens a WebSocket to the backend. Never rejects. The socket is paused until the caller has added its listeners and resumes it.
+   * The caller passes outgoing messages through `canSend` and incoming ones through `redact`, and closes the socket.
+   */
+  async dial(
+    { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
+    { signal }: Pick<CallOptions, 'signal'> = {},
+  ): Promise<{ code: number; socket?: WebSocket }> {
+    if (!this.#canForward({ method: 'GET', path, headers, body: NOTHING })) return { code: ANSWER.REQUEST_FORBIDDEN };
+    if (this.streams >= this.config.max_streams) return { code: ANSWER.BUSY };
+    try {
+      const socket = await this.#client.dial({ path, headers }, signal);
+      this.#monitor.onSocketOpen();
+      return { code: ANSWER.SERVED, socket };
+    } catch (error) {
+      this.#monitor.onSocketError(error);
+      return { code: ANSWER.BACKEND_DOWN };
+    }
   }
 
-  /** The headers to send, as alternating names and values. */
-  #forwarded(headers: readonly HttpHeader[]): string[] {
-    const list: string[] = [];
-    for (const { name, value } of filterRequestHeaders(headers)) {
-      if (!this.#configuredNames.has(normalizeHeaderName(name))) list.push(name, value);
+  /** True if the method lists allow a client's WebSocket message. */
+  canSend(message: Uint8Array): boolean {
+    return this.#methods.canSend(message);
+  }
+
+  /** Masks the backend's address and credentials in one of its WebSocket messages. */
+  redact(message: Uint8Array): Uint8Array {
+    return this.#filter.message(message);
+  }
+
+  /** Stops the health checks. Calls in progress continue. */
+  unwatch(): void {
+    this.#monitor.stop();
+  }
+
+  /** Aborts the calls and HTTP streams in progress. */
+  close(): Promise<void> {
+    this.unwatch();
+    return this.#client.close();
+  }
+
+  #canForward(request: HttpRequest): boolean {
+    return findRequestProblem(request) === null && this.#methods.canCall(request);
+  }
+
+  async #send(request: BackendRequest, { signal, canStream }: CallOptions): Promise<HttpCallResult> {
+    let timeoutMs = this.config.timeout_ms;
+    const joining = this.#joiner.join(request);
+    if (joining !== null) {
+      const startMs = performance.now();
+      const result = await joining;
+      if (result !== null) return result;
+      timeoutMs = Math.max(1, timeoutMs - Math.round(performance.now() - startMs));
     }
-    list.push(...this.#credentials);
-    return list;
+    const mayStream = canStream && request.method !== 'HEAD';
+    return this.#client.send(request, { timeoutMs, signal, isStream: mayStream ? isStream : undefined });
   }
 }
 
-function toHeaderList(headers: IncomingHttpHeaders): HttpHeader[] {
-  const list: HttpHeader[] = [];
-  for (const name in headers) {
-    const value = headers[name];
-    if (value === undefined) continue;
-    if (typeof value === 'string') list.push({ name, value });
-    else for (const one of value) list.push({ name, value: one });
-  }
-  return list;
+function isStream(status: number, headers: IncomingHttpHeaders): boolean {
+  return status < 300 && status !== 204 && STREAM_TYPE.test(String(headers['content-type']));
+}
+
+/** BACKEND_DOWN promises that the request was not executed, so a gateway may send even a write elsewhere. */
+function toAnswerCode(error: unknown): number {
+  const { code, data } = toErrorRecord(error);
+  if (code === 'HTTP_UNREACHABLE' || (code === 'HTTP_ABORTED' && !data.isSent)) return ANSWER.BACKEND_DOWN;
+  return code === 'HTTP_TOO_LARGE' ? ANSWER.ANSWER_TOO_LARGE : ANSWER.BACKEND_TIMEOUT;
 }

@@ -127,8 +127,15 @@ export class SessionCache {
     const height = sessionHeight === 0n ? 1n : sessionHeight;
     const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
     if (session.session_height !== sessionHeight) throw createServicerError('RELAY_SESSION_UNKNOWN');
-    const { units } = await miner.ask('served', { servicer, application, service, sessionHeight });
-    return new ServedSession(termsOf(session), servicer, this.#relayRules(), units);
+    // Copies, because a view would keep the whole batch in memory.
+    const logId = {
+      servicer: Uint8Array.from(servicer),
+      application: Uint8Array.from(application),
+      service,
+      sessionHeight,
+    };
+    const { units } = await miner.ask('served', logId);
+    return new ServedSession(termsOf(session), logId, this.#relayRules(), units);
   }
 
   #relayRules(): RelayRules {

@@ -1,0 +1,64 @@
+import { childrenOf, parseJson, toByteText } from './json-spans.ts';
+
+/**
+ * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in its batch.
+ * `eth_call` and whole blocks are left out, because their cost depends on their parameters.
+ */
+const CHEAP_READS: ReadonlySet<unknown> = new Set([
+  ...['eth_blockNumber', 'eth_chainId', 'eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee', 'eth_syncing'],
+  ...['eth_getBalance', 'eth_getTransactionCount', 'eth_getStorageAt', 'eth_getCode'],
+  ...['eth_getTransactionByHash', 'eth_getTransactionReceipt', 'net_version', 'net_listening', 'web3_clientVersion'],
+  ...['getSlot', 'getBlockHeight', 'getBalance', 'getLatestBlockhash', 'getEpochInfo'],
+  ...['getblockcount', 'getbestblockhash', 'getblockhash'],
+]);
+const MEMBERS: ReadonlySet<string> = new Set(['jsonrpc', 'id', 'method', 'params']);
+/** The listed reads need far less. */
+const MAX_CALL_BYTES = 1_024;
+/** Ids that every server returns as they were written. */
+const PLAIN_ID = /^(?:0|[1-9][0-9]*|"[\w .:-]*")$/;
+
+/** A JSON-RPC call, split around its id. */
+export interface JoinableCall {
+  readonly before: string;
+  readonly id: string;
+  readonly after: string;
+}
+
+/** Null unless the body is exactly one call of a listed read. */
+export function toJoinableCall(body: Uint8Array): JoinableCall | null {
+  if (body.length > MAX_CALL_BYTES) return null;
+  const text = toByteText(body);
+  const call = parseJson(text) as { jsonrpc?: unknown; method?: unknown } | null | undefined;
+  if (call?.jsonrpc !== '2.0' || !CHEAP_READS.has(call.method)) return null;
+  const members = childrenOf(text);
+  // With a duplicate or an unknown key, the backend might read another method or id.
+  if (members.length !== Object.keys(call).length || !members.every(({ name }) => MEMBERS.has(name))) return null;
+  const span = members.find(({ name }) => name === 'id');
+  if (span === undefined) return null;
+  const id = text.slice(span.start, span.end);
+  return PLAIN_ID.test(id) ? { before: text.slice(0, span.start), id, after: text.slice(span.end) } : null;
+}
+
+/** One JSON-RPC batch. Ids count from 1, because some servers take 0 for a missing id. */
+export function joinCalls(calls: readonly JoinableCall[]): Uint8Array {
+  return Buffer.from(`[${calls.map(({ before, after }, i) => `${before}${i + 1}${after}`).join(',')}]`, 'latin1');
+}
+
+/**
+ * The response to each call, with its own id and otherwise the backend's bytes. An entry is null if the backend returned an error for it,
+ * which may concern the batch and not the call. The whole result is null if the body does not answer every call exactly once.
+ */
+export function splitResponses(calls: readonly JoinableCall[], body: Uint8Array): (Uint8Array | null)[] | null {
+  const text = toByteText(body);
+  const parsed = parseJson(text);
+  if (!Array.isArray(parsed) || parsed.length !== calls.length) return null;
+  const responses = new Map<number, Uint8Array | null>();
+  for (const [i, { start, end }] of childrenOf(text).entries()) {
+    const { id, result, error } = (parsed[i] ?? {}) as { id?: unknown; result?: unknown; error?: unknown };
+    if (typeof id !== 'number' || calls[id - 1] === undefined || responses.has(id)) return null;
+    const span = childrenOf(text, start).findLast(({ name }) => name === 'id')!;
+    const restored = text.slice(start, span.start) + calls[id - 1]!.id + text.slice(span.end, end);
+    responses.set(id, result === undefined || error ? null : Buffer.from(restored, 'latin1'));
+  }
+  return calls.map((_, i) => responses.get(i + 1) ?? null);
+}

@@ -1,0 +1,190 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect, isIP } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { WebSocket } from 'ws';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CONNECT_TIMEOUT_MS, type HttpCall, type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
+import { decodeBody, decodeStream } from '../../../../runtime/http/content-coding.ts';
+import { filterRequestHeaders, normalizeHeaderName } from '../../chain/relays/http-policy.ts';
+import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
+import type { BackendConfig } from '../config.ts';
+import { BackendUrl } from '../core/backend-url.ts';
+import { RequestSlots } from './request-slots.ts';
+
+/** A request as the backend gets it. */
+export type BackendRequest = Pick<HttpCall, 'method' | 'path' | 'headers' | 'body'>;
+export type SendOptions = Omit<HttpCall, keyof BackendRequest>;
+
+/** Headers of the client's own WebSocket handshake. Nodes reject an unknown `origin`, which the gateway has already checked. */
+const HANDSHAKE_HEADER = /^(?:sec-websocket-|origin$)/i;
+
+/** The connections to one backend, with its credentials and limits. All methods throw the errors of `HttpClient.call`. */
+export class BackendClient {
+  readonly url: BackendUrl;
+  readonly #socketUrl: BackendUrl;
+  readonly #config: BackendConfig;
+  readonly #ca: string | undefined;
+  readonly #http: HttpClient;
+  readonly #requests: RequestSlots;
+  readonly #headers: readonly string[];
+  /** Names of the configured headers. A client cannot add a second value to them. */
+  readonly #configuredNames: ReadonlySet<string>;
+  #streams = 0;
+
+  /** @throws BACKEND_CA_UNREADABLE */
+  constructor(config: BackendConfig) {
+    const { url, ws_url, ca_file, connections, max_streams, max_answer_bytes } = config;
+    this.#config = config;
+    this.url = new BackendUrl(url);
+    this.#socketUrl = new BackendUrl(ws_url || url);
+    this.#ca = ca_file === '' ? undefined : readCertificates(ca_file);
+    const limits = { connections: connections + max_streams, maxBytes: max_answer_bytes };
+    this.#http = new HttpClient(this.url.origin, { ...limits, ca: this.#ca });
+    this.#requests = new RequestSlots(connections);
+    const headers = this.#configuredHeaders(this.url.authorization);
+    this.#headers = Object.entries(headers).flat();
+    this.#configuredNames = new Set(Object.keys(headers).map(normalizeHeaderName));
+  }
+
+  /** The number of open streams and WebSockets. */
+  get streams(): number {
+    return this.#streams;
+  }
+
+  /** Maps the path, drops the headers that must not be forwarded, and adds the credentials. */
+  prepare({ method, path, headers, body }: HttpRequest): BackendRequest {
+    const list: string[] = [];
+    for (const { name, value } of this.#forwarded(headers)) list.push(name, value);
+    list.push(...this.#headers);
+    return { method, path: this.url.toTarget(path), headers: list, body: body.length === 0 ? null : body };
+  }
+
+  /** Sends a request once a connection is free. The result is decompressed, but keeps its `content-encoding` header. */
+  async send(request: BackendRequest, options: SendOptions): Promise<HttpCallResult> {
+    const timeoutMs = this.#requests.tryTake() ? options.timeoutMs : await this.#waitInQueue(options);
+    let result: HttpCallResult | undefined;
+    try {
+      result = await this.#http.call({ ...request, ...options, timeoutMs });
+    } finally {
+      if (result?.stream === undefined) this.#requests.release();
+    }
+    const { body, stream } = result;
+    if (stream !== undefined) {
+      // A stream beyond max_streams cannot be refused any more, so it keeps its place among the requests.
+      const isExtra = this.#streams++ >= this.#config.max_streams;
+      if (!isExtra) this.#requests.release();
+      stream.once('close', () => {
+        this.#streams--;
+        if (isExtra) this.#requests.release();
+      });
+    }
+    const coding = result.headers['content-encoding']?.toString();
+    if (coding === undefined || (stream === undefined && body.length === 0)) return result;
+    if (stream === undefined)
+      return { ...result, body: await decodeBody(coding, body, options.maxBytes ?? this.#config.max_answer_bytes) };
+    try {
+      return { ...result, stream: decodeStream(coding, stream) };
+    } catch (error) {
+      stream.destroy();
+      throw error;
+    }
+  }
+
+  /** Opens a WebSocket and pauses it, so that no message is lost before the caller listens. */
+  async dial({ path, headers }: Pick<HttpRequest, 'path' | 'headers'>, signal?: AbortSignal): Promise<WebSocket> {
+    const forwarded = this.#forwarded(headers).filter(({ name }) => !HANDSHAKE_HEADER.test(name));
+    const url = this.#socketUrl;
+    // The HTTP login applies to a ws_url without one only on the same host.
+    const isSameHost = new URL(url.origin).hostname === new URL(this.url.origin).hostname;
+    const socket = new WebSocket(url.origin + url.toTarget(path), {
+      headers: {
+        ...Object.fromEntries(forwarded.map(({ name, value }) => [name, value])),
+        ...this.#configuredHeaders(url.authorization ?? (isSameHost ? this.url.authorization : null)),
+      },
+      ca: this.#ca,
+      handshakeTimeout: this.#config.timeout_ms,
+      maxPayload: this.#config.max_answer_bytes,
+      perMessageDeflate: false,
+    });
+    this.#streams++;
+    socket.on('error', () => undefined);
+    socket.once('open', () => socket.pause()).once('close', () => this.#streams--);
+    try {
+      await once(socket, 'open', signal && { signal });
+      return socket;
+    } catch (error) {
+      socket.terminate();
+      throw signal?.aborted ? new CodedError('HTTP_ABORTED', 'The caller left.') : unreachable(error);
+    }
+  }
+
+  /** Opens and closes a connection, including its TLS handshake. It sends no request, so it costs no provider quota. */
+  async probe(): Promise<void> {
+    const { protocol, hostname, port } = new URL(this.url.origin);
+    const host = hostname.replace(/[[\]]/g, '');
+    const isSecure = protocol === 'https:';
+    const socket = isSecure
+      ? connectTls({ host, port: Number(port || 443), ca: this.#ca, ...(!isIP(host) && { servername: host }) })
+      : connect({ host, port: Number(port || 80) });
+    socket.unref().on('error', () => undefined);
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () =>
+      socket.destroy(new CodedError('ETIMEDOUT', `No connection within ${CONNECT_TIMEOUT_MS} ms.`)),
+    );
+    try {
+      await once(socket, isSecure ? 'secureConnect' : 'connect');
+    } catch (error) {
+      throw unreachable(error);
+    } finally {
+      socket.destroy();
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#http.close();
+  }
+
+  /** Returns the time that is left for the request. */
+  async #waitInQueue({ timeoutMs, signal }: SendOptions): Promise<number> {
+    const startMs = performance.now();
+    if (await this.#requests.wait(timeoutMs, signal))
+      return Math.max(1, Math.round(timeoutMs - (performance.now() - startMs)));
+    if (signal?.aborted) throw new CodedError('HTTP_ABORTED', 'The caller left.');
+    const message = `All ${this.#config.connections} connections were busy for ${timeoutMs} ms.`;
+    throw new CodedError('HTTP_UNREACHABLE', message, { cause: 'QUEUE_TIMEOUT' });
+  }
+
+  #forwarded(headers: readonly HttpHeader[]): HttpHeader[] {
+    return filterRequestHeaders(headers).filter(({ name }) => !this.#configuredNames.has(normalizeHeaderName(name)));
+  }
+
+  /** The `headers` setting takes precedence over the defaults. */
+  #configuredHeaders(authorization: string | null): Record<string, string> {
+    return {
+      'accept-encoding': 'identity',
+      ...(authorization !== null && { authorization }),
+      ...Object.fromEntries(Object.entries(this.#config.headers).map(([name, value]) => [name.toLowerCase(), value])),
+    };
+  }
+}
+
+function unreachable(error: unknown): CodedError {
+  const { code, message } = toErrorRecord(error);
+  return new CodedError('HTTP_UNREACHABLE', message || code, {
+    cause: code === 'INTERNAL_ERROR' ? 'HANDSHAKE_FAILED' : code,
+  });
+}
+
+/** Reads PEM certificates, or one in DER. Node would silently ignore a file that contains none. */
+function readCertificates(file: string): string {
+  try {
+    const bytes = readFileSync(file);
+    const text = bytes.toString('latin1').replaceAll('\0', '');
+    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [bytes];
+    return blocks.map((block) => new X509Certificate(block).toString()).join('');
+  } catch (error) {
+    const message = `Cannot read certificates from ${file}: ${toErrorRecord(error).message}. Set ca_file to a PEM file with the certificate of the backend's authority.`;
+    throw new CodedError('BACKEND_CA_UNREADABLE', message, { file });
+  }
+}

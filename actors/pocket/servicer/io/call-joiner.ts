@@ -1,0 +1,105 @@
+import type { Logger } from 'pino';
+import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import type { BackendConfig } from '../config.ts';
+import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
+import type { BackendClient, BackendRequest } from './backend-client.ts';
+
+/** Cheap reads take milliseconds. After this long, one of them is holding up the others, so all are sent again singly. */
+const JOINED_TIMEOUT_MS = 500;
+/** The same applies to a joined response of this size. */
+const MAX_JOINED_BYTES = 2 ** 20;
+/** Joining pauses this long after a joined call fails, because each failure doubles the backend's work. */
+const PAUSE_MS = 10_000;
+/** Statuses that say nothing about whether the backend accepts batches. */
+const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
+/** These describe the joined body, not its parts. */
+const WHOLE_BODY_HEADERS = {
+  etag: undefined,
+  digest: undefined,
+  'content-md5': undefined,
+  'content-digest': undefined,
+};
+
+interface Waiting {
+  readonly call: JoinableCall;
+  resolve(result: HttpCallResult | null): void;
+}
+
+export interface CallJoinerOptions {
+  readonly config: BackendConfig;
+  readonly client: Pick<BackendClient, 'send'>;
+  readonly log: Logger;
+  /** Counts the calls that joined requests have answered. */
+  readonly joined: { inc(calls: number): void };
+}
+
+/** Sends the cheap reads of one event-loop turn as one JSON-RPC batch, because an HTTP request costs far more than such a read. */
+export class CallJoiner {
+  readonly #options: CallJoinerOptions;
+  /** Calls are joined only if their paths and headers are identical, so no client's headers apply to another's call. */
+  #groups = new Map<string, { readonly request: BackendRequest; readonly waiting: Waiting[] }>();
+  #pausedUntilMs: number;
+
+  constructor(options: CallJoinerOptions) {
+    this.#options = options;
+    this.#pausedUntilMs = options.config.backend_batch < 2 ? Number.POSITIVE_INFINITY : 0;
+  }
+
+  /** Returns null, or resolves with null, if the caller must send the request by itself. */
+  join(request: BackendRequest): Promise<HttpCallResult | null> | null {
+    if (request.method !== 'POST' || request.body === null || performance.now() < this.#pausedUntilMs) return null;
+    const call = toJoinableCall(request.body);
+    if (call === null) return null;
+    if (this.#groups.size === 0) setImmediate(() => this.#flush());
+    const key = `${request.path}\n${request.headers.join('\n')}`;
+    const group = this.#groups.get(key) ?? { request, waiting: [] };
+    this.#groups.set(key, group);
+    return new Promise((resolve) => group.waiting.push({ call, resolve }));
+  }
+
+  #flush(): void {
+    const groups = this.#groups;
+    this.#groups = new Map();
+    const size = this.#options.config.backend_batch;
+    for (const { request, waiting } of groups.values()) {
+      for (let at = 0; at < waiting.length; at += size) void this.#answer(request, waiting.slice(at, at + size));
+    }
+  }
+
+  async #answer(request: BackendRequest, waiting: readonly Waiting[]): Promise<void> {
+    const calls = waiting.map(({ call }) => call);
+    const results = calls.length < 2 ? [] : await this.#send(request, calls).catch(() => this.#pause());
+    for (const [i, { resolve }] of waiting.entries()) resolve(results[i] ?? null);
+  }
+
+  async #send(request: BackendRequest, calls: readonly JoinableCall[]): Promise<(HttpCallResult | null)[]> {
+    const { client, config, joined } = this.#options;
+    const { status, headers, body } = await client.send(
+      { ...request, body: joinCalls(calls) },
+      {
+        timeoutMs: Math.min(JOINED_TIMEOUT_MS, config.timeout_ms / 4),
+        maxBytes: Math.min(MAX_JOINED_BYTES, config.max_answer_bytes),
+      },
+    );
+    if (TRANSIENT_STATUSES.has(status)) return this.#pause();
+    const bodies = status === 200 ? splitResponses(calls, body) : null;
+    if (bodies === null) return this.#turnOff(status);
+    const answered = bodies.filter((one) => one !== null).length;
+    if (answered === 0) return this.#pause();
+    joined.inc(answered);
+    const shared = { ...headers, ...WHOLE_BODY_HEADERS };
+    return bodies.map((one) => one && { status, headers: shared, body: one });
+  }
+
+  #pause(): [] {
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, performance.now() + PAUSE_MS);
+    return [];
+  }
+
+  #turnOff(status: number): [] {
+    if (Number.isFinite(this.#pausedUntilMs))
+      this.#options.log.info({ status }, 'backend refused a JSON-RPC batch: its calls are no longer joined');
+    this.#pausedUntilMs = Number.POSITIVE_INFINITY;
+    return [];
+  }
+}

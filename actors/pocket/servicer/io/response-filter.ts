@@ -1,0 +1,102 @@
+import { pipeline, type Readable, Transform } from 'node:stream';
+import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
+import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
+import type { BackendConfig } from '../config.ts';
+import { findSecrets } from '../core/backend-secrets.ts';
+import type { BackendUrl } from '../core/backend-url.ts';
+import { Redactor } from '../core/redactor.ts';
+
+const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
+/** One entry of a `link` header: its target and its parameters. */
+const LINK_ENTRY = /<([^<>]*)>((?:[^,"]|"[^"]*")*)/g;
+/** These describe the bytes that the backend sent, and are wrong once those are decompressed or masked. */
+const BYTE_HEADERS: ReadonlySet<string> = new Set([
+  'content-encoding',
+  'content-md5',
+  'digest',
+  'content-digest',
+  'repr-digest',
+]);
+/** These name the backend's machines by addresses that the configuration does not contain. */
+const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
+const EMPTY = new Uint8Array();
+
+/** Turns a backend's response into one for the client, without the backend's address and credentials. */
+export class ResponseFilter {
+  readonly #url: BackendUrl;
+  /** For headers and error responses. */
+  readonly #strict: Redactor;
+  /** For results, in which a short credential may be a coincidence. */
+  readonly #results: Redactor;
+  readonly #credentials: Redactor;
+
+  constructor({ url, ws_url, headers, mask_results }: BackendConfig, backendUrl: BackendUrl) {
+    const { credentials, shortCredentials, addresses } = findSecrets([url, ws_url || url], headers);
+    this.#url = backendUrl;
+    this.#strict = new Redactor([...credentials, ...shortCredentials, ...addresses]);
+    this.#results = new Redactor(mask_results ? [...credentials, ...addresses] : []);
+    this.#credentials = new Redactor([...credentials, ...shortCredentials]);
+  }
+
+  response({ method, path }: HttpRequest, result: HttpCallResult): HttpResponse {
+    const { status } = result;
+    const hasNoBody = method === 'HEAD' || status === 204 || status === 304;
+    const body = hasNoBody ? EMPTY : (status >= 300 ? this.#strict : this.#results).bytes(result.body);
+    const isDecoded = result.headers['content-encoding'] !== undefined;
+    const isChanged = isDecoded || (!hasNoBody && body !== result.body);
+    const headers: HttpHeader[] = [];
+    for (const { name, value } of filterResponseHeaders(toHeaderList(result.headers))) {
+      if ((isChanged && BYTE_HEADERS.has(name)) || UPSTREAM_HEADER.test(name)) continue;
+      const rewritten =
+        isChanged && name === 'etag' ? value.replace(/^"/, 'W/"') : this.#rewriteLinks(name, value, path);
+      if (rewritten !== null) headers.push({ name, value: this.#strict.text(rewritten) });
+    }
+    // Here the length is that of the resource, so the gateway cannot derive it from the body.
+    const length = result.headers['content-length'];
+    if (hasNoBody && status !== 204 && !isDecoded && typeof length === 'string')
+      headers.push({ name: 'content-length', value: length });
+    return { status, headers, body };
+  }
+
+  /** Destroying the result destroys the source. */
+  stream(source: Readable): Readable {
+    const mask = this.#results.stream();
+    const masking = new Transform({
+      transform: (chunk: Buffer, _encoding, done) => done(null, mask(chunk)),
+      flush: (done) => done(null, mask(null)),
+    });
+    // The reader receives the error from the last stream.
+    return pipeline(source, masking, () => undefined);
+  }
+
+  message(message: Uint8Array): Uint8Array {
+    return this.#results.bytes(message);
+  }
+
+  /** The operator's log may contain the backend's address, but not its credentials. */
+  logText(text: string): string {
+    return this.#credentials.text(text);
+  }
+
+  #rewriteLinks(name: string, value: string, path: string): string | null {
+    if (LINK_HEADERS.has(name)) return this.#url.toClientLink(value, path);
+    if (name !== 'link') return value;
+    const entries = [...value.matchAll(LINK_ENTRY)].flatMap(([, target, parameters]) => {
+      const link = this.#url.toClientLink(target!, path);
+      return link === null ? [] : `<${link}>${parameters}`;
+    });
+    return entries.length === 0 ? null : entries.join(', ');
+  }
+}
+
+function toHeaderList(headers: HttpCallResult['headers']): HttpHeader[] {
+  const list: HttpHeader[] = [];
+  for (const name in headers) {
+    const value = headers[name];
+    if (value === undefined) continue;
+    if (typeof value === 'string') list.push({ name, value });
+    else for (const one of value) list.push({ name, value: one });
+  }
+  return list;
+}
