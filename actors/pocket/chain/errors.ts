@@ -22,6 +22,11 @@ export const CHAIN_ERRORS = {
   TX_SERVICE_URL_INVALID:
     'The service URL is not host:port with an optional http:// or https:// prefix, or it contains a control character.',
   TX_CLAIM_INVALID: 'The claim or proof has an invalid field. The message names it.',
+  TX_GEO_ZONE_INVALID: 'The geo zone is not up to 16 lower-case letters, digits or hyphens, or is set on a validator.',
+  TX_SHARES_INVALID:
+    'The revenue shares are not up to 8 different addresses with at most 10,000 basis points in total.',
+  SERVICE_TERMS: 'The ID, name or prices of the service are invalid. The message names the rule.',
+  REPORT_INVALID: "The counts, latencies or root of the fisherman's report contradict each other.",
   TX_EVIDENCE_INVALID:
     'The evidence is not two canonically encoded statements for different blocks at the same height, round and step.',
   TX_BINDING_INVALID: 'The network ID or the last valid height is malformed, or only one of the two is set.',

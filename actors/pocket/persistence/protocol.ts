@@ -3,6 +3,7 @@ import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
+import type { RecordTree } from '../chain/state/records.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 
@@ -41,13 +42,13 @@ export interface ChangeSet {
   actors: Actor[];
   /** Actors whose stake was returned. */
   removedActors: ActorKey[];
-  /** Sessions, claims and parameters. */
+  /** Sessions, records and parameters. */
   values: ValueChange[];
 }
 
 /** A new value in a state trie. */
 export interface ValueChange {
-  tree: 'session' | 'claim' | 'params';
+  tree: 'session' | 'params' | RecordTree;
   /** In the trie. */
   key: Uint8Array;
   /** Canonical bytes; null deletes the key. */
@@ -55,7 +56,7 @@ export interface ValueChange {
 }
 
 export interface ActorKey {
-  /** ACTOR_APP … ACTOR_VALIDATOR. */
+  /** ACTOR_APP … ACTOR_GATEWAY. */
   type: number;
   /** 20 bytes. */
   address: Uint8Array;

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file state.proto.
  */
 export const file_state: GenFile = /*@__PURE__*/
-  fileDesc("CgtzdGF0ZS5wcm90bxIEY29yZSIqCgdBY2NvdW50Eg8KB2FkZHJlc3MYASABKAkSDgoGYW1vdW50GAIgASgJIpoCCgVBY3RvchISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAkSEgoKcHVibGljX2tleRgDIAEoCRIOCgZjaGFpbnMYBCADKAkSEwoLc2VydmljZV91cmwYBSABKAkSFQoNc3Rha2VkX2Ftb3VudBgGIAEoCRIVCg1wYXVzZWRfaGVpZ2h0GAcgASgDEhgKEHVuc3Rha2luZ19oZWlnaHQYCCABKAMSDgoGb3V0cHV0GAkgASgJEhUKDW1pc3NlZF9ibG9ja3MYCiABKAQSFwoPcHVuaXNoZWRfaGVpZ2h0GAsgASgEEhkKBXRlcm1zGA0gAygLMgouY29yZS5UZXJtEhAKCGdhdGV3YXlzGA4gAygMIkYKBFRlcm0SDQoFdW50aWwYASABKAQSDgoGY2hhaW5zGAIgAygJEg0KBXN0YWtlGAMgASgJEhAKCGdhdGV3YXlzGAQgAygMIn0KDFNlc3Npb25TdGFydBIOCgZoZWlnaHQYASABKAQSDgoGbnVtYmVyGAIgASgEEg4KBmJsb2NrcxgDIAEoBBIMCgRzZWVkGAQgASgMEhsKBnBhcmFtcxgFIAMoCzILLmNvcmUuUGFyYW0SEgoKcHJvb2Zfc2VlZBgGIAEoDCKcAQoFQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBmFtb3VudBgGIAEoCRIOCgZwcm92ZWQYByABKAgSFQoNc2V0dGxlX2hlaWdodBgIIAEoBCI0CgVQYXJhbRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJEg4KBmhlaWdodBgDIAEoBCJLChFWYWxpZGF0b3JJZGVudGl0eRIPCgdhZGRyZXNzGAEgASgJEg8KB3B1Yl9rZXkYAiABKAkSFAoMdm90aW5nX3Bvd2VyGAMgASgJIjsKDFZhbGlkYXRvclNldBIrCgp2YWxpZGF0b3JzGAEgAygLMhcuY29yZS5WYWxpZGF0b3JJZGVudGl0eWIGcHJvdG8z");
+  fileDesc("CgtzdGF0ZS5wcm90bxIEY29yZSIqCgdBY2NvdW50Eg8KB2FkZHJlc3MYASABKAkSDgoGYW1vdW50GAIgASgJItgCCgVBY3RvchISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAkSEgoKcHVibGljX2tleRgDIAEoCRIOCgZjaGFpbnMYBCADKAkSEwoLc2VydmljZV91cmwYBSABKAkSFQoNc3Rha2VkX2Ftb3VudBgGIAEoCRIVCg1wYXVzZWRfaGVpZ2h0GAcgASgDEhgKEHVuc3Rha2luZ19oZWlnaHQYCCABKAMSDgoGb3V0cHV0GAkgASgJEhUKDW1pc3NlZF9ibG9ja3MYCiABKAQSFwoPcHVuaXNoZWRfaGVpZ2h0GAsgASgEEhAKCGdlb196b25lGAwgASgJEhkKBXRlcm1zGA0gAygLMgouY29yZS5UZXJtEhAKCGdhdGV3YXlzGA4gAygMEioKDnJldmVudWVfc2hhcmVzGA8gAygLMhIuY29yZS5SZXZlbnVlU2hhcmUihAEKBFRlcm0SDQoFdW50aWwYASABKAQSDgoGY2hhaW5zGAIgAygJEg0KBXN0YWtlGAMgASgJEhAKCGdhdGV3YXlzGAQgAygMEhAKCGdlb196b25lGAUgASgJEioKDnJldmVudWVfc2hhcmVzGAYgAygLMhIuY29yZS5SZXZlbnVlU2hhcmUiNQoMUmV2ZW51ZVNoYXJlEg8KB2FkZHJlc3MYASABKAwSFAoMYmFzaXNfcG9pbnRzGAIgASgNIn0KDFNlc3Npb25TdGFydBIOCgZoZWlnaHQYASABKAQSDgoGbnVtYmVyGAIgASgEEg4KBmJsb2NrcxgDIAEoBBIMCgRzZWVkGAQgASgMEhsKBnBhcmFtcxgFIAMoCzILLmNvcmUuUGFyYW0SEgoKcHJvb2Zfc2VlZBgGIAEoDCKcAQoFQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBmFtb3VudBgGIAEoCRIOCgZwcm92ZWQYByABKAgSFQoNc2V0dGxlX2hlaWdodBgIIAEoBCKTAQoHU2VydmljZRIKCgJpZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBW93bmVyGAMgASgMEh4KA25vdxgEIAEoCzIRLmNvcmUuU2VydmljZVRlcm0SIAoFdGVybXMYBSADKAsyES5jb3JlLlNlcnZpY2VUZXJtEg8KB2F2ZXJhZ2UYBiABKAQSDAoEcGFpZBgHIAEoCSJnCgtTZXJ2aWNlVGVybRINCgV1bnRpbBgBIAEoBBIVCg1jb21wdXRlX3VuaXRzGAIgASgEEiIKB21ldGhvZHMYAyADKAsyES5jb3JlLk1ldGhvZFVuaXRzEg4KBnRhcmdldBgEIAEoDCIqCgtNZXRob2RVbml0cxIMCgRuYW1lGAEgASgJEg0KBXVuaXRzGAIgASgEIoQCCgZSZXBvcnQSEQoJZmlzaGVybWFuGAEgASgMEhAKCHNlcnZpY2VyGAIgASgMEhMKC2FwcGxpY2F0aW9uGAMgASgMEg8KB3NlcnZpY2UYBCABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBSABKAQSDwoHc2FtcGxlcxgGIAEoDRIQCghhbnN3ZXJlZBgHIAEoDRIPCgdjb3JyZWN0GAggASgNEhYKDmxhdGVuY3lfcDUwX21zGAkgASgNEhYKDmxhdGVuY3lfcDkwX21zGAogASgNEgwKBHJvb3QYCyABKAwSDgoGcHJvdmVkGAwgASgIEhUKDXNldHRsZV9oZWlnaHQYDSABKAQiQAoLUmVwb3J0Q2FyZHMSEAoIc2VydmljZXIYASABKAwSHwoFY2FyZHMYAiADKAsyEC5jb3JlLlJlcG9ydENhcmQiQgoKUmVwb3J0Q2FyZBIPCgdzZXJ2aWNlGAEgASgJEiMKB3JlcG9ydHMYAiADKAsyEi5jb3JlLlJlcG9ydFJlc3VsdCIwCgxSZXBvcnRSZXN1bHQSDwoHc2FtcGxlcxgBIAEoDRIPCgdjb3JyZWN0GAIgASgNIjQKBVBhcmFtEgwKBG5hbWUYASABKAkSDQoFdmFsdWUYAiABKAkSDgoGaGVpZ2h0GAMgASgEIksKEVZhbGlkYXRvcklkZW50aXR5Eg8KB2FkZHJlc3MYASABKAkSDwoHcHViX2tleRgCIAEoCRIUCgx2b3RpbmdfcG93ZXIYAyABKAkiOwoMVmFsaWRhdG9yU2V0EisKCnZhbGlkYXRvcnMYASADKAsyFy5jb3JlLlZhbGlkYXRvcklkZW50aXR5YgZwcm90bzM");
 
 /**
  * The values of the state tries. Addresses and keys are lower-case hex, amounts base-10.
@@ -100,6 +100,11 @@ export type Actor = Message<"core.Actor"> & {
   punishedHeight: bigint;
 
   /**
+   * @generated from field: string geo_zone = 12;
+   */
+  geoZone: string;
+
+  /**
    * What held in the last sessions, where that was something else; ascending. Of all but validators.
    *
    * @generated from field: repeated core.Term terms = 13;
@@ -112,6 +117,13 @@ export type Actor = Message<"core.Actor"> & {
    * @generated from field: repeated bytes gateways = 14;
    */
   gateways: Uint8Array[];
+
+  /**
+   * Of a servicer.
+   *
+   * @generated from field: repeated core.RevenueShare revenue_shares = 15;
+   */
+  revenueShares: RevenueShare[];
 };
 
 /**
@@ -152,6 +164,16 @@ export type Term = Message<"core.Term"> & {
    * @generated from field: repeated bytes gateways = 4;
    */
   gateways: Uint8Array[];
+
+  /**
+   * @generated from field: string geo_zone = 5;
+   */
+  geoZone: string;
+
+  /**
+   * @generated from field: repeated core.RevenueShare revenue_shares = 6;
+   */
+  revenueShares: RevenueShare[];
 };
 
 /**
@@ -160,6 +182,30 @@ export type Term = Message<"core.Term"> & {
  */
 export const TermSchema: GenMessage<Term> = /*@__PURE__*/
   messageDesc(file_state, 2);
+
+/**
+ * A part of a servicer's pay that goes to another address.
+ *
+ * @generated from message core.RevenueShare
+ */
+export type RevenueShare = Message<"core.RevenueShare"> & {
+  /**
+   * @generated from field: bytes address = 1;
+   */
+  address: Uint8Array;
+
+  /**
+   * @generated from field: uint32 basis_points = 2;
+   */
+  basisPoints: number;
+};
+
+/**
+ * Describes the message core.RevenueShare.
+ * Use `create(RevenueShareSchema)` to create a new message.
+ */
+export const RevenueShareSchema: GenMessage<RevenueShare> = /*@__PURE__*/
+  messageDesc(file_state, 3);
 
 /**
  * A session whose claims are not all settled.
@@ -209,7 +255,7 @@ export type SessionStart = Message<"core.SessionStart"> & {
  * Use `create(SessionStartSchema)` to create a new message.
  */
 export const SessionStartSchema: GenMessage<SessionStart> = /*@__PURE__*/
-  messageDesc(file_state, 3);
+  messageDesc(file_state, 4);
 
 /**
  * What a servicer says that it has served in a session, until it is settled.
@@ -267,7 +313,275 @@ export type Claim = Message<"core.Claim"> & {
  * Use `create(ClaimSchema)` to create a new message.
  */
 export const ClaimSchema: GenMessage<Claim> = /*@__PURE__*/
-  messageDesc(file_state, 4);
+  messageDesc(file_state, 5);
+
+/**
+ * @generated from message core.Service
+ */
+export type Service = Message<"core.Service"> & {
+  /**
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * Empty for a service that nobody has added.
+   *
+   * @generated from field: bytes owner = 3;
+   */
+  owner: Uint8Array;
+
+  /**
+   * The values for the next session; `until` is 0.
+   *
+   * @generated from field: core.ServiceTerm now = 4;
+   */
+  now?: ServiceTerm | undefined;
+
+  /**
+   * The values of open sessions, where they differ; ascending.
+   *
+   * @generated from field: repeated core.ServiceTerm terms = 5;
+   */
+  terms: ServiceTerm[];
+
+  /**
+   * Moving average of the relays paid per session.
+   *
+   * @generated from field: uint64 average = 6;
+   */
+  average: bigint;
+
+  /**
+   * Base-10 uPOKT paid since the session began.
+   *
+   * @generated from field: string paid = 7;
+   */
+  paid: string;
+};
+
+/**
+ * Describes the message core.Service.
+ * Use `create(ServiceSchema)` to create a new message.
+ */
+export const ServiceSchema: GenMessage<Service> = /*@__PURE__*/
+  messageDesc(file_state, 6);
+
+/**
+ * @generated from message core.ServiceTerm
+ */
+export type ServiceTerm = Message<"core.ServiceTerm"> & {
+  /**
+   * First block of the last session that it counts for.
+   *
+   * @generated from field: uint64 until = 1;
+   */
+  until: bigint;
+
+  /**
+   * @generated from field: uint64 compute_units = 2;
+   */
+  computeUnits: bigint;
+
+  /**
+   * @generated from field: repeated core.MethodUnits methods = 3;
+   */
+  methods: MethodUnits[];
+
+  /**
+   * 32 bytes; empty if every relay counts.
+   *
+   * @generated from field: bytes target = 4;
+   */
+  target: Uint8Array;
+};
+
+/**
+ * Describes the message core.ServiceTerm.
+ * Use `create(ServiceTermSchema)` to create a new message.
+ */
+export const ServiceTermSchema: GenMessage<ServiceTerm> = /*@__PURE__*/
+  messageDesc(file_state, 7);
+
+/**
+ * @generated from message core.MethodUnits
+ */
+export type MethodUnits = Message<"core.MethodUnits"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: uint64 units = 2;
+   */
+  units: bigint;
+};
+
+/**
+ * Describes the message core.MethodUnits.
+ * Use `create(MethodUnitsSchema)` to create a new message.
+ */
+export const MethodUnitsSchema: GenMessage<MethodUnits> = /*@__PURE__*/
+  messageDesc(file_state, 8);
+
+/**
+ * What a fisherman measured of one servicer in a session, until it is settled.
+ *
+ * @generated from message core.Report
+ */
+export type Report = Message<"core.Report"> & {
+  /**
+   * @generated from field: bytes fisherman = 1;
+   */
+  fisherman: Uint8Array;
+
+  /**
+   * @generated from field: bytes servicer = 2;
+   */
+  servicer: Uint8Array;
+
+  /**
+   * @generated from field: bytes application = 3;
+   */
+  application: Uint8Array;
+
+  /**
+   * @generated from field: string service = 4;
+   */
+  service: string;
+
+  /**
+   * @generated from field: uint64 session_height = 5;
+   */
+  sessionHeight: bigint;
+
+  /**
+   * @generated from field: uint32 samples = 6;
+   */
+  samples: number;
+
+  /**
+   * @generated from field: uint32 answered = 7;
+   */
+  answered: number;
+
+  /**
+   * @generated from field: uint32 correct = 8;
+   */
+  correct: number;
+
+  /**
+   * @generated from field: uint32 latency_p50_ms = 9;
+   */
+  latencyP50Ms: number;
+
+  /**
+   * @generated from field: uint32 latency_p90_ms = 10;
+   */
+  latencyP90Ms: number;
+
+  /**
+   * RFC 6962 root of the records of the answered samples.
+   *
+   * @generated from field: bytes root = 11;
+   */
+  root: Uint8Array;
+
+  /**
+   * @generated from field: bool proved = 12;
+   */
+  proved: boolean;
+
+  /**
+   * @generated from field: uint64 settle_height = 13;
+   */
+  settleHeight: bigint;
+};
+
+/**
+ * Describes the message core.Report.
+ * Use `create(ReportSchema)` to create a new message.
+ */
+export const ReportSchema: GenMessage<Report> = /*@__PURE__*/
+  messageDesc(file_state, 9);
+
+/**
+ * The report cards of one servicer.
+ *
+ * @generated from message core.ReportCards
+ */
+export type ReportCards = Message<"core.ReportCards"> & {
+  /**
+   * @generated from field: bytes servicer = 1;
+   */
+  servicer: Uint8Array;
+
+  /**
+   * One per service, the most recently changed last.
+   *
+   * @generated from field: repeated core.ReportCard cards = 2;
+   */
+  cards: ReportCard[];
+};
+
+/**
+ * Describes the message core.ReportCards.
+ * Use `create(ReportCardsSchema)` to create a new message.
+ */
+export const ReportCardsSchema: GenMessage<ReportCards> = /*@__PURE__*/
+  messageDesc(file_state, 10);
+
+/**
+ * @generated from message core.ReportCard
+ */
+export type ReportCard = Message<"core.ReportCard"> & {
+  /**
+   * @generated from field: string service = 1;
+   */
+  service: string;
+
+  /**
+   * The last settled reports, oldest first.
+   *
+   * @generated from field: repeated core.ReportResult reports = 2;
+   */
+  reports: ReportResult[];
+};
+
+/**
+ * Describes the message core.ReportCard.
+ * Use `create(ReportCardSchema)` to create a new message.
+ */
+export const ReportCardSchema: GenMessage<ReportCard> = /*@__PURE__*/
+  messageDesc(file_state, 11);
+
+/**
+ * @generated from message core.ReportResult
+ */
+export type ReportResult = Message<"core.ReportResult"> & {
+  /**
+   * @generated from field: uint32 samples = 1;
+   */
+  samples: number;
+
+  /**
+   * @generated from field: uint32 correct = 2;
+   */
+  correct: number;
+};
+
+/**
+ * Describes the message core.ReportResult.
+ * Use `create(ReportResultSchema)` to create a new message.
+ */
+export const ReportResultSchema: GenMessage<ReportResult> = /*@__PURE__*/
+  messageDesc(file_state, 12);
 
 /**
  * @generated from message core.Param
@@ -294,7 +608,7 @@ export type Param = Message<"core.Param"> & {
  * Use `create(ParamSchema)` to create a new message.
  */
 export const ParamSchema: GenMessage<Param> = /*@__PURE__*/
-  messageDesc(file_state, 5);
+  messageDesc(file_state, 13);
 
 /**
  * @generated from message core.ValidatorIdentity
@@ -323,7 +637,7 @@ export type ValidatorIdentity = Message<"core.ValidatorIdentity"> & {
  * Use `create(ValidatorIdentitySchema)` to create a new message.
  */
 export const ValidatorIdentitySchema: GenMessage<ValidatorIdentity> = /*@__PURE__*/
-  messageDesc(file_state, 6);
+  messageDesc(file_state, 14);
 
 /**
  * @generated from message core.ValidatorSet
@@ -340,5 +654,5 @@ export type ValidatorSet = Message<"core.ValidatorSet"> & {
  * Use `create(ValidatorSetSchema)` to create a new message.
  */
 export const ValidatorSetSchema: GenMessage<ValidatorSet> = /*@__PURE__*/
-  messageDesc(file_state, 7);
+  messageDesc(file_state, 15);
 

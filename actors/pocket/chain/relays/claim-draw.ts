@@ -8,9 +8,14 @@ const MILLION = 1_000_000n;
 
 /** The random value for a claim. @param proofSeed the hash of the block before the proof window */
 export function computeDraw(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
+  return drawOf(claimedBytes(claim), proofSeed);
+}
+
+/** The random value for the submitted fields of a claim or a report. */
+export function drawOf(submitted: Uint8Array, proofSeed: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(64);
   bytes.set(proofSeed);
-  bytes.set(sha256(claimedBytes(claim)), 32);
+  bytes.set(sha256(submitted), 32);
   return sha256(bytes);
 }
 

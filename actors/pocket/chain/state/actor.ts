@@ -4,14 +4,16 @@ import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from 
 import { fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES, PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 import { ActorSchema } from '../gen/state_pb.ts';
+import { type ActorOptions, actorOptions, findSharesProblem, GEO_ZONE_FIX, isGeoZone } from './actor-options.ts';
 
 export const ACTOR_APP = 1;
 export const ACTOR_SERVICER = 2;
 export const ACTOR_FISHERMAN = 3;
 export const ACTOR_VALIDATOR = 4;
+export const ACTOR_GATEWAY = 5;
 
 /** Names of the types as the earlier node prints them, by number. */
-export const ACTOR_TYPE_NAMES: readonly string[] = ['', 'application', 'servicer', 'fisherman', 'validator'];
+export const ACTOR_TYPE_NAMES: readonly string[] = ['', 'application', 'servicer', 'fisherman', 'validator', 'gateway'];
 
 /** Height of an event that has not happened: not paused, not unstaking. */
 export const NO_HEIGHT = -1n;
@@ -24,7 +26,7 @@ const ACTOR: Format<typeof ActorSchema> = {
 };
 
 /** An actor's earlier values, kept for open sessions after it has changed. */
-export interface Term {
+export interface Term extends ActorOptions {
   /** The start height of the last session that this term applies to. */
   until: bigint;
   /** Empty if the actor was inactive. */
@@ -36,8 +38,8 @@ export interface Term {
 }
 
 /** A staked participant. */
-export interface Actor {
-  /** ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN or ACTOR_VALIDATOR. */
+export interface Actor extends ActorOptions {
+  /** ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN, ACTOR_VALIDATOR or ACTOR_GATEWAY. */
   type: number;
   /** 20 bytes. */
   address: Uint8Array;
@@ -81,7 +83,8 @@ export function isActive({ pausedHeight, unstakingHeight }: Actor): boolean {
 
 /** The actor's current values. An inactive actor has no services, so it joins no new session. */
 export function currentTerm(actor: Actor): Omit<Term, 'until'> {
-  return { chains: isActive(actor) ? actor.chains : [], stake: actor.stakedAmount, gateways: actor.gateways };
+  const { chains, stakedAmount: stake, gateways } = actor;
+  return { chains: isActive(actor) ? chains : [], stake, gateways, ...actorOptions(actor) };
 }
 
 /** The actor's values at the start of a session. @param session the session's start height */
@@ -99,6 +102,7 @@ export function encodeActor(actor: Actor): Uint8Array {
   ensure(output.length === ADDRESS_BYTES, 'STATE', 'output', 'must be 20 bytes');
   checkTerms(terms);
   checkGateways(gateways);
+  checkOptions(actor);
   return encodeCanonical(ActorSchema, {
     actorType: type,
     address: toHex(address),
@@ -113,6 +117,7 @@ export function encodeActor(actor: Actor): Uint8Array {
     punishedHeight,
     terms: terms.map((term) => ({ ...term, stake: formatAmount(term.stake) })),
     gateways,
+    ...actorOptions(actor),
   });
 }
 
@@ -122,12 +127,14 @@ export function decodeActor(bytes: Uint8Array): Actor {
   const publicKey = fromHex(wire.publicKey);
   checkType(wire.actorType);
   checkKey(publicKey);
-  const terms = wire.terms.map(({ until, chains, stake, gateways }) => ({
+  const terms = wire.terms.map(({ until, chains, stake, gateways, ...options }) => ({
     ...{ until, chains, gateways },
     stake: parseAmount(stake),
+    ...actorOptions(options),
   }));
   checkTerms(terms);
   checkGateways(wire.gateways);
+  checkOptions(wire);
   return {
     type: wire.actorType,
     address: parseAddress(wire.address),
@@ -142,15 +149,23 @@ export function decodeActor(bytes: Uint8Array): Actor {
     punishedHeight: wire.punishedHeight,
     terms,
     gateways: wire.gateways,
+    ...actorOptions(wire),
   };
 }
 
 function checkTerms(terms: readonly Term[]): void {
-  for (const [index, { until, gateways }] of terms.entries()) {
+  for (const [index, { until, gateways, ...options }] of terms.entries()) {
     const isAscending = index === 0 || terms[index - 1]!.until < until;
     ensure(isAscending && isUint64(until), 'STATE', 'terms', 'must be sorted by session');
     checkGateways(gateways);
+    checkOptions(options);
   }
+}
+
+function checkOptions({ geoZone, revenueShares = [] }: ActorOptions): void {
+  ensure(isGeoZone(geoZone), 'STATE', 'geo_zone', GEO_ZONE_FIX);
+  const problem = findSharesProblem(revenueShares);
+  ensure(problem === null, 'STATE', 'revenue_shares', problem ?? '');
 }
 
 function checkGateways(gateways: readonly Uint8Array[]): void {
@@ -159,7 +174,7 @@ function checkGateways(gateways: readonly Uint8Array[]): void {
 }
 
 function checkType(type: number): void {
-  ensure(type >= ACTOR_APP && type <= ACTOR_VALIDATOR, 'STATE', 'actor_type', 'must be from 1 to 4');
+  ensure(type >= ACTOR_APP && type <= ACTOR_GATEWAY, 'STATE', 'actor_type', 'must be from 1 to 5');
 }
 
 function checkKey(publicKey: Uint8Array): void {

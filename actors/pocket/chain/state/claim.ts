@@ -4,10 +4,10 @@ import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { ClaimSchema } from '../gen/state_pb.ts';
+import { SERVICE_ID } from './service.ts';
 
 /** Hash, sum and count of the trie of a claim. */
 export const CLAIM_ROOT_BYTES = HASH_BYTES + 16;
-const SERVICE_ID = /^[0-9A-Za-z]{4}$/;
 
 /** Identifies a claim. There is at most one claim for each such combination. */
 export interface ClaimId {

@@ -45,9 +45,12 @@ function checkForm(json: unknown): StateProofJson {
   );
 }
 
+/** The tries whose keys are not addresses. */
+const KEY_DIGITS: Partial<Record<ProvableTree, number>> = { session: 16, claim: 64, report: 64, service: 64 };
+
 function keyBytes(tree: ProvableTree, key: string): Uint8Array {
   if (tree === 'params') return new TextEncoder().encode(key);
-  const digits = tree === 'session' ? 16 : tree === 'claim' ? 64 : 40;
+  const digits = KEY_DIGITS[tree] ?? 40;
   if (key.length === digits && /^[0-9a-f]+$/.test(key)) return fromHex(key);
   throw new CodedError('PROOF_MALFORMED', `key: must be ${digits} lower-case hex digits in the tree ${tree}`, {
     path: 'key',

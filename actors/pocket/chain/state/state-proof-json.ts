@@ -1,7 +1,16 @@
 import { blockHash, decodeHeader } from '../blocks/block.ts';
 import { toHex } from '../encoding/hex.ts';
 import type { Actor, Term } from './actor.ts';
+import { type ActorOptionsJson, actorOptionsJson } from './actor-options.ts';
 import type { Claim } from './claim.ts';
+import {
+  type ReportCardsJson,
+  type ReportJson,
+  reportCardsJson,
+  reportJson,
+  type ServiceJson,
+  serviceJson,
+} from './record-json.ts';
 import type { SessionStart } from './session-start.ts';
 import type { StateProof } from './state-proof.ts';
 import { ACTOR_KINDS, decodeStateValue, type ProvableTree, type StateValue } from './state-values.ts';
@@ -15,8 +24,8 @@ interface AccountJson {
   amount: string;
 }
 
-/** An application, servicer, fisherman or validator. */
-interface ActorJson {
+/** An application, servicer, fisherman, validator or gateway. */
+interface ActorJson extends ActorOptionsJson {
   address: string;
   actor_type: string;
   public_key: string;
@@ -30,7 +39,7 @@ interface ActorJson {
   punished_height: number;
   /** Omitted if there are none. */
   gateways?: string[];
-  terms?: { until: number; chains: string[]; staked_amount: string; gateways: string[] }[];
+  terms?: ({ until: number; chains: string[]; staked_amount: string; gateways: string[] } & ActorOptionsJson)[];
 }
 
 interface ParamJson {
@@ -68,7 +77,16 @@ export interface StateProofJson {
   tree: ProvableTree;
   key: string;
   value: string | null;
-  decoded: AccountJson | ActorJson | ParamJson | SessionJson | ClaimJson | null;
+  decoded:
+    | AccountJson
+    | ActorJson
+    | ParamJson
+    | SessionJson
+    | ClaimJson
+    | ServiceJson
+    | ReportJson
+    | ReportCardsJson
+    | null;
   proof: string;
   header: string;
   commit_qc: string;
@@ -108,6 +126,9 @@ export function stateValueJson(value: StateValue): NonNullable<StateProofJson['d
   if ('actor' in value) return actorText(value.actor);
   if ('session' in value) return sessionText(value.session);
   if ('claim' in value) return claimText(value.claim);
+  if ('service' in value) return serviceJson(value.service);
+  if ('report' in value) return reportJson(value.report);
+  if ('cards' in value) return reportCardsJson(value.cards);
   const { name, value: text, height: changed } = value.param;
   return { parameter_name: name, parameter_value: text, height: Number(changed) };
 }
@@ -150,11 +171,18 @@ function actorText(actor: Actor): ActorJson {
     punished_height: Number(actor.punishedHeight),
     ...(actor.gateways.length === 0 ? {} : { gateways: actor.gateways.map(toHex) }),
     ...(actor.terms.length === 0 ? {} : { terms: actor.terms.map(termText) }),
+    ...actorOptionsJson(actor),
   };
 }
 
-function termText({ until, chains, stake, gateways }: Term) {
-  return { until: Number(until), chains, staked_amount: stake.toString(), gateways: gateways.map(toHex) };
+function termText({ until, chains, stake, gateways, ...options }: Term) {
+  return {
+    until: Number(until),
+    chains,
+    staked_amount: stake.toString(),
+    gateways: gateways.map(toHex),
+    ...actorOptionsJson(options),
+  };
 }
 
 /** The text form of a key: a parameter's name, or otherwise hex. */

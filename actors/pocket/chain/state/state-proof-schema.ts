@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MAX_VALIDATORS } from '../consensus/validators.ts';
+import { actorOptionsSchema, reportCardsSchema, reportSchema, serviceSchema } from './record-schema.ts';
 import { ACTOR_KINDS, PROVABLE_TREES } from './state-values.ts';
 
 const hex = (what: string) =>
@@ -41,12 +42,14 @@ const actorJson = z
           chains: z.array(z.string()),
           staked_amount: amount,
           gateways: z.array(hexOf(20, 'Gateway address.')),
+          ...actorOptionsSchema.shape,
         }),
       )
       .optional()
       .describe('Its earlier services, stake and gateways, for sessions that are still open.'),
+    ...actorOptionsSchema.shape,
   })
-  .describe('A value of the app, servicer, fish or val tree.');
+  .describe('A value of the app, servicer, fish, val or gateway tree.');
 const paramJson = z
   .strictObject({
     parameter_name: z.string(),
@@ -96,7 +99,16 @@ export const stateProofJsonSchema = z
       .describe('An address (40 hex digits), a parameter name, or another trie key in hex.'),
     value: hex('Canonical bytes of the value.').nullable().describe('Null if the key is absent.'),
     decoded: z
-      .union([accountJson, actorJson, paramJson, sessionJson, claimJson])
+      .union([
+        accountJson,
+        actorJson,
+        paramJson,
+        sessionJson,
+        claimJson,
+        serviceSchema,
+        reportSchema,
+        reportCardsSchema,
+      ])
       .nullable()
       .describe('The decoded value.'),
     proof: hex('Path from the value to the trie root, as canonical bytes of core.TrieProof.'),

@@ -16,6 +16,9 @@ import { genesisJson } from './genesis.ts';
 import { encodeParam } from './params.ts';
 import { parseGenesis } from './parse-genesis.ts';
 import { parseStateProof } from './parse-state-proof.ts';
+import { encodeReport, reportKey } from './report.ts';
+import { addToCards, encodeReportCards } from './report-cards.ts';
+import { defaultService, encodeService, serviceKey } from './service.ts';
 import { encodeSessionStart, sessionKey } from './session-start.ts';
 import { encodeTrieProof, type StateProof, type Trust, trustGenesis, verifyStateProof } from './state-proof.ts';
 import { stateProofJson } from './state-proof-json.ts';
@@ -40,6 +43,10 @@ const claim = {
   ...{ servicer: address(1), application: address(2), service: '0001', sessionHeight: 60n },
   ...{ root: new Uint8Array(48).fill(3), amount: 7n, proved: true, settleHeight: 230n },
 };
+const report = {
+  ...{ ...claim, fisherman: address(3), root: new Uint8Array(32).fill(4) },
+  ...{ samples: 9, answered: 8, correct: 7, latencyP50Ms: 5, latencyP90Ms: 6 },
+};
 
 const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
   account: Array.from({ length: 60 }, (_, n) => {
@@ -49,6 +56,10 @@ const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
   app: [],
   claim: [[claimKey(claim), encodeClaim(claim)]],
   fish: [],
+  gateway: [],
+  card: [[address(1), encodeReportCards(addToCards({ servicer: address(1), cards: [] }, '0001', report))]],
+  report: [[reportKey(report), encodeReport(report)]],
+  service: [[serviceKey('0001'), encodeService(defaultService('0001'))]],
   servicer: [],
   session: [[sessionKey(session.height), encodeSessionStart(session)]],
   val: validators.map((validator) => [validator.address, encodeActor(validator)]),
@@ -110,7 +121,8 @@ describe('a state proof', () => {
         assert.deepEqual(proven.value, decodeStateValue(tree, value));
         assert.equal(proven.header.header.height, 7n);
       }
-      const keys = { params: name('no_such_parameter'), session: sessionKey(7n), claim: new Uint8Array(32) };
+      const hash = new Uint8Array(32);
+      const keys = { params: name('no_such_param'), session: sessionKey(7n), claim: hash, report: hash, service: hash };
       const missing = tree in keys ? keys[tree as keyof typeof keys] : address(200);
       assert.equal(check(text(proofOf(tree, missing))).value, null, tree);
     }

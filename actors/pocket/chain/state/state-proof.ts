@@ -16,7 +16,7 @@ import { HASH_BYTES } from '../encoding/sizes.ts';
 import { TrieProofSchema } from '../gen/proof_pb.ts';
 import { type Genesis, genesisValidators } from './genesis.ts';
 import { stateHashOf } from './state-root.ts';
-import { decodeStateValue, type ProvableTree, type StateValue, trieKeyOf } from './state-values.ts';
+import { decodeStateValue, OPTIONAL_TREES, type ProvableTree, type StateValue, trieKeyOf } from './state-values.ts';
 
 /** The fields of a validator that the validator set hash covers. */
 export type Voter = Pick<Validator, 'address' | 'publicKey' | 'power'>;
@@ -158,7 +158,7 @@ function requireCertificate({ height }: Header, commitQc: Uint8Array): void {
 function shows(header: Header, { tree, key, value, proof }: StateProof): boolean {
   const trees = header.stateTreeHashes;
   // A header omits these trees while they are empty.
-  const empty = tree === 'session' || tree === 'claim' ? new Uint8Array(HASH_BYTES) : undefined;
+  const empty = OPTIONAL_TREES.has(tree) ? new Uint8Array(HASH_BYTES) : undefined;
   const root = trees.find(({ name }) => name === tree)?.root ?? empty;
   ensure(root !== undefined, 'PROOF', 'header', `has no trie ${tree}`);
   ensure(value === null || value.length > 0, 'PROOF', 'value', 'must not be empty');

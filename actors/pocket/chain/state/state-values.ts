@@ -3,6 +3,7 @@ import { type Account, decodeAccount } from './account.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
   ACTOR_SERVICER,
   ACTOR_TYPE_NAMES,
   ACTOR_VALIDATOR,
@@ -11,10 +12,27 @@ import {
 } from './actor.ts';
 import { type Claim, decodeClaim } from './claim.ts';
 import { decodeParam } from './params.ts';
+import type { RecordTree } from './records.ts';
+import { decodeReport, type Report } from './report.ts';
+import { decodeReportCards, type ReportCards } from './report-cards.ts';
+import { decodeService, type Service } from './service.ts';
 import { decodeSessionStart, type SessionStart } from './session-start.ts';
 
 /** The tries for which proofs can be requested. */
-export const PROVABLE_TREES = ['account', 'app', 'claim', 'fish', 'params', 'servicer', 'session', 'val'] as const;
+export const PROVABLE_TREES = [
+  'account',
+  'app',
+  'card',
+  'claim',
+  'fish',
+  'gateway',
+  'params',
+  'report',
+  'service',
+  'servicer',
+  'session',
+  'val',
+] as const;
 export type ProvableTree = (typeof PROVABLE_TREES)[number];
 
 /** A governance parameter as it is in its trie. */
@@ -31,9 +49,22 @@ export type StateValue =
   | { readonly tree: ActorTree; readonly actor: Actor }
   | { readonly tree: 'params'; readonly param: Param }
   | { readonly tree: 'session'; readonly session: SessionStart }
-  | { readonly tree: 'claim'; readonly claim: Claim };
+  | { readonly tree: 'claim'; readonly claim: Claim }
+  | { readonly tree: 'service'; readonly service: Service }
+  | { readonly tree: 'report'; readonly report: Report }
+  | { readonly tree: 'card'; readonly cards: ReportCards };
 
-type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | 'claim'>;
+type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | RecordTree>;
+
+/** Tries that a header lists only while they are not empty, so that the state hashes of older networks do not change. */
+export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
+  'card',
+  'claim',
+  'gateway',
+  'report',
+  'service',
+  'session',
+]);
 
 /** The actor tries, with their display names and actor types. */
 export const ACTOR_KINDS = [
@@ -41,6 +72,7 @@ export const ACTOR_KINDS = [
   kind('servicer', ACTOR_SERVICER),
   kind('fish', ACTOR_FISHERMAN),
   kind('val', ACTOR_VALIDATOR),
+  kind('gateway', ACTOR_GATEWAY),
 ];
 
 function kind(tree: ActorTree, type: number) {
@@ -48,8 +80,8 @@ function kind(tree: ActorTree, type: number) {
 }
 
 /**
- * The trie key for an address, a parameter name, a session or a claim.
- * @param key 20 bytes, the name in UTF-8, sessionKey or claimKey
+ * The trie key for an address, a parameter name, a session or a record.
+ * @param key 20 bytes, the name in UTF-8, sessionKey, or the key of the record
  */
 export function trieKeyOf(tree: ProvableTree, key: Uint8Array): Uint8Array {
   return tree === 'params' ? sha3_256(key) : key;
@@ -64,5 +96,8 @@ export function decodeStateValue(tree: ProvableTree, bytes: Uint8Array): StateVa
   if (tree === 'params') return { tree, param: decodeParam(bytes) };
   if (tree === 'session') return { tree, session: decodeSessionStart(bytes) };
   if (tree === 'claim') return { tree, claim: decodeClaim(bytes) };
+  if (tree === 'service') return { tree, service: decodeService(bytes) };
+  if (tree === 'report') return { tree, report: decodeReport(bytes) };
+  if (tree === 'card') return { tree, cards: decodeReportCards(bytes) };
   return { tree, actor: decodeActor(bytes) };
 }

@@ -38,7 +38,7 @@ test('the encodings of accounts, actors and parameters match fixed vectors', () 
   const param = { name: 'message_send_fee', value: '10000', height: 3n };
   assert.equal(toHex(encodeParam(param)), `0a10${ascii('message_send_fee')}120531303030301803`);
   assert.throws(() => encodeAccount({ address: filled(19, 1), amount: 1n }), { code: 'STATE_MALFORMED' });
-  assert.throws(() => encodeActor({ ...actor, type: 5 }), { code: 'STATE_MALFORMED' });
+  assert.throws(() => encodeActor({ ...actor, type: 6 }), { code: 'STATE_MALFORMED' });
   assert.throws(() => encodeParam({ ...param, name: '' }), { code: 'STATE_MALFORMED' });
 });
 

@@ -1,10 +1,7 @@
-import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { VRF_PROOF_BYTES } from '../consensus/ecvrf.ts';
 import { formatAmount, MAX_AMOUNT, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical } from '../encoding/canonical.ts';
-import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
-import type { ChainErrorCode } from '../errors.ts';
+import { PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 import {
   MessageClaimSchema,
   MessageDelegateSchema,
@@ -19,8 +16,10 @@ import {
   MessageUnstakeSchema,
   type Statement as WireStatement,
 } from '../gen/message_pb.ts';
-import { ACTOR_APP, ACTOR_VALIDATOR } from '../state/actor.ts';
-import { CLAIM_ROOT_BYTES, type ClaimId } from '../state/claim.ts';
+import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_VALIDATOR } from '../state/actor.ts';
+import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
+import { CLAIM_ROOT_BYTES } from '../state/claim.ts';
+import { type Codec, check, checkAddress, checkChain, checkOnClaim, codec } from './codec.ts';
 import { findEvidenceProblem, type Statement } from './evidence.ts';
 import type {
   Message,
@@ -36,36 +35,8 @@ import type {
   MessageUnpause,
   MessageUnstake,
 } from './messages.ts';
+import { SERVICE_CODECS } from './service-codecs.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from './service-url.ts';
-
-/** Encodes, decodes and checks one message type. */
-interface Codec<M> {
-  encode(message: M): Uint8Array;
-  decode(bytes: Uint8Array): M;
-  check(message: M): void;
-}
-
-function codec<M extends Message, D extends DescMessage>(
-  type: M['type'],
-  schema: D,
-  rest: {
-    wire(message: M): MessageInitShape<D>;
-    read(wire: MessageShape<D>): Omit<M, 'type'>;
-    check(message: M): void;
-  },
-): Codec<M> {
-  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: MAX_TRANSACTION_BYTES };
-  return {
-    encode: (message) => encodeCanonical(schema, rest.wire(message)),
-    decode(bytes) {
-      const message = rest.read(decodeCanonical(format, bytes, true)) as M;
-      // Copying it into a new object with the type would double the time to decode a transfer.
-      message.type = type;
-      return message;
-    },
-    check: rest.check,
-  };
-}
 
 const onActor = {
   wire: ({ actorType, address, signer }: { actorType: number; address: Uint8Array; signer: Uint8Array }) => ({
@@ -103,8 +74,8 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
   }),
   'utility.MessageStake': codec<MessageStake, typeof MessageStakeSchema>('utility.MessageStake', MessageStakeSchema, {
     wire: ({ output, amount, ...rest }) => ({ ...rest, amount: formatAmount(amount), outputAddress: output }),
-    read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer }) => ({
-      ...{ actorType, publicKey, chains, serviceUrl, signer },
+    read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer, geoZone }) => ({
+      ...{ actorType, publicKey, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
       amount: readAmount(amount),
       output: outputAddress,
     }),
@@ -127,8 +98,8 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
     MessageEditStakeSchema,
     {
       wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
-      read: ({ actorType, address, chains, amount, serviceUrl, signer }) => ({
-        ...{ actorType, address, chains, serviceUrl, signer },
+      read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
+        ...{ actorType, address, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
         amount: readAmount(amount),
       }),
       check(message) {
@@ -178,16 +149,21 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
   'utility.MessageProof': codec<MessageProof, typeof MessageProofSchema>('utility.MessageProof', MessageProofSchema, {
     wire: ({ type: _, ...fields }) => fields,
     read: ({ servicer, application, service, sessionHeight, vrfProof, record, path, signer }) => {
-      check(vrfProof.length === 0, 'TX_CLAIM_INVALID', 'vrf_proof must be empty');
       check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
       const { sideNodes, bitMask, numSideNodes } = path;
       return {
         ...{ servicer, application, service, sessionHeight, record, signer },
+        ...(vrfProof.length === 0 ? {} : { vrfProof }),
         path: { sideNodes, bitMask, numSideNodes },
       };
     },
-    check: checkOnClaim,
+    check(message) {
+      checkOnClaim(message);
+      const bytes = message.vrfProof?.length ?? VRF_PROOF_BYTES;
+      check(bytes === VRF_PROOF_BYTES, 'TX_CLAIM_INVALID', `vrf_proof must be empty or ${VRF_PROOF_BYTES} bytes`);
+    },
   }),
+  ...SERVICE_CODECS,
   'utility.MessageDoubleSign': codec<MessageDoubleSign, typeof MessageDoubleSignSchema>(
     'utility.MessageDoubleSign',
     MessageDoubleSignSchema,
@@ -228,19 +204,8 @@ function checkOnActor(message: { actorType: number; address: Uint8Array; signer:
   checkAddress('signer', message.signer);
 }
 
-function checkOnClaim({ servicer, application, service, signer }: ClaimId & { signer: Uint8Array }): void {
-  checkAddress('servicer', servicer);
-  checkAddress('application', application);
-  checkAddress('signer', signer);
-  checkChain(service);
-}
-
-function checkChain(id: string): void {
-  check(/^[0-9A-Za-z]{4}$/.test(id), 'TX_CHAINS_INVALID', 'a relay chain ID must be four letters or digits');
-}
-
-function checkStake(message: { actorType: number; chains: string[]; amount: bigint; serviceUrl: string }): void {
-  const { actorType, chains, amount, serviceUrl } = message;
+function checkStake(message: MessageStake | MessageEditStake): void {
+  const { actorType, chains, amount, serviceUrl, geoZone = '' } = message;
   checkActorType(actorType);
   checkAmount(amount);
   for (const id of chains) checkChain(id);
@@ -250,19 +215,13 @@ function checkStake(message: { actorType: number; chains: string[]; amount: bigi
   check(isReached, 'TX_SERVICE_URL_INVALID', `invalid service URL: ${SERVICE_URL_FIX}`, {
     service_url: serviceUrl.slice(0, 80),
   });
+  check(isGeoZone(geoZone), 'TX_GEO_ZONE_INVALID', GEO_ZONE_FIX);
+  check(actorType !== ACTOR_VALIDATOR || geoZone === '', 'TX_GEO_ZONE_INVALID', 'a validator has no geo zone');
 }
 
 function checkActorType(type: number): void {
-  const known = type >= ACTOR_APP && type <= ACTOR_VALIDATOR;
-  check(known, 'TX_ACTOR_TYPE', 'the actor type must be from 1 to 4', { actor_type: type });
-}
-
-function checkAddress(field: string, address: Uint8Array): void {
-  check(address.length > 0, 'TX_ADDRESS_EMPTY', `the ${field} address is missing`, { field });
-  check(address.length === ADDRESS_BYTES, 'TX_ADDRESS_LENGTH', `the ${field} address must be ${ADDRESS_BYTES} bytes`, {
-    field,
-    bytes: address.length,
-  });
+  const known = type >= ACTOR_APP && type <= ACTOR_GATEWAY;
+  check(known, 'TX_ACTOR_TYPE', 'the actor type must be from 1 to 5', { actor_type: type });
 }
 
 function checkAmount(amount: bigint): void {
@@ -300,8 +259,4 @@ function readStatement(wire: WireStatement | undefined): Statement {
     ...{ blockHash: new Uint8Array(), justifyHash: new Uint8Array(), signature: new Uint8Array() },
   };
   return { type, height, round, step, blockHash, justifyHash, signature };
-}
-
-function check(ok: boolean, code: ChainErrorCode, message: string, data: Record<string, unknown> = {}): asserts ok {
-  if (!ok) throw new CodedError(code, message, data);
 }

@@ -109,7 +109,7 @@ test('any message round-trips through its transaction', () => {
 test('a malformed message is rejected with a specific error code', () => {
   const cases: [string, Message][] = [
     ['TX_ACTOR_TYPE', { ...STAKE, actorType: 0 }],
-    ['TX_ACTOR_TYPE', { ...UNSTAKE, actorType: 5 }],
+    ['TX_ACTOR_TYPE', { ...UNSTAKE, actorType: 6 }],
     ['TX_PUBLIC_KEY_LENGTH', { ...STAKE, publicKey: bytesOf(31, 1) }],
     ['TX_ADDRESS_EMPTY', { ...STAKE, output: bytesOf(0, 1) }],
     ['TX_ADDRESS_LENGTH', { ...STAKE, signer: bytesOf(21, 1) }],

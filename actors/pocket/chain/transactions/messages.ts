@@ -1,5 +1,6 @@
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
+import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
 
 /** Moves uPOKT. */
 export interface MessageSend {
@@ -15,7 +16,7 @@ export interface MessageSend {
 /** Stakes a new actor. Its address, the operator address, is derived from the public key. */
 export interface MessageStake {
   type: 'utility.MessageStake';
-  /** ACTOR_APP … ACTOR_VALIDATOR, as in all messages below. */
+  /** ACTOR_APP … ACTOR_GATEWAY, as in all messages below. */
   actorType: number;
   /** The operator's key, 32 bytes. */
   publicKey: Uint8Array;
@@ -29,9 +30,11 @@ export interface MessageStake {
   output: Uint8Array;
   /** The paying account: the operator or the output address. 20 bytes, as in all messages below. */
   signer: Uint8Array;
+  /** As in Actor. */
+  geoZone?: string;
 }
 
-/** Raises a stake, and replaces chains and service URL. */
+/** Raises a stake, and replaces chains, service URL and geo zone. */
 export interface MessageEditStake {
   type: 'utility.MessageEditStake';
   actorType: number;
@@ -42,6 +45,7 @@ export interface MessageEditStake {
   amount: bigint;
   serviceUrl: string;
   signer: Uint8Array;
+  geoZone?: string;
 }
 
 interface MessageOnActor<T extends string> {
@@ -80,6 +84,8 @@ export interface MessageClaim extends ClaimId {
 /** Proves the selected relay of a claim. */
 export interface MessageProof extends ClaimId {
   type: 'utility.MessageProof';
+  /** Shows the servicer's secret for the session. Absent if every relay counts. */
+  vrfProof?: Uint8Array;
   /** Canonical CountedRelay. */
   record: Uint8Array;
   /** From the relay to the root of the claim. */
@@ -112,6 +118,7 @@ export type Message =
   | MessageUndelegate
   | MessageClaim
   | MessageProof
+  | ServiceMessage
   | MessageDoubleSign;
 
 /** The 20-byte address that signs and pays. Null for evidence. */
@@ -125,6 +132,11 @@ export function isClaimOrProof(message: Message): message is MessageClaim | Mess
   return message.type === 'utility.MessageClaim' || message.type === 'utility.MessageProof';
 }
 
+/** A fisherman's report, or the proof of one. */
+export function isReportOrProof(message: Message): message is MessageReport | MessageReportProof {
+  return message.type === 'utility.MessageReport' || message.type === 'utility.MessageReportProof';
+}
+
 /** The second address that a transaction is indexed by: the recipient, or the offender. */
 export function recipientOf(message: Message): Uint8Array {
   if (message.type === 'utility.MessageSend') return message.to;
@@ -132,7 +144,7 @@ export function recipientOf(message: Message): Uint8Array {
 }
 
 /** Names of the actor types in parameters, by type. */
-const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator'] as const;
+const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
 
 /** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {

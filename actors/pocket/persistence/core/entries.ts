@@ -45,10 +45,13 @@ export function actorTree(type: number): TreeName {
   return ACTOR_KINDS.find((kind) => kind.type === type)?.tree ?? 'val';
 }
 
-/** The changes to the session, claim and parameter tries. */
+/** The changes to the tries of sessions, records and parameters. */
 export function valueEntries(values: readonly ValueChange[]): TreeChanges {
-  const entries: Record<ValueChange['tree'], TrieEntry[]> = { claim: [], params: [], session: [] };
-  for (const { tree, key, value } of values) entries[tree].push({ key, value });
+  const entries: TreeChanges = {};
+  for (const { tree, key, value } of values) {
+    entries[tree] ??= [];
+    entries[tree].push({ key, value });
+  }
   return entries;
 }
 

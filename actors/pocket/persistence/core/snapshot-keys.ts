@@ -1,8 +1,8 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { decodeActor } from '../../chain/state/actor.ts';
-import { claimKey, decodeClaim } from '../../chain/state/claim.ts';
 import { decodeParam } from '../../chain/state/params.ts';
+import { isRecordTree, locateRecord } from '../../chain/state/records.ts';
 import { decodeSessionStart, sessionKey } from '../../chain/state/session-start.ts';
 import type { SnapshotTree } from '../../chain/state/snapshot.ts';
 import { decodeTransaction, replayKey } from '../../chain/transactions/transaction.ts';
@@ -12,6 +12,7 @@ import { decodeTransaction, replayKey } from '../../chain/transactions/transacti
  * @throws the decoding errors of the value's format
  */
 export function snapshotValueKey(tree: SnapshotTree, value: Uint8Array): Uint8Array {
+  if (isRecordTree(tree)) return locateRecord(tree, value).key;
   switch (tree) {
     case 'account':
     case 'pool':
@@ -20,8 +21,6 @@ export function snapshotValueKey(tree: SnapshotTree, value: Uint8Array): Uint8Ar
       return sha3_256(new TextEncoder().encode(decodeParam(value).name));
     case 'transactions':
       return replayKey(decodeTransaction(value));
-    case 'claim':
-      return claimKey(decodeClaim(value));
     case 'session':
       return sessionKey(decodeSessionStart(value).height);
     default:

@@ -81,7 +81,10 @@ export class SnapshotReader {
         return { table: tree, rows: each(decodeAccount, ({ address }) => address) };
       case 'params':
         return { table: 'param', rows: each(readParam, ({ name }) => new TextEncoder().encode(name)) };
+      case 'card':
       case 'claim':
+      case 'report':
+      case 'service':
       case 'session': {
         const relays = this.#relays;
         require(relays !==

@@ -2,24 +2,27 @@ import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } 
 import { type HashList, hashAt } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
+import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 
 /** The state tries (spec 4.3), sorted by name as in a header. */
 export const TREE_NAMES = [
   'account',
   'app',
+  'card',
   'claim',
   'fish',
   'flags',
+  'gateway',
   'ibc',
   'params',
   'pool',
+  'report',
+  'service',
   'servicer',
   'session',
   'transactions',
   'val',
 ] as const;
-/** Tries that a header lists only when they are not empty, so that the state hashes of older networks do not change. */
-const LATER: ReadonlySet<string> = new Set(['claim', 'session']);
 /** The memory used by a leaf: references, path, digest and value digest. */
 const LEAF_BYTES = 104;
 /** The memory used by a branch: references, children, position and digest. */
@@ -138,5 +141,5 @@ function named(tries: ReadonlyMap<TreeName, SparseMerkleTrie>): TreeHash[] {
 }
 
 function isNamed(name: TreeName, trie: SparseMerkleTrie): boolean {
-  return trie.size > 0 || !LATER.has(name);
+  return trie.size > 0 || !OPTIONAL_TREES.has(name);
 }

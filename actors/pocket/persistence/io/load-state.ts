@@ -4,11 +4,14 @@ import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/val
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { storedRelaysStart } from '../../chain/governance/activation.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
+import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
+import { isRecordTree, RECORD_KINDS, RECORD_TREES } from '../../chain/state/records.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import { findDifferingTrees } from '../core/header.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
+import type { ValueRow } from '../core/relays/value-rows.ts';
 import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from '../core/replay-window.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
@@ -40,6 +43,8 @@ export interface ActorRow {
   punished_height: bigint;
   terms: string;
   gateways: string;
+  geo_zone: string;
+  revenue_shares: string;
 }
 
 /** The state from which a chain resumes. */
@@ -68,9 +73,10 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
   if (block === undefined) throw new CodedError('STATE_CORRUPT', 'the database has a genesis but no block');
   const header = decodeHeader(block.header);
   const actors = await actorsAt(tx(), header.height);
-  const claims = await readValuesAt(tx(), 'claim', header.height);
-  const sessions = await readValuesAt(tx(), 'session', header.height);
-  const values: ValueChange[] = [...claims, ...sessions];
+  let values: ValueChange[] = [];
+  for (const tree of ['session', ...RECORD_TREES] as const) {
+    values = values.concat(await readValuesAt(tx(), tree, header.height));
+  }
   const params = await latestParams(tx);
   const { tries, window } = await rebuild(tx, header, BigInt(windowBlocks), { actors, values, params });
   try {
@@ -157,7 +163,7 @@ export function readActorRowsAt(sql: Sql, height: bigint, type: number | null) {
   return sql<ActorRow[]>`
     select l.actor_type, l.address, l.public_key, to_json(l.chains)::text as chains, l.service_url, l.staked_amount,
       l.paused_height, l.unstaking_height, l.output_address, l.missed_blocks, l.punished_height, l.terms,
-      to_json(l.gateways)::text as gateways
+      to_json(l.gateways)::text as gateways, l.geo_zone, l.revenue_shares
     from ${keys} k cross join lateral (
       select * from actor a where a.actor_type = k.actor_type and a.address = k.address and a.height <= ${height}
       order by a.height desc limit 1) l
@@ -180,13 +186,16 @@ export function decodeActorRow(row: ActorRow): Actor {
     punishedHeight: row.punished_height,
     terms: decodeTermsJson(row.terms),
     gateways: (JSON.parse(row.gateways) as string[]).map(fromHex),
+    ...parseActorOptionsJson({ geo_zone: row.geo_zone, revenue_shares: JSON.parse(row.revenue_shares) }),
   };
 }
 
-/** The sessions or claims at a height, ordered by key. Await it or use a cursor. */
-export function readValuesAt(sql: Sql, tree: 'claim' | 'session', height: bigint) {
+/** The sessions or the records of one trie at a height, ordered by key. Await it or use a cursor. */
+export function readValuesAt(sql: Sql, tree: ValueRow['tree'], height: bigint) {
+  const expires = !isRecordTree(tree) || RECORD_KINDS[tree].goneHeight !== undefined;
+  const source = expires ? sql`values_at(${tree}, ${height})` : sql`lasting_values_at(${tree}, ${height})`;
   return sql<{ tree: typeof tree; key: Uint8Array; value: Uint8Array }[]>`
-    select ${tree}::text as tree, key, value from values_at(${tree}, ${height}) order by key`;
+    select ${tree}::text as tree, key, value from ${source} order by key`;
 }
 
 async function latestParams(tx: Transaction): Promise<ParamRow[]> {

@@ -1,6 +1,7 @@
 import { encodeAccount } from '../../chain/state/account.ts';
 import { encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';
+import { isRecordTree } from '../../chain/state/records.ts';
 import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
 import { type ActorRow, decodeActorRow } from './load-state.ts';
 import type { Sql } from './pool.ts';
@@ -21,21 +22,22 @@ export async function readStateValue(
     return accounts[0] === undefined ? null : encodeAccount(accounts[0]);
   }
   if (tree === 'params') return readParam(sql, height, new TextDecoder().decode(key));
-  if (tree === 'claim' || tree === 'session') return readValue(sql, height, tree, key);
+  if (tree === 'session' || isRecordTree(tree)) return readValue(sql, height, tree, key);
   const { type } = ACTOR_KINDS.find((kind) => kind.tree === tree)!;
   const [row] = await sql<(ActorRow & { removed: boolean })[]>`
     select actor_type, address, public_key, to_json(chains)::text as chains, service_url, staked_amount, paused_height,
-      unstaking_height, output_address, missed_blocks, punished_height, terms, to_json(gateways)::text as gateways, removed
+      unstaking_height, output_address, missed_blocks, punished_height, terms, to_json(gateways)::text as gateways,
+      geo_zone, revenue_shares, removed
     from actor where actor_type = ${type} and address = ${key} and height <= ${height}
     order by height desc limit 1`;
   return row === undefined || row.removed ? null : encodeActor(decodeActorRow(row));
 }
 
 async function readValue(sql: Sql, height: bigint, tree: string, key: Uint8Array): Promise<Uint8Array | null> {
-  const [row] = await sql<{ value: Uint8Array }[]>`
-    select value from state_value where tree = ${tree} and key = ${key} and height <= ${height} and gone_height > ${height}
+  const [row] = await sql<{ value: Uint8Array; gone_height: bigint }[]>`
+    select value, gone_height from state_value where tree = ${tree} and key = ${key} and height <= ${height}
     order by height desc limit 1`;
-  return row?.value ?? null;
+  return row === undefined || row.gone_height <= height ? null : row.value;
 }
 
 async function readParam(sql: Sql, height: bigint, name: string): Promise<Uint8Array | null> {

@@ -28,7 +28,7 @@ export const STATE_TABLES: readonly StateTable[] = [
     name: 'actor',
     changes: `select height, actor_type, address, public_key, to_json(chains)::text as chains, service_url, staked_amount,
       paused_height, unstaking_height, output_address, missed_blocks, punished_height, terms,
-      to_json(gateways)::text as gateways, removed from actor`,
+      to_json(gateways)::text as gateways, geo_zone, revenue_shares, removed from actor`,
     changesOf: (rows: readonly (ActorRow & { removed: boolean })[]) =>
       actorEntries({
         actors: rows.filter(({ removed }) => !removed).map(decodeActorRow),
@@ -44,15 +44,12 @@ export const STATE_TABLES: readonly StateTable[] = [
   },
   {
     name: 'state_value',
-    // A value expires without a row of its own, unless a later row has replaced it.
-    changes: `select height, tree, key, value from state_value
+    // A value expires without a row of its own, unless a later row has replaced it. A removal expires at once.
+    changes: `select height, tree, key, value from state_value where gone_height > height
       union all select gone_height, tree, key, null from state_value s
       where gone_height <= (select max(height) from block) and not exists (select from state_value n
         where n.tree = s.tree and n.key = s.key and n.height > s.height and n.height <= s.gone_height)`,
-    changesOf: (rows: readonly ValueChange[]) => {
-      const { claim, session } = valueEntries(rows);
-      return { claim, session } as TreeChanges;
-    },
+    changesOf: (rows: readonly ValueChange[]) => valueEntries(rows),
   },
   // Nothing writes it yet, and its trie is empty.
   { name: 'flag', changes: 'select height, name from flag', changesOf: () => ({}) },

@@ -3,12 +3,13 @@ import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
+import { sharesJson } from '../../chain/state/actor-options.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock } from '../core/genesis.ts';
-import type { ValueRow } from '../core/relays/value-rows.ts';
+import { removalRows, type ValueRow } from '../core/relays/value-rows.ts';
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
@@ -69,6 +70,8 @@ const ACTORS: CopyTarget = {
     removed: 'bool',
     terms: 'text',
     gateways: 'text[]',
+    geo_zone: 'text',
+    revenue_shares: 'text',
   },
 };
 const PARAMS: CopyTarget = { table: 'param', columns: { name: 'text', height: 'int8', value: 'text' } };
@@ -143,7 +146,12 @@ function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {
     { target: balancesOf('account'), rows: all(({ changes }, height) => balanceRows(height, changes.accounts)) },
     { target: balancesOf('pool'), rows: all(({ changes }, height) => balanceRows(height, changes.pools)) },
     { target: ACTORS, rows: all(({ changes }, height) => changes.actors.map((actor) => actorRow(height, actor))) },
-    { target: VALUES, rows: all(({ values }, height) => valueRows(height, values)) },
+    {
+      target: VALUES,
+      rows: all(({ values, changes }, height) =>
+        valueRows(height, [...values, ...removalRows(changes.values, height)]),
+      ),
+    },
     { target: PARAMS, rows: all(({ changes }) => paramRows(changedParams(changes))) },
   ];
 }
@@ -229,7 +237,8 @@ function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[]
 }
 
 function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {
-  const factsOf = ({ tree, value }: ValueRow): string => JSON.stringify(stateValueJson(decodeStateValue(tree, value)));
+  const factsOf = ({ tree, value }: ValueRow): string =>
+    JSON.stringify(value.length === 0 ? null : stateValueJson(decodeStateValue(tree, value)));
   return rows.map((row) => [row.tree, row.key, height, row.value, factsOf(row), row.goneHeight]);
 }
 
@@ -282,5 +291,7 @@ function actorRow(height: bigint, actor: Actor): ColumnValue[] {
     false,
     encodeTermsJson(actor.terms),
     actor.gateways.map(toHex),
+    actor.geoZone ?? '',
+    JSON.stringify(sharesJson(actor.revenueShares ?? [])),
   ];
 }

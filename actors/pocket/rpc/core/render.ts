@@ -3,7 +3,9 @@ import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES } from '../../chain/state/actor.ts';
+import { actorOptionsJson, sharesJson } from '../../chain/state/actor-options.ts';
 import type { ClaimId } from '../../chain/state/claim.ts';
+import { measurementsJson, pricesJson, reportIdJson } from '../../chain/state/record-json.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { feeParam, type Message, type MessageEditStake, type MessageStake } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
@@ -106,6 +108,18 @@ function renderMessage(message: Message): MessageResponse {
       return { ...renderPlace(message), root: toHex(message.root), signer: toHex(message.signer) };
     case 'utility.MessageProof':
       return { ...renderPlace(message), record: toHex(message.record), signer: toHex(message.signer) };
+    case 'utility.MessageService':
+      return { id: message.id, name: message.name, ...pricesJson(message), signer: toHex(message.signer) };
+    case 'utility.MessageRevenueShare':
+      return {
+        servicer: toHex(message.servicer),
+        revenue_shares: sharesJson(message.shares),
+        signer: toHex(message.signer),
+      };
+    case 'utility.MessageReport':
+      return { ...reportIdJson(message), ...measurementsJson(message), signer: toHex(message.signer) };
+    case 'utility.MessageReportProof':
+      return { ...reportIdJson(message), record: toHex(message.record), signer: toHex(message.signer) };
     default:
       return {
         actor_type: ACTOR_TYPE_NAMES[message.actorType] ?? '',
@@ -119,9 +133,16 @@ function renderPlace({ servicer, application, service, sessionHeight }: ClaimId)
   return { servicer: toHex(servicer), application: toHex(application), service, session_height: sessionHeight };
 }
 
-function renderStake({ actorType, chains, serviceUrl, signer, amount }: MessageStake | MessageEditStake) {
+function renderStake({ actorType, chains, serviceUrl, signer, amount, geoZone }: MessageStake | MessageEditStake) {
   const actor_type = ACTOR_TYPE_NAMES[actorType] ?? '';
-  return { actor_type, chains, service_url: serviceUrl, signer: toHex(signer), ...upokt(amount) };
+  return {
+    actor_type,
+    chains,
+    service_url: serviceUrl,
+    signer: toHex(signer),
+    ...upokt(amount),
+    ...actorOptionsJson({ geoZone }),
+  };
 }
 
 function renderEvidence({ address, first, second }: Evidence) {

@@ -1,4 +1,11 @@
 import * as z from 'zod';
+import {
+  actorOptionsSchema,
+  measurementsSchema,
+  pricesSchema,
+  reportIdSchema,
+  revenueSharesSchema,
+} from '../../chain/state/record-schema.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
 export const integer = (what: string) =>
@@ -206,7 +213,7 @@ export const balancesResponse = z
   })
   .describe('Balances, newest first. Extension of V1.');
 
-const actorType = z.string().describe('application, servicer, fisherman or validator.');
+const actorType = z.string().describe('application, servicer, fisherman, validator or gateway.');
 const chains = z.array(z.string()).describe('Relay chain IDs.');
 const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
 const stakeFields = {
@@ -215,6 +222,7 @@ const stakeFields = {
   service_url: z.string(),
   signer: hex('Signer, who pays the fee.'),
   ...coin.shape,
+  geo_zone: actorOptionsSchema.shape.geo_zone,
 };
 const ofStake = z.strictObject({
   public_key: hex('Public key of the operator, 32 bytes.'),
@@ -241,6 +249,11 @@ const ofClaim = z.strictObject({
   record: hex('Proofs only: the sampled relay.').optional(),
   signer: hex('Signer, who pays the fee.'),
 });
+const signer = hex('Signer, who pays the fee.');
+const ofService = z.strictObject({ id: z.string(), name: z.string(), ...pricesSchema.shape, signer });
+const ofShares = z.strictObject({ servicer: hex('Servicer address.'), revenue_shares: revenueSharesSchema, signer });
+const ofReport = reportIdSchema.extend({ ...measurementsSchema.shape, signer });
+const ofReportProof = reportIdSchema.extend({ record: hex('The selected sample.'), signer });
 const statement = z.strictObject({
   block: hex('Hash of the block.'),
   justify_hash: hex('SHA-256 of the certificate that a proposal carried, or empty.'),
@@ -256,9 +269,21 @@ const ofEvidence = z.strictObject({
   second: statement,
 });
 const message = z
-  .union([ofSend, ofStake, ofEditStake, onActor, onGateway, ofClaim, ofEvidence])
+  .union([
+    ofSend,
+    ofStake,
+    ofEditStake,
+    onActor,
+    onGateway,
+    ofClaim,
+    ofService,
+    ofShares,
+    ofReport,
+    ofReportProof,
+    ofEvidence,
+  ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageDoubleSign.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign.',
   );
 
 const transaction = z.strictObject({
@@ -314,6 +339,7 @@ const actor = z.strictObject({
     .array(hex('20 bytes.'))
     .optional()
     .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
+  ...actorOptionsSchema.shape,
 });
 export const actorResponse = actor.describe('A staked actor.');
 /** @param plural the name of the list in V1 */

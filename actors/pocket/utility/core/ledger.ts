@@ -6,6 +6,7 @@ import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { isClaimOrProof, type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
+import type { ServiceMessage } from '../../chain/transactions/service-messages.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { Balances } from './balances.ts';
@@ -130,7 +131,7 @@ class BlockLedger {
         applyClaimOrProof(this.#state, message, this.#judged!);
         return { code: RESULT_OK, message: '' };
       }
-      const handle = HANDLERS[message.type] as (state: BlockState, message: Message) => void;
+      const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
       handle(this.#state, message);
       return { code: RESULT_OK, message: '' };
     } catch (error) {
@@ -171,7 +172,7 @@ class BlockLedger {
  * The message handlers. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId>['type']]: (
+  readonly [T in Exclude<Message, ClaimId | ServiceMessage>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;

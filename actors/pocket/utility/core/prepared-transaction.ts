@@ -98,7 +98,13 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
 }
 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
+  if ('geoZone' in message || 'vrfProof' in message) throw notEnabled(message);
   switch (message.type) {
+    case 'utility.MessageService':
+    case 'utility.MessageRevenueShare':
+    case 'utility.MessageReport':
+    case 'utility.MessageReportProof':
+      throw notEnabled(message);
     case 'utility.MessageSend':
       requireNoPool(message.to, rules, height);
       return;
@@ -127,6 +133,10 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
     default:
       stakeableAt(rules, height, message.actorType);
   }
+}
+
+function notEnabled({ type }: Message): CodedError {
+  return new CodedError('TX_UNKNOWN_MESSAGE', 'The message needs protocol version 2.', { type });
 }
 
 function checkStakeTerms(

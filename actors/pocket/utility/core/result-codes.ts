@@ -53,6 +53,8 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   EVIDENCE_OFFENDER_UNKNOWN: 218,
   EVIDENCE_PUNISHED: 219,
   EVIDENCE_SIGNATURE_INVALID: 220,
+  SERVICE_TAKEN: 231,
+  SERVICE_TERMS: 232,
   GATEWAYS_TOO_MANY: 233,
   NOT_DELEGATED: 234,
   SESSION_UNKNOWN: 235,
@@ -64,6 +66,12 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   CLAIM_UNKNOWN: 240,
   PROOF_NOT_NEEDED: 241,
   PROOF_INVALID: 242,
+  REPORT_INVALID: 243,
+  TX_GEO_ZONE_INVALID: 270,
+  TX_SHARES_INVALID: 271,
+  FISHERMAN_NOT_LISTED: 272,
+  REPORT_EXISTS: 273,
+  REPORT_UNKNOWN: 274,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

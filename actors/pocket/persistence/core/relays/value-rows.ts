@@ -1,13 +1,19 @@
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
-import { claimKey, decodeClaim } from '../../../chain/state/claim.ts';
+import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../../../chain/state/records.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ValueChange } from '../../protocol.ts';
 
-/** A row for a trie that has no table of its own. It holds its own expiry height, so removal needs no write. */
+/** The expiry height of a value that stays until a block replaces or removes it: the maximum of a bigint column. */
+const NEVER = 2n ** 63n - 1n;
+
+/**
+ * A row for a trie that has no table of its own. It holds its own expiry height, so removal needs no write. A value whose
+ * expiry is not known in advance is removed by a row with an empty value.
+ */
 export interface ValueRow {
-  readonly tree: 'session' | 'claim';
+  readonly tree: 'session' | RecordTree;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   /** The height of the block that removes it from the state. */
@@ -16,13 +22,25 @@ export interface ValueRow {
 
 /** @throws STATE_*, AMOUNT_INVALID */
 export function valueRow(tree: ValueRow['tree'], value: Uint8Array, rules: RelayRules): ValueRow {
-  if (tree === 'claim') {
-    const claim = decodeClaim(value);
-    return { tree, key: claimKey(claim), value, goneHeight: claim.settleHeight };
-  }
+  if (isRecordTree(tree)) return recordRow(tree, value);
   const session = decodeSessionStart(value);
   const { offsets } = sessionRules(session, rules);
   return { tree, key: sessionKey(session.height), value, goneHeight: sessionWindows(session, offsets).lastSettlement };
+}
+
+/** @throws STATE_*, AMOUNT_INVALID */
+export function recordRow(tree: RecordTree, value: Uint8Array): ValueRow {
+  const { key, goneHeight } = locateRecord(tree, value);
+  return { tree, key, value, goneHeight: goneHeight ?? NEVER };
+}
+
+/** The rows that remove those of a block's deleted values that do not expire by themselves. */
+export function removalRows(values: readonly ValueChange[], height: bigint): ValueRow[] {
+  return values.flatMap(({ tree, key, value }) =>
+    value === null && isRecordTree(tree) && RECORD_KINDS[tree].goneHeight === undefined
+      ? { tree, key, value: new Uint8Array(), goneHeight: height }
+      : [],
+  );
 }
 
 /** The rows that a block inserts. */

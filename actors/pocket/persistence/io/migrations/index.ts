@@ -10,6 +10,7 @@ import { history } from './009-history.ts';
 import { hashPrefix } from './010-hash-prefix.ts';
 import { keyedLookups } from './011-keyed-lookups.ts';
 import { beacon } from './012-beacon.ts';
+import { services } from './013-services.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -26,4 +27,5 @@ export const MIGRATIONS: readonly Migration[] = [
   hashPrefix,
   keyedLookups,
   beacon,
+  services,
 ];

@@ -1,15 +1,11 @@
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_SERVICER,
-  ACTOR_VALIDATOR,
-  encodeActor,
-} from '../../../chain/state/actor.ts';
+import { encodeActor } from '../../../chain/state/actor.ts';
 import { encodeParam } from '../../../chain/state/params.ts';
+import { isRecordTree } from '../../../chain/state/records.ts';
 import { SNAPSHOT_TREES, type SnapshotTree } from '../../../chain/state/snapshot.ts';
+import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import type { ParamRow } from '../../core/entries.ts';
 import { ChunkCutter } from '../../core/snapshot-chunks.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
@@ -21,8 +17,6 @@ import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
 const SLICE_ROWS = 2_000;
-
-const ACTOR_TYPES = { app: ACTOR_APP, fish: ACTOR_FISHERMAN, servicer: ACTOR_SERVICER, val: ACTOR_VALIDATOR } as const;
 
 export interface SnapshotRequest {
   readonly height: bigint;
@@ -89,12 +83,13 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
     for await (const rows of balancesAt(sql, tree, height)) yield rows.map(encodeAccount);
   } else if (tree === 'params') {
     yield (await paramsAt(sql, height)).map(encodeParam);
-  } else if (tree === 'claim' || tree === 'session') {
+  } else if (tree === 'session' || isRecordTree(tree)) {
     for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
   } else if (tree === 'transactions') {
     for await (const rows of windowAt(sql, request)) yield rows.map(({ bytes }) => bytes);
   } else {
-    const actors = readActorRowsAt(sql, height, ACTOR_TYPES[tree]).cursor(SLICE_ROWS);
+    const { type } = ACTOR_KINDS.find((kind) => kind.tree === tree)!;
+    const actors = readActorRowsAt(sql, height, type).cursor(SLICE_ROWS);
     for await (const rows of actors) yield rows.map((row) => encodeActor(decodeActorRow(row)));
   }
 }

@@ -48,6 +48,10 @@ function actorsOf(message: Message): ActorKey[] {
   switch (message.type) {
     case 'utility.MessageSend':
     case 'utility.MessageDoubleSign':
+    case 'utility.MessageService':
+    case 'utility.MessageRevenueShare':
+    case 'utility.MessageReport':
+    case 'utility.MessageReportProof':
       return [];
     case 'utility.MessageStake':
       return [{ type: message.actorType, address: addressOf(message.publicKey) }];

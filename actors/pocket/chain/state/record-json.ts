@@ -1,0 +1,107 @@
+import { toHex } from '../encoding/hex.ts';
+import type { Prices } from '../relays/price.ts';
+import { BASE_TARGET, decodeTarget } from '../relays/relay-mining.ts';
+import type { Measurements, Report, ReportId } from './report.ts';
+import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
+import type { Service, ServiceSettings } from './service.ts';
+
+/** Services, reports and report cards as the API, state proofs and SQL views show them. Bytes are hex. */
+
+export interface PricesJson {
+  compute_units: number;
+  methods: { name: string; units: number }[];
+}
+
+export interface ServiceSettingsJson extends PricesJson {
+  /** Empty if every relay counts. */
+  target: string;
+  /** The share of relays that count, from 0 to 1. */
+  probability: number;
+}
+
+export interface ServiceJson extends ServiceSettingsJson {
+  id: string;
+  name: string;
+  /** Empty if there is none. */
+  owner: string;
+  average_relays: string;
+  paid: string;
+  terms: (ServiceSettingsJson & { until: number })[];
+}
+
+export interface ReportJson {
+  fisherman: string;
+  servicer: string;
+  application: string;
+  service: string;
+  session_height: number;
+  samples: number;
+  answered: number;
+  correct: number;
+  latency_p50_ms: number;
+  latency_p90_ms: number;
+  root: string;
+  proved: boolean;
+  settle_height: number;
+}
+
+export interface ReportCardsJson {
+  servicer: string;
+  cards: { service: string; reports: number; samples: number; correct: number; score_ppm: number; pay_ppm: number }[];
+}
+
+export function pricesJson({ computeUnits, methods }: Prices): PricesJson {
+  return {
+    compute_units: Number(computeUnits),
+    methods: methods.map(({ name, units }) => ({ name, units: Number(units) })),
+  };
+}
+
+export function parsePricesJson({ compute_units, methods }: PricesJson): Prices {
+  return {
+    computeUnits: BigInt(compute_units),
+    methods: methods.map(({ name, units }) => ({ name, units: BigInt(units) })),
+  };
+}
+
+export function serviceSettingsJson({ target, ...prices }: ServiceSettings): ServiceSettingsJson {
+  if (target === null) return { ...pricesJson(prices), target: '', probability: 1 };
+  const probability = Number(decodeTarget(target)) / Number(BASE_TARGET);
+  return { ...pricesJson(prices), target: toHex(target), probability };
+}
+
+export function serviceJson({ id, name, owner, now, terms, average, paid }: Service): ServiceJson {
+  return {
+    ...{ id, name, owner: owner === null ? '' : toHex(owner) },
+    ...serviceSettingsJson(now),
+    average_relays: average.toString(),
+    paid: paid.toString(),
+    terms: terms.map((term) => ({ until: Number(term.until), ...serviceSettingsJson(term) })),
+  };
+}
+
+export function reportIdJson({ fisherman, servicer, application, service, sessionHeight }: ReportId) {
+  return {
+    ...{ fisherman: toHex(fisherman), servicer: toHex(servicer), application: toHex(application) },
+    ...{ service, session_height: Number(sessionHeight) },
+  };
+}
+
+export function measurementsJson({ samples, answered, correct, latencyP50Ms, latencyP90Ms, root }: Measurements) {
+  return { samples, answered, correct, latency_p50_ms: latencyP50Ms, latency_p90_ms: latencyP90Ms, root: toHex(root) };
+}
+
+export function reportJson(report: Report): ReportJson {
+  const status = { proved: report.proved, settle_height: Number(report.settleHeight) };
+  return { ...reportIdJson(report), ...measurementsJson(report), ...status };
+}
+
+export function reportCardsJson({ servicer, cards }: ReportCards): ReportCardsJson {
+  return {
+    servicer: toHex(servicer),
+    cards: cards.map((card) => ({
+      ...{ service: card.service, reports: card.reports.length, ...cardTotals(card) },
+      ...{ score_ppm: Number(cardScore(card)), pay_ppm: Number(payFactor(card)) },
+    })),
+  };
+}

@@ -1,0 +1,56 @@
+import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
+import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
+import { decodeReportCards, encodeReportCards, type ReportCards } from './report-cards.ts';
+import { decodeService, encodeService, type Service, serviceKey } from './service.ts';
+
+/**
+ * Records are the state values that need no code of their own in persistence. The ledger, the database rows, snapshots,
+ * rollback, `db check` and state proofs all handle them through RECORD_KINDS.
+ */
+
+/** The value of each record trie. */
+export interface RecordTypes {
+  card: ReportCards;
+  claim: Claim;
+  report: Report;
+  service: Service;
+}
+export type RecordTree = keyof RecordTypes;
+
+export interface RecordKind<T> {
+  encode(record: T): Uint8Array;
+  /** @throws STATE_*, AMOUNT_INVALID */
+  decode(bytes: Uint8Array): T;
+  /** Its key in the trie. */
+  key(record: T): Uint8Array;
+  /** The height of the block that removes it, if that is known when it is written. */
+  goneHeight?(record: T): bigint;
+}
+
+const settleHeightOf = ({ settleHeight }: Claim | Report): bigint => settleHeight;
+
+export const RECORD_KINDS: { readonly [T in RecordTree]: RecordKind<RecordTypes[T]> } = {
+  card: { encode: encodeReportCards, decode: decodeReportCards, key: ({ servicer }) => servicer },
+  claim: { encode: encodeClaim, decode: decodeClaim, key: claimKey, goneHeight: settleHeightOf },
+  report: { encode: encodeReport, decode: decodeReport, key: reportKey, goneHeight: settleHeightOf },
+  service: { encode: encodeService, decode: decodeService, key: ({ id }) => serviceKey(id) },
+};
+
+export const RECORD_TREES = Object.keys(RECORD_KINDS) as readonly RecordTree[];
+
+export function isRecordTree(tree: string): tree is RecordTree {
+  return Object.hasOwn(RECORD_KINDS, tree);
+}
+
+/**
+ * The key of an encoded record, and the height that removes it (null if that is not known).
+ * @throws STATE_*, AMOUNT_INVALID
+ */
+export function locateRecord<T extends RecordTree>(
+  tree: T,
+  value: Uint8Array,
+): { key: Uint8Array; goneHeight: bigint | null } {
+  const kind = RECORD_KINDS[tree];
+  const record = kind.decode(value);
+  return { key: kind.key(record), goneHeight: kind.goneHeight?.(record) ?? null };
+}

@@ -1,0 +1,109 @@
+import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32 } from '../encoding/canonical.ts';
+import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { ReportCardsSchema } from '../gen/state_pb.ts';
+import { MAX_REPORT_SAMPLES } from './report.ts';
+import { SERVICE_ID } from './service.ts';
+
+/** A card covers this many of the latest settled reports. */
+const CARD_REPORTS = 24;
+/** The most services that a servicer can be staked for. Beyond it, the card that was changed least recently is dropped. */
+const MAX_CARDS = 1_000;
+
+/** Scores and pay factors are in parts per million. */
+export const FULL_SCORE = 1_000_000n;
+/** Honest backends differ now and then, so a score from here on earns full pay. */
+const FULL_PAY_SCORE = 950_000n;
+/** A lower score earns nothing. */
+const LOWEST_PAID_SCORE = 500_000n;
+
+/** The part of a settled report that a card keeps. */
+interface ReportResult {
+  readonly samples: number;
+  readonly correct: number;
+}
+
+/** The latest settled reports on one servicer for one service. */
+export interface ReportCard {
+  readonly service: string;
+  /** Oldest first, at least one. */
+  readonly reports: readonly ReportResult[];
+}
+
+/** The report cards of a servicer. They are removed when its stake is paid out. */
+export interface ReportCards {
+  /** 20 bytes, and the key in the trie. */
+  readonly servicer: Uint8Array;
+  /** One per service, the most recently changed last. */
+  readonly cards: readonly ReportCard[];
+}
+
+const CARDS: Format<typeof ReportCardsSchema> = {
+  schema: ReportCardsSchema,
+  name: 'list of report cards',
+  prefix: 'STATE',
+  maxBytes: MAX_VALUE_BYTES,
+};
+
+/** The cards after one more settled report. */
+export function addToCards({ servicer, cards }: ReportCards, service: string, result: ReportResult): ReportCards {
+  const earlier = cards.find((card) => card.service === service)?.reports ?? [];
+  const reports = [...earlier, copyResult(result)].slice(-CARD_REPORTS);
+  const others = cards.filter((card) => card.service !== service);
+  return { servicer, cards: [...others, { service, reports }].slice(-MAX_CARDS) };
+}
+
+export function cardTotals({ reports }: ReportCard): ReportResult {
+  const sum = (field: keyof ReportResult): number => reports.reduce((total, one) => total + one[field], 0);
+  return { samples: sum('samples'), correct: sum('correct') };
+}
+
+/** The share of correct samples, in parts per million. */
+export function cardScore(card: ReportCard): bigint {
+  const { samples, correct } = cardTotals(card);
+  return (FULL_SCORE * BigInt(correct)) / BigInt(samples);
+}
+
+/** The part of its pay that a servicer keeps, in parts per million. Without a card it keeps all. */
+export function payFactor(card: ReportCard | undefined): bigint {
+  const score = card === undefined ? FULL_SCORE : cardScore(card);
+  if (score >= FULL_PAY_SCORE) return FULL_SCORE;
+  return score < LOWEST_PAID_SCORE ? 0n : score;
+}
+
+/** The value of a servicer's cards in their trie. @throws STATE_MALFORMED */
+export function encodeReportCards(value: ReportCards): Uint8Array {
+  check(value);
+  return encodeCanonical(ReportCardsSchema, copyCards(value));
+}
+
+/** Reads what encodeReportCards wrote. @throws STATE_* */
+export function decodeReportCards(bytes: Uint8Array): ReportCards {
+  const value = copyCards(decodeCanonical(CARDS, bytes));
+  check(value);
+  return value;
+}
+
+function copyCards({ servicer, cards }: ReportCards) {
+  return { servicer, cards: cards.map(({ service, reports }) => ({ service, reports: reports.map(copyResult) })) };
+}
+
+function copyResult({ samples, correct }: ReportResult): ReportResult {
+  return { samples, correct };
+}
+
+function check({ servicer, cards }: ReportCards): void {
+  ensure(servicer.length === ADDRESS_BYTES, 'STATE', 'servicer', 'must be 20 bytes');
+  const isUnique = new Set(cards.map(({ service }) => service)).size === cards.length;
+  ensure(isUnique && cards.length <= MAX_CARDS, 'STATE', 'cards', `must be at most ${MAX_CARDS}, one per service`);
+  for (const { service, reports } of cards) {
+    ensure(SERVICE_ID.test(service), 'STATE', 'service', 'must be four letters or digits');
+    ensure(reports.length >= 1 && reports.length <= CARD_REPORTS, 'STATE', 'reports', `must be 1 to ${CARD_REPORTS}`);
+    const rule = `must have 1 to ${MAX_REPORT_SAMPLES} samples, and no more correct ones`;
+    ensure(reports.every(isPossible), 'STATE', 'reports', rule);
+  }
+}
+
+function isPossible({ samples, correct }: ReportResult): boolean {
+  return isUint32(samples) && isUint32(correct) && samples >= 1 && samples <= MAX_REPORT_SAMPLES && correct <= samples;
+}
