@@ -97,6 +97,24 @@ function bind(server: Server, host: string, port: number): Promise<void> {
   });
 }
 
+/** How often a draining server closes the connections that have become idle. */
+const IDLE_CHECK_MS = 100;
+
+/** Stops accepting connections, waits for the requests in progress for up to `timeoutMs`, and then closes what is left. */
+export async function drainHttp(server: HttpServer, timeoutMs: number): Promise<void> {
+  if (!server.listening) return;
+  const closeIdle = setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS);
+  let deadline: NodeJS.Timeout | undefined;
+  // An upgraded socket would keep the server from closing, so the deadline does not wait for that.
+  await new Promise<void>((resolve) => {
+    deadline = setTimeout(resolve, timeoutMs);
+    server.close(() => resolve());
+  });
+  clearInterval(closeIdle);
+  clearTimeout(deadline);
+  server.closeAllConnections();
+}
+
 /** Closes open connections immediately, because none of them is worth waiting for. */
 export async function closeHttp(server: HttpServer): Promise<void> {
   if (!server.listening) return;

@@ -19,15 +19,23 @@ export interface ServerLimits {
 
 export interface ServerReply {
   readonly status: number;
-  /** Alternating names and values. The server adds `content-length`. */
+  /** Alternating names and values. The server adds `content-length`, except for an empty reply to HEAD. */
   readonly headers: string[];
   readonly body: Uint8Array;
 }
 
+/** What a handler may need beyond the request. */
+export interface Exchange {
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal;
+  /** Counts further bytes as part of the request body, such as those of decompression. @throws BODY_TOO_LARGE, SERVER_FULL */
+  reserve(bytes: number): void;
+}
+
 export interface Handler {
-  answer(request: IncomingMessage, body: Uint8Array): Promise<ServerReply>;
+  answer(request: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply>;
   /** Builds the error response when the server rejects a request or `answer` throws. */
-  refuse(error: unknown): ServerReply;
+  refuse(error: unknown, request: IncomingMessage): ServerReply;
 }
 
 /** A connection that exceeds one of these is closed. */
@@ -48,43 +56,61 @@ const MAX_PIPELINED = 64;
 const MAX_EXTRA_REQUESTS = 1_024;
 const EMPTY = new Uint8Array();
 
+/** The reason of `Exchange.signal`. It is shared, because an error is expensive to create. */
+const DISCONNECTED = new CodedError('HTTP_BROKEN', 'The client has disconnected.');
+
 export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger, timeouts = TIMEOUTS): Server {
   const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
-  const pipelined = new WeakMap<Socket, number>();
+  /** The requests in progress on each connection. */
+  const pipelines = new WeakMap<Socket, Set<AbortController>>();
   let bufferedBytes = 0;
   let inProgress = 0;
 
-  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const serve = async (request: IncomingMessage, response: ServerResponse, expectsContinue: boolean): Promise<void> => {
     const { socket } = request;
-    const depth = (pipelined.get(socket) ?? 0) + 1;
-    if (depth > MAX_PIPELINED) return void socket.destroy();
-    pipelined.set(socket, depth);
+    const pipeline = pipelines.get(socket)!;
+    if (pipeline.size >= MAX_PIPELINED) return void socket.destroy();
+    const controller = new AbortController();
+    pipeline.add(controller);
     inProgress++;
     let reservedBytes = 0;
     const reserve = (bytes: number): void => {
       reservedBytes += bytes;
       bufferedBytes += bytes;
-      if (reservedBytes > limits.max_body_bytes) {
-        throw new CodedError('BODY_TOO_LARGE', `The request body exceeds ${limits.max_body_bytes} bytes.`);
-      }
+      if (reservedBytes > limits.max_body_bytes) throw bodyTooLarge(limits);
       if (bufferedBytes > limits.max_buffered_bytes) throw serverFull();
     };
     let answer: ServerReply;
     try {
       if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw serverFull();
-      answer = await handler.answer(request, await readBody(request, reserve));
+      if (expectsContinue) {
+        if (Number(request.headers['content-length']) > limits.max_body_bytes) throw bodyTooLarge(limits);
+        response.writeContinue();
+      }
+      answer = await handler.answer(
+        request,
+        await readBody(request, reserve),
+        new RequestExchange(controller, reserve),
+      );
     } catch (error) {
       // A client that disconnects during its upload is not a server error.
       if (socket.destroyed && !request.complete) return;
-      answer = handler.refuse(error);
+      answer = handler.refuse(error, request);
     } finally {
       bufferedBytes -= reservedBytes;
       inProgress--;
-      pipelined.set(socket, pipelined.get(socket)! - 1);
+      pipeline.delete(controller);
     }
     if (socket.destroyed) return;
-    send(response, answer);
+    // A server that has stopped listening is draining. The last pipelined response ends the connection.
+    send(response, answer, !server.listening && pipeline.size === 0);
     unsent.track(response, answer.body.length);
+  };
+  const listener = (expectsContinue: boolean) => (request: IncomingMessage, response: ServerResponse) => {
+    serve(request, response, expectsContinue).catch((error: unknown) => {
+      log.error({ err: error }, 'failed to send a response');
+      response.destroy();
+    });
   };
 
   // There is no `clientError` listener: Node's default answers 400, 408 or 431 and then destroys the socket.
@@ -97,33 +123,64 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
       connectionsCheckingInterval: timeouts.headersMs / 10,
       noDelay: true,
     },
-    (request, response) => {
-      serve(request, response).catch((error: unknown) => {
-        log.error({ err: error }, 'failed to send a response');
-        response.destroy();
-      });
-    },
+    listener(false),
   );
+  server.on('checkContinue', listener(true));
+  server.on('connection', (socket) => {
+    const pipeline = new Set<AbortController>();
+    pipelines.set(socket, pipeline);
+    socket.once('close', () => {
+      for (const controller of pipeline) controller.abort(DISCONNECTED);
+    });
+  });
   server.maxConnections = limits.max_connections;
   return server;
+}
+
+/** Node creates a controller's signal on first use, so a handler that ignores it does not pay for it. */
+class RequestExchange implements Exchange {
+  readonly reserve: (bytes: number) => void;
+  readonly #controller: AbortController;
+
+  constructor(controller: AbortController, reserve: (bytes: number) => void) {
+    this.#controller = controller;
+    this.reserve = reserve;
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+}
+
+function bodyTooLarge({ max_body_bytes }: ServerLimits): CodedError {
+  return new CodedError('BODY_TOO_LARGE', `The request body exceeds ${max_body_bytes} bytes.`);
 }
 
 function serverFull(): CodedError {
   return new CodedError('SERVER_FULL', 'Too many requests are in progress. Retry in a second.');
 }
 
-function send(response: ServerResponse, { status, headers, body }: ServerReply): void {
+function send(response: ServerResponse, { status, headers, body }: ServerReply, isLast: boolean): void {
   // Node sends no body with these statuses. A length would make a careless client read into the next response.
-  const length = status === 204 || status === 304 ? [] : ['content-length', String(body.length)];
+  const hasNoLength = status === 204 || status === 304 || (response.req.method === 'HEAD' && body.length === 0);
+  const length = hasNoLength ? [] : ['content-length', String(body.length)];
   // Do not wait for the rest of a rejected request body.
-  const closing = response.req.complete ? [] : ['connection', 'close'];
+  const closing = isReceived(response.req) && !isLast ? [] : ['connection', 'close'];
   response.writeHead(status, [...headers, ...length, ...closing]);
   response.end(body);
 }
 
+function hasBody({ headers }: IncomingMessage): boolean {
+  return headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined;
+}
+
+function isReceived(request: IncomingMessage): boolean {
+  return request.complete || !hasBody(request);
+}
+
 /** @param reserve called with the size of every chunk; throws to reject the request */
 function readBody(request: IncomingMessage, reserve: (bytes: number) => void): Promise<Uint8Array> {
-  if (request.method === 'GET' || request.method === 'HEAD') return Promise.resolve(EMPTY);
+  if (!hasBody(request)) return Promise.resolve(EMPTY);
   return new Promise((resolve, reject) => {
     const body = new BodyBuffer();
     const fail = (error: unknown): void => {

@@ -1,11 +1,15 @@
 import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
+import {
+  addressSchema,
+  batchCallsSchema,
+  namePatternsSchema,
+  serviceConfigSchema,
+  timeoutSchema,
+} from './service-config.ts';
 
 const applicationSchema = z.strictObject({
-  address: z
-    .string()
-    .regex(/^[0-9a-f]{40}$/, 'must be 40 lowercase hex digits')
-    .describe('Address of the application that pays for the relays.'),
+  address: addressSchema.describe('Address of the application that pays for the relays.'),
   api_keys: z
     .array(z.string().regex(/^[0-9A-Za-z_-]{16,128}$/, 'must be 16 to 128 letters, digits, - or _'))
     .max(1_000)
@@ -15,9 +19,13 @@ const applicationSchema = z.strictObject({
     .number()
     .min(0)
     .default(0)
-    .describe('Rate limit for each API key of this application. 0 means no limit.'),
+    .describe('Rate limit for each API key of this application. Each call of a batch counts. 0 means no limit.'),
+  burst: z.int().min(0).default(0).describe('The most calls that an API key can make at once. 0 means requests_per_s.'),
+  allowed_methods: namePatternsSchema.describe(
+    "If not empty, this application's keys may call only these methods and paths.",
+  ),
+  denied_methods: namePatternsSchema.describe("Methods and paths that this application's keys may not call."),
 });
-export type ApplicationConfig = z.infer<typeof applicationSchema>;
 
 /** The `gateway` section of the configuration. */
 export const gatewayConfigSchema = z.strictObject({
@@ -56,6 +64,21 @@ export const gatewayConfigSchema = z.strictObject({
     .describe(
       'Applications that pay for relays. Each must have delegated to this gateway, or have its key in keys/gateway.',
     ),
+  services: z
+    .record(z.string().regex(/^[0-9A-Za-z]{4}$/, 'must be a service ID: four letters or digits'), serviceConfigSchema)
+    .default({})
+    .describe(
+      'Settings for single services, by service ID. A service that is not listed is relayed with the defaults.',
+    ),
+  cors_origins: z
+    .array(
+      z
+        .string()
+        .regex(/^(?:\*|[a-z][a-z0-9+.-]*:\/\/[^/\s*]+)$/i, 'must be * or an origin such as https://app.example.com'),
+    )
+    .max(1_000)
+    .default(['*'])
+    .describe('Origins of the web pages that may call the gateway. Requests from other pages are rejected.'),
   allowed_private_addresses: z
     .array(
       z.string().refine((text) => parseAddressRule(text) !== null, 'use an IP address, address:port or a CIDR range'),
@@ -65,8 +88,15 @@ export const gatewayConfigSchema = z.strictObject({
     .describe(
       'Loopback, private and link-local servicer addresses that the gateway may connect to on a public network, such as "127.0.0.1:8900" or "10.1.0.0/16". Not needed if no validator has a public address.',
     ),
-  timeout_ms: z.int().min(100).max(600_000).default(30_000).describe('Timeout for a request, including all retries.'),
-  try_timeout_ms: z.int().min(100).max(600_000).default(12_000).describe('Timeout for one attempt with one servicer.'),
+  timeout_ms: timeoutSchema.default(30_000).describe('Timeout for a request, including all retries.'),
+  try_timeout_ms: timeoutSchema.default(12_000).describe('Timeout for one attempt with one servicer.'),
+  drain_timeout_ms: z
+    .int()
+    .min(0)
+    .max(600_000)
+    .default(30_000)
+    .describe('How long a gateway that is shutting down waits for the requests in progress.'),
+  max_batch_calls: batchCallsSchema.default(1_000).describe('Maximum number of calls in a JSON-RPC batch.'),
   batch_wait_ms: z
     .int()
     .min(0)

@@ -1,16 +1,26 @@
+import { CodedError } from '../../../runtime/errors.ts';
+
 /** Errors that the gateway returns to its clients. */
 export const GATEWAY_ERRORS = {
   GATEWAY_ROUTE_UNKNOWN:
     'Unknown route (404). Use /v1/<service>/<path>, where the service ID is four letters or digits.',
   GATEWAY_KEY_UNKNOWN:
     'The API key is missing or unknown (401). Send it in the `x-api-key` header or as `?api_key=` in the URL.',
+  GATEWAY_ORIGIN_DENIED: "The web page's origin is not in gateway.cors_origins (403).",
+  GATEWAY_METHOD_DENIED: 'The method or path is not available through this gateway (403).',
   GATEWAY_RATE_EXCEEDED: 'The rate limit is exceeded (429). Retry in a second.',
   GATEWAY_BODY_TOO_LARGE: 'The request body exceeds gateway.max_body_bytes (413).',
+  GATEWAY_BATCH_TOO_LARGE: 'The batch has more calls than gateway.max_batch_calls (413). Split it.',
+  GATEWAY_ENCODING_UNSUPPORTED: 'The content-encoding of the request is not supported (415). Use gzip, deflate or br.',
   GATEWAY_REQUEST_INVALID:
     'The request cannot be relayed (400): its method, its path or a header is malformed or not allowed.',
+  GATEWAY_ANSWER_TOO_LARGE: 'The response is too large. Request less data, such as a smaller block range.',
+  GATEWAY_SERVICER_UNKNOWN:
+    'The servicer in the `relay-servicer` header is not in the current session, or the gateway does not use it (409).',
   GATEWAY_FULL: 'The gateway is overloaded (503). Retry in a second.',
   GATEWAY_NO_SESSION: 'The application has no usable session for this service (502).',
   GATEWAY_NO_ANSWER: 'No servicer returned a valid response (502).',
+  GATEWAY_CANCELLED: 'The client disconnected before its response was ready (499 in the metrics).',
   RELAY_ANSWER_INVALID:
     "A servicer's response has an invalid signature, status or headers, or belongs to other relays (502).",
 } as const;
@@ -20,15 +30,27 @@ export type GatewayErrorCode = keyof typeof GATEWAY_ERRORS;
 const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_ROUTE_UNKNOWN: 404,
   GATEWAY_KEY_UNKNOWN: 401,
+  GATEWAY_ORIGIN_DENIED: 403,
+  GATEWAY_METHOD_DENIED: 403,
   GATEWAY_RATE_EXCEEDED: 429,
   GATEWAY_BODY_TOO_LARGE: 413,
+  GATEWAY_BATCH_TOO_LARGE: 413,
+  GATEWAY_ENCODING_UNSUPPORTED: 415,
   GATEWAY_REQUEST_INVALID: 400,
+  GATEWAY_ANSWER_TOO_LARGE: 422,
+  GATEWAY_SERVICER_UNKNOWN: 409,
   GATEWAY_FULL: 503,
   GATEWAY_NO_SESSION: 502,
   GATEWAY_NO_ANSWER: 502,
+  GATEWAY_CANCELLED: 499,
   RELAY_ANSWER_INVALID: 502,
 };
 
 export function toGatewayHttpStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
+}
+
+/** @param detail appended to the code's standard message */
+export function gatewayError(code: GatewayErrorCode, detail = ''): CodedError {
+  return new CodedError(code, `${GATEWAY_ERRORS[code]} ${detail}`.trimEnd());
 }

@@ -3,6 +3,7 @@ import type { RequestListener } from 'node:http';
 import { after, before, test } from 'node:test';
 import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { gatewayConfigSchema } from './config.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
 
@@ -23,7 +24,7 @@ function backend(number: number): RequestListener {
       if (!body.startsWith('{') && !body.startsWith('[')) return response.end(`${request.method} ${request.url}`);
       const answer = (one: { id: number; method: string }) => ({ jsonrpc: '2.0', id: one.id, result: number });
       const json = JSON.parse(body);
-      if (json.method === 'wrong') return response.end(JSON.stringify({ ...answer(json), id: 'another' }));
+      if (json.method === 'eth_getCode') return response.end(JSON.stringify({ ...answer(json), id: 'another' }));
       if (json.method === 'eth_sendRawTransaction') return response.destroy();
       return response.end(JSON.stringify(Array.isArray(json) ? json.map(answer) : answer(json)));
     });
@@ -37,10 +38,10 @@ before(async () => {
   const address = toHex(world.node.application.address);
   url = await world.gateway({
     ...{ timeout_ms: 30_000, try_timeout_ms: 10_000, max_body_bytes: 10_000 },
-    applications: [
-      { address, api_keys: [], requests_per_s: 0 },
+    applications: gatewayConfigSchema.shape.applications.parse([
+      { address },
       { address, api_keys: [API_KEY], requests_per_s: 1 },
-    ],
+    ]),
   });
 });
 after(() => world.stop());
@@ -85,7 +86,7 @@ test('an invalid request gets a coded error', async () => {
 test('an invalid response is retried on another servicer, but a write call is sent only once', async () => {
   calls = [];
   assert.equal(
-    (await rpc({ jsonrpc: '2.0', id: 1, method: 'wrong' })).status,
+    (await rpc({ jsonrpc: '2.0', id: 1, method: 'eth_getCode' })).status,
     200,
     'the poor answer is passed on at last',
   );

@@ -22,6 +22,18 @@ export function gatewayMetrics(registry: Registry) {
       labelNames: ['reason'] as const,
       registers,
     }),
+    errors: new Counter({
+      name: 'potoroo_gateway_errors_total',
+      help: 'Client requests that ended with an error of the gateway itself, by error code.',
+      labelNames: ['code'] as const,
+      registers,
+    }),
+    hedges: new Counter({
+      name: 'potoroo_gateway_hedges_total',
+      help: 'Reads that were also sent to a second servicer, by service and by whether that one won or lost.',
+      labelNames: ['service', 'result'] as const,
+      registers,
+    }),
   };
 }
 export type GatewayMetrics = ReturnType<typeof gatewayMetrics>;

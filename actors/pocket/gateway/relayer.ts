@@ -1,146 +1,237 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import type { Logger } from 'pino';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { Random } from '../../../runtime/random.ts';
-import { RateLimiter } from '../../../runtime/rate-limiter.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';
-import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../chain/relays/relay.ts';
-import type { LoadedKey } from '../keys/keystore.ts';
-import type { Session } from '../node-api/session-api.ts';
-import { ServicerBackoff } from './core/backoff.ts';
-import { classifyRequest, findResponseFault } from './core/json-rpc.ts';
-import { GATEWAY_ERRORS } from './errors.ts';
-import type { BatchSender, Route } from './io/batch-sender.ts';
-import type { SessionCache } from './io/session-cache.ts';
+import { encodeHttpRequest } from '../chain/relays/relay.ts';
+import type { ParsedRequest } from './core/json-rpc.ts';
+import { Latencies } from './core/latency.ts';
+import { isBuiltInRead, isRead } from './core/read-calls.ts';
+import { checkResponse } from './core/response-check.ts';
+import type { ServiceSettings, Settings } from './core/settings.ts';
+import { gatewayError } from './errors.ts';
+import type { BatchSender } from './io/batch-sender.ts';
 import type { GatewayMetrics } from './metrics.ts';
+import { type RoutePicker, SESSION_CODES, type Seat } from './route-picker.ts';
+import type { RelaySuccess } from './transport/types.ts';
 
-/** Attempts per request. Each goes to a servicer with a different owner. */
+/** Tries per request, including hedges. Each goes to a servicer with a different owner. */
 const MAX_TRIES = 3;
-/** These codes usually mean that the session has changed, so they do not count as a servicer failure at first. */
-const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
-const PAUSE_MS = 100;
-/** Warnings about blocked servicer addresses. The metric counts every attempt. */
-const WARNING_RATE = { perSecond: 1 / 60, burst: 5 };
+/** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
+const SESSION_RETRY_MS = 200;
+const MAX_SESSION_RETRIES = 15;
 
 export interface RelayerOptions {
-  readonly sessions: SessionCache;
-  readonly sender: BatchSender;
-  readonly keys: readonly LoadedKey[];
+  readonly picker: RoutePicker;
+  readonly sender: Pick<BatchSender, 'send'>;
+  readonly settings: Settings;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly timeoutMs: number;
 }
 
-/** Relays a request to a servicer, and retries with another one if that fails. */
+export interface RelayCall {
+  /** The paying application, 40 hex digits. */
+  readonly application: string;
+  readonly service: string;
+  readonly request: ParsedRequest;
+  /** Cancels the try in progress, and prevents further ones. */
+  readonly signal?: AbortSignal | undefined;
+  /** The monotonic time by which all tries end. The default is the service's `timeout_ms` from now. */
+  readonly untilMs?: number | undefined;
+  /** If set, only the servicer with this address is asked, once. */
+  readonly servicer?: string | undefined;
+  readonly wantsRecord?: boolean | undefined;
+}
+
+export interface RelayResult extends RelaySuccess {
+  /** The address of the servicer that responded. */
+  readonly servicer: string;
+}
+
+/** One request on its way through its tries. */
+interface Delivery {
+  readonly call: RelayCall;
+  readonly settings: ServiceSettings;
+  readonly untilMs: number;
+  readonly isRead: boolean;
+  /** Requests of one kind are expected to take about equally long. */
+  readonly kind: string;
+  readonly payload: Uint8Array;
+  /** The owners of the servicers that have been tried. */
+  readonly owners: Set<string>;
+  /** For each servicer that has rejected a session: the height of that session. */
+  readonly rejections: Map<string, bigint>;
+  /** True once a backend may have executed the request. */
+  mayBeDone: boolean;
+  /** The latest response that was not an answer. The client gets it if nobody does better. */
+  poorResult?: RelayResult;
+  lastFailure: string;
+}
+
+/** Relays a request. It tries other servicers after a failure, unless the request may have written something. */
 export class Relayer {
   readonly #parts: RelayerOptions;
-  readonly #standing = new ServicerBackoff();
-  readonly #warnings = new RateLimiter(WARNING_RATE, 1);
+  readonly #latencies = new Latencies();
 
   constructor(parts: RelayerOptions) {
     this.#parts = parts;
   }
 
-  /** @param application the paying application, 40 hex digits. @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER */
-  async relay(application: string, service: string, request: HttpRequest): Promise<HttpResponse> {
-    const { clock, sessions, sender, metrics, timeoutMs } = this.#parts;
-    const kind = classifyRequest(request);
-    const payload = encodeHttpRequest(request);
-    const units = countComputeUnits(request.body);
-    const untilMs = clock.monotonicMs() + timeoutMs;
-    const tried = new Set<string>();
-    /** For each servicer that has rejected a session: the height of that session. */
-    const rejections = new Map<string, bigint>();
-    /** The last faulty response. It is returned if no servicer does better. */
-    let fallback: HttpResponse | undefined;
-    let reason = 'no servicer is available';
-    while (tried.size < MAX_TRIES && clock.monotonicMs() < untilMs) {
-      const session = await this.#session(application, service, untilMs);
-      const route = this.#route(session, service, tried, rejections);
-      if (route === undefined) break;
-      const name = `${service} ${toHex(route.servicer.address)}`;
-      const outcome = await sender.send(route, payload, units);
-      const fault = 'response' in outcome ? findResponseFault(kind, outcome.response) : outcome.reason;
-      if ('response' in outcome && fault === null) {
-        this.#standing.recordSuccess(name);
-        // The session was open after all, so the servicers that rejected it are at fault.
-        for (const [other, height] of rejections) {
-          if (other !== name && height === session.session_height)
-            this.#standing.recordFailure(other, clock.monotonicMs());
-        }
-        return outcome.response;
-      }
-      metrics.failures.inc({ reason: 'response' in outcome ? 'ANSWER_FAULTY' : outcome.reason });
-      reason = fault ?? reason;
-      if (SESSION_CODES.has(reason)) {
-        rejections.set(name, session.session_height);
-        sessions.invalidate(application, session, service);
-        await pause(PAUSE_MS);
+  /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_CANCELLED */
+  async relay(call: RelayCall): Promise<RelayResult> {
+    const delivery = this.#begin(call);
+    const result = (await this.#askServicers(delivery)) ?? delivery.poorResult;
+    if (result !== undefined) return result;
+    if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
+    const warning = delivery.mayBeDone && !delivery.isRead ? ' The request may have been executed.' : '';
+    throw gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${delivery.lastFailure}.${warning}`);
+  }
+
+  #begin(call: RelayCall): Delivery {
+    const { service, request } = call;
+    const settings = this.#parts.settings.service(service);
+    return {
+      call,
+      settings,
+      untilMs: call.untilMs ?? this.#parts.clock.monotonicMs() + settings.timeout_ms,
+      isRead: isRead(request, settings.reads),
+      kind: `${service} ${kindOf(request)}`,
+      payload: encodeHttpRequest(request),
+      owners: new Set(),
+      rejections: new Map(),
+      mayBeDone: false,
+      lastFailure: 'no servicer is available',
+    };
+  }
+
+  async #askServicers(delivery: Delivery): Promise<RelayResult | undefined> {
+    const { call, settings, rejections } = delivery;
+    let sessionRetries = 0;
+    while (this.#canTry(delivery)) {
+      const seat = await this.#pick(delivery);
+      if (seat === undefined) {
+        if (rejections.size === 0 || ++sessionRetries > MAX_SESSION_RETRIES) break;
+        rejections.clear();
+        await sleep(Math.min(SESSION_RETRY_MS, this.#leftMs(delivery)));
         continue;
       }
-      if (reason === 'HTTP_ADDRESS_BLOCKED') this.#warnBlocked(route);
-      this.#standing.recordFailure(name, clock.monotonicMs());
-      tried.add(toHex(route.servicer.output_addr));
-      if ('response' in outcome) fallback = outcome.response;
-      if (!kind.isRepeatable && ('response' in outcome || outcome.mayBeDone)) break;
+      const canHedge = settings.hedge && delivery.isRead && call.servicer === undefined;
+      const result = await (canHedge ? this.#tryWithHedge(delivery, seat) : this.#try(delivery, seat, call.signal));
+      if (result !== undefined) return result;
     }
-    if (fallback !== undefined) return fallback;
-    throw new CodedError('GATEWAY_NO_ANSWER', `${GATEWAY_ERRORS.GATEWAY_NO_ANSWER} Last failure: ${reason}`);
+    return undefined;
   }
 
-  #warnBlocked({ servicer }: Route): void {
-    const { log, clock } = this.#parts;
-    if (!this.#warnings.take('', 1, clock.monotonicMs())) return;
-    log.warn(
-      { servicer: toHex(servicer.address), url: servicer.service_url },
-      'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses',
-    );
+  #canTry(delivery: Delivery): boolean {
+    const { call, owners, isRead, mayBeDone } = delivery;
+    const maxTries = call.servicer === undefined ? MAX_TRIES : 1;
+    return owners.size < maxTries && (isRead || !mayBeDone) && this.#leftMs(delivery) > 0 && !call.signal?.aborted;
   }
 
-  /** Retries until the deadline while the node is unreachable, because it may be restarting. */
-  async #session(application: string, service: string, untilMs: number): Promise<Session> {
-    const { sessions, clock } = this.#parts;
-    for (;;) {
-      try {
-        return await sessions.current(application, service);
-      } catch (error) {
-        const { code, message } = toErrorRecord(error);
-        const isTransient = code.startsWith('HTTP_') && clock.monotonicMs() < untilMs;
-        if (!isTransient) {
-          throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${code}: ${message}`);
-        }
-        await pause(PAUSE_MS);
-      }
+  #leftMs({ untilMs }: Delivery): number {
+    return Math.max(0, Math.floor(untilMs - this.#parts.clock.monotonicMs()));
+  }
+
+  async #pick(delivery: Delivery): Promise<Seat | undefined> {
+    const { call, owners, rejections, untilMs } = delivery;
+    const { application, service, servicer, signal } = call;
+    const isFirst = owners.size === 0 && rejections.size === 0;
+    const seat = await this.#parts.picker.pick(application, service, {
+      exclude: ({ address, owner, route }) =>
+        (servicer !== undefined && address !== servicer) ||
+        owners.has(owner) ||
+        rejections.get(address) === route.session.session_height,
+      trials: !isFirst ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
+      slowAboveMs: this.#latencies.slowAboveMs(delivery.kind),
+      untilMs,
+      signal,
+    });
+    if (seat === undefined && servicer !== undefined && rejections.size === 0)
+      throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
+    // The wait for the session may have used up the time.
+    return this.#canTry(delivery) ? seat : undefined;
+  }
+
+  /** Asks a second servicer if the first takes longer than 95 % of such requests do. The first answer cancels the other try. */
+  async #tryWithHedge(delivery: Delivery, seat: Seat): Promise<RelayResult | undefined> {
+    const { clock, metrics } = this.#parts;
+    const { service, signal } = delivery.call;
+    const controller = new AbortController();
+    const cancel = (): void => controller.abort();
+    signal?.addEventListener('abort', cancel);
+    const delayMs = Math.min(this.#latencies.hedgeAfterMs(delivery.kind), delivery.settings.try_timeout_ms / 2);
+    let cancelTimer = (): void => undefined;
+    const late = new Promise<'late'>((resolve) => {
+      cancelTimer = clock.after(delayMs, () => resolve('late'));
+    });
+    try {
+      const first = this.#try(delivery, seat, controller.signal);
+      const early = await Promise.race([first, late]);
+      if (early !== 'late') return early;
+      const other = await Promise.race([this.#pick(delivery), first.then(() => undefined)]).catch(() => undefined);
+      if (other === undefined) return await first;
+      const second = this.#try(delivery, other, controller.signal);
+      const result = (await Promise.race([first, second])) ?? (await first) ?? (await second);
+      const hasWon = result?.servicer === other.address;
+      if (hasWon) seat.reputation.recordLatency(delayMs, true);
+      metrics.hedges.inc({ service, result: hasWon ? 'won' : 'lost' });
+      (hasWon ? first : second).then((loser) => loser?.stream?.destroy()).catch(() => undefined);
+      return result;
+    } finally {
+      cancelTimer();
+      signal?.removeEventListener('abort', cancel);
+      cancel();
     }
   }
 
-  /** @param tried output addresses of the owners that have already failed. @throws GATEWAY_NO_SESSION */
-  #route(
-    session: Session,
-    service: string,
-    tried: ReadonlySet<string>,
-    rejections: ReadonlyMap<string, bigint>,
-  ): Route | undefined {
-    const { keys, clock, random } = this.#parts;
-    const allowed = [session.application.address, ...session.application.gateways].map(toHex);
-    const key = keys.find(({ address }) => allowed.includes(address));
-    if (key === undefined) {
-      const application = toHex(session.application.address);
-      const own = keys.map(({ address }) => address).join(', ');
-      throw new CodedError(
-        'GATEWAY_NO_SESSION',
-        `Application ${application} had not delegated to this gateway (${own}) when the session began. A delegation takes effect in the next session. If there is none yet, run \`potoroo application delegate\`.`,
-      );
+  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE */
+  async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
+    const { picker, sender, clock } = this.#parts;
+    const { request, wantsRecord } = delivery.call;
+    const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
+    const units = countComputeUnits(request.body);
+    const begunMs = clock.monotonicMs();
+    delivery.owners.add(seat.owner);
+    seat.reputation.begin(begunMs);
+    const outcome = await sender.send(seat.route, delivery.payload, units, { timeoutMs, signal, wantsRecord });
+    seat.reputation.end();
+    const latencyMs = clock.monotonicMs() - begunMs;
+    const isSlow = latencyMs > this.#latencies.slowAboveMs(delivery.kind);
+    if ('reason' in outcome) {
+      if (isSlow || outcome.reason === 'HTTP_TIMEOUT') seat.reputation.recordLatency(latencyMs, true);
+      delivery.mayBeDone ||= outcome.mayBeDone;
+      await this.#fail(delivery, seat, outcome.reason);
+      return undefined;
     }
-    const others = session.servicers.filter(({ output_addr }) => !tried.has(toHex(output_addr)));
-    const nameOf = ({ address }: Session['servicers'][number]): string => `${service} ${toHex(address)}`;
-    const willing = others.filter((one) => rejections.get(nameOf(one)) !== session.session_height);
-    const candidates = willing.length > 0 ? willing : others;
-    const servicer = this.#standing.choose(candidates, nameOf, clock.monotonicMs(), random.fraction());
-    return servicer && { session, service, servicer, signer: { publicKey: fromHex(key.publicKey), seed: key.seed } };
+    delivery.mayBeDone = true;
+    const result = { ...outcome, servicer: seat.address };
+    const { isAnswer, fault } = outcome.stream
+      ? { isAnswer: true, fault: null }
+      : checkResponse(request.rpc, outcome.response);
+    if (fault !== null) {
+      await picker.reportFailure(seat, fault, isAnswer);
+      delivery.poorResult = result;
+      return isAnswer ? result : undefined;
+    }
+    picker.reportSuccess(seat);
+    seat.reputation.recordLatency(latencyMs, isSlow);
+    this.#latencies.add(delivery.kind, latencyMs);
+    return result;
   }
+
+  async #fail(delivery: Delivery, seat: Seat, reason: string): Promise<void> {
+    delivery.lastFailure = reason;
+    await this.#parts.picker.reportFailure(seat, reason);
+    // Every backend would produce the same large answer.
+    if (reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
+    if (!SESSION_CODES.has(reason)) return;
+    // The servicer may serve the next session, so this does not count as a try.
+    delivery.owners.delete(seat.owner);
+    delivery.rejections.set(seat.address, seat.route.session.session_height);
+  }
+}
+
+/** Clients choose method names, so only known ones are kept apart. */
+function kindOf({ method, rpc }: ParsedRequest): string {
+  if (rpc.callCount > 1) return `batch ${Math.round(Math.log2(rpc.callCount))}`;
+  const name = rpc.calls[0]?.method ?? '';
+  return name.length <= 64 && isBuiltInRead(name) ? name : method;
 }

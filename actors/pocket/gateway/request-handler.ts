@@ -1,97 +1,119 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { ServerReply } from '../../../runtime/http/server.ts';
-import { filterRequestHeaders, findRequestProblem } from '../chain/relays/http-policy.ts';
-import { decodeHttpRequest, encodeHttpRequest, type HttpHeader, type HttpRequest } from '../chain/relays/relay.ts';
-import type { Clients } from './core/clients.ts';
-import { GATEWAY_ERRORS, toGatewayHttpStatus } from './errors.ts';
+import type { Exchange, Handler, ServerReply } from '../../../runtime/http/server.ts';
+import type { Admission } from './admission.ts';
+import { type ClientHead, readClientHead } from './core/client-request.ts';
+import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
+import { toErrorResponse } from './core/error-response.ts';
+import { formatRpcResponse, type ParsedRequest, parseRequest, parseRpcBody, type RpcBody } from './core/json-rpc.ts';
+import { rebaseLinks } from './core/links.ts';
+import type { Settings } from './core/settings.ts';
+import { gatewayError } from './errors.ts';
 import type { GatewayMetrics } from './metrics.ts';
-import type { Relayer } from './relayer.ts';
+import type { Relayer, RelayResult } from './relayer.ts';
 
-/** Captures the service ID and the path to relay. */
-const ROUTE = /^\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)(.*)$/;
-/** The API key is for this gateway only. Responses must be uncompressed so that they can be validated. */
-const GATEWAY_ONLY_HEADERS: ReadonlySet<string> = new Set(['x-api-key', 'accept-encoding']);
-/** Maps error codes of lower layers to the gateway's. */
-const CODES: Readonly<Record<string, keyof typeof GATEWAY_ERRORS>> = {
-  BODY_TOO_LARGE: 'GATEWAY_BODY_TOO_LARGE',
-  SERVER_FULL: 'GATEWAY_FULL',
-  RELAY_MALFORMED: 'GATEWAY_REQUEST_INVALID',
-};
+/** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
+const MAX_UNADMITTED_BYTES = 2 ** 20;
 const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
+const ERROR_HEADERS: Readonly<Record<number, readonly string[]>> = {
+  401: ['www-authenticate', 'Bearer'],
+  415: ['accept-encoding', 'gzip, deflate, br'],
+  429: ['retry-after', '1'],
+  503: ['retry-after', '1'],
+};
+const EMPTY_BATCH_ERROR = formatRpcResponse('null', { error: { code: -32_600, message: 'The batch is empty.' } });
 
 export interface RequestHandlerOptions {
-  readonly clients: Clients;
-  readonly relayer: Relayer;
+  readonly settings: Settings;
+  readonly admission: Admission;
+  readonly relayer: Pick<Relayer, 'relay'>;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 /** Handles client requests. To a client, the gateway looks like the service itself. */
-export class RequestHandler {
+export class RequestHandler implements Handler {
   readonly #parts: RequestHandlerOptions;
 
   constructor(parts: RequestHandlerOptions) {
     this.#parts = parts;
   }
 
-  async answer(incoming: IncomingMessage, body: Uint8Array): Promise<ServerReply> {
-    const { clients, relayer, metrics, clock } = this.#parts;
-    if (incoming.url === '/v1/health') return { status: 200, headers: JSON_TYPE, body: Buffer.from('{"live":true}') };
-    const [, service, rest] = ROUTE.exec(incoming.url ?? '') ?? [];
-    if (service === undefined) throw new CodedError('GATEWAY_ROUTE_UNKNOWN', GATEWAY_ERRORS.GATEWAY_ROUTE_UNKNOWN);
-    const { path, key } = withoutKey(rest!);
+  async answer(incoming: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply> {
+    const { settings, admission } = this.#parts;
+    let request: ParsedRequest | undefined;
+    try {
+      if (!isOriginAllowed(incoming, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
+      if (isPreflight(incoming)) return this.#reply(incoming, 204, [], '');
+      if (incoming.url === '/v1/health') return this.#reply(incoming, 200, JSON_TYPE, '{"live":true}');
+      const head = readClientHead(incoming);
+      const client = settings.client(head.key);
+      request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body });
+      if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
+      const application = await admission.admit(head.key, head.service, request);
+      if (isEmptyBatch(request)) return this.#reply(incoming, 200, JSON_TYPE, EMPTY_BATCH_ERROR);
+      return await this.#relay(incoming, head, { application, request, signal: exchange.signal });
+    } catch (error) {
+      return this.refuse(
+        error,
+        incoming,
+        request?.rpc ?? (body.length > MAX_UNADMITTED_BYTES ? undefined : parseRpcBody(body)),
+      );
+    }
+  }
+
+  refuse(error: unknown, incoming: IncomingMessage, rpc?: RpcBody): ServerReply {
+    const { metrics, log } = this.#parts;
+    const { status, code, text } = toErrorResponse(error, rpc);
+    if (status === 500) log.error({ err: error }, 'request failed with an internal error');
+    metrics.requests.inc({ service: '', status: String(status) });
+    metrics.errors.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
+    return this.#reply(incoming, status, [...JSON_TYPE, ...(ERROR_HEADERS[status] ?? [])], text);
+  }
+
+  async #relay(
+    incoming: IncomingMessage,
+    head: ClientHead,
+    call: { application: string; request: ParsedRequest; signal: AbortSignal },
+  ): Promise<ServerReply> {
+    const { relayer, metrics, clock } = this.#parts;
+    const { service, servicer } = head;
     const begunMs = clock.monotonicMs();
-    const application = clients.admit(keyIn(incoming) ?? key, begunMs);
-    const request = requestOf(incoming, path, body);
-    const response = await relayer.relay(application, service, request);
+    const result = await relayer.relay({ ...call, service, servicer, wantsRecord: servicer !== undefined });
+    const { status, body } = result.response;
     metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);
-    metrics.requests.inc({ service, status: String(response.status) });
-    const headers = response.headers.flatMap(({ name, value }) => [name, value]);
-    return { status: response.status, headers, body: response.body };
+    metrics.requests.inc({ service, status: String(status) });
+    const reply = this.#reply(incoming, status, responseHeaders(result, head), body);
+    return { ...reply, ...(result.stream && { stream: result.stream }) };
   }
 
-  /** The error body suits both plain HTTP and JSON-RPC clients. */
-  refuse(error: unknown): ServerReply {
-    const record = toErrorRecord(error);
-    const code = CODES[record.code] ?? record.code;
-    const status = toGatewayHttpStatus(code);
-    this.#parts.metrics.requests.inc({ service: '', status: String(status) });
-    if (status === 500) this.#parts.log.error({ err: error }, 'request failed with an internal error');
-    const known = CODES[record.code] === undefined ? record.message : GATEWAY_ERRORS[CODES[record.code]!];
-    const message = status === 500 ? "Internal error. See the gateway's log." : known;
-    const body = { jsonrpc: '2.0', id: null, error: { code: -32_000, message: `${code}: ${message}` }, code, message };
-    return { status, headers: JSON_TYPE, body: Buffer.from(JSON.stringify(body)) };
+  #reply(
+    incoming: IncomingMessage,
+    status: number,
+    headers: readonly string[],
+    body: Uint8Array | string,
+  ): ServerReply {
+    const cors = corsHeaders(incoming, this.#parts.settings.config.cors_origins);
+    return { status, headers: [...headers, ...cors], body: typeof body === 'string' ? Buffer.from(body) : body };
   }
 }
 
-/** @throws GATEWAY_REQUEST_INVALID or RELAY_MALFORMED for a request that a servicer would reject */
-function requestOf({ method, rawHeaders }: IncomingMessage, path: string, body: Uint8Array): HttpRequest {
-  const headers: HttpHeader[] = [];
-  for (let i = 0; i < rawHeaders.length; i += 2) {
-    const name = rawHeaders[i]!.toLowerCase();
-    if (!GATEWAY_ONLY_HEADERS.has(name)) headers.push({ name, value: rawHeaders[i + 1]! });
-  }
-  const request = { method: method ?? 'GET', path, headers: filterRequestHeaders(headers), body };
-  const problem = findRequestProblem(request);
-  if (problem !== null) throw new CodedError('GATEWAY_REQUEST_INVALID', problem);
-  decodeHttpRequest(encodeHttpRequest({ ...request, body: new Uint8Array() }));
-  return request;
+/** Method lists have read the body as JSON in UTF-8. The backend must not read it as a form or in another charset. */
+function asJson(request: ParsedRequest): ParsedRequest {
+  if (request.rpc.calls.length === 0) return request;
+  const headers = request.headers.filter(({ name }) => !/^content.type$/.test(name));
+  return { ...request, headers: [...headers, { name: 'content-type', value: 'application/json' }] };
 }
 
-function keyIn({ headers }: IncomingMessage): string | undefined {
-  const own = headers['x-api-key'];
-  if (typeof own === 'string') return own;
-  return /^Bearer (\S+)$/i.exec(headers.authorization ?? '')?.[1];
+/** JSON-RPC defines the answer to an empty batch, so nobody is paid for it. */
+function isEmptyBatch({ method, path, rpc }: ParsedRequest): boolean {
+  return method === 'POST' && path === '/' && rpc.form === 'json' && rpc.calls.length === 0;
 }
 
-/** Extracts the `api_key` query parameter and removes it, so that the service never sees it. */
-function withoutKey(rest: string): { path: string; key: string | undefined } {
-  const path = rest.startsWith('/') ? rest : `/${rest}`;
-  const key = /[?&]api_key=([^&]*)/.exec(path)?.[1];
-  if (key === undefined) return { path, key };
-  return { path: path.replace(/([?&])api_key=[^&]*&?/, '$1').replace(/[?&]$/, ''), key };
+function responseHeaders({ response, record }: RelayResult, head: ClientHead): string[] {
+  const headers = rebaseLinks(response.headers, head).flatMap(({ name, value }) => [name, value]);
+  if (record !== undefined) headers.push('relay-record', Buffer.from(record).toString('base64'));
+  return headers;
 }

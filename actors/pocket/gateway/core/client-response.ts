@@ -7,18 +7,21 @@ const MAX_HEADERS = 90;
 /** Only a proxy or the connection itself can cause these: Proxy Authentication Required and Misdirected Request. */
 const CONNECTION_STATUSES: ReadonlySet<number> = new Set([407, 421]);
 const BODILESS_STATUSES: ReadonlySet<number> = new Set([204, 205, 304]);
+/** The gateway sets these itself, so a servicer must not forge them. */
+const GATEWAY_HEADER = /^(?:access-control-|relay-)/i;
 /** A browser that opens a relayed page must not run the servicer's scripts on the gateway's origin. */
 const SANDBOX_HEADERS = [
   { name: 'content-security-policy', value: "default-src 'none'; sandbox" },
   { name: 'x-content-type-options', value: 'nosniff' },
 ];
 
-/** Turns a servicer's response into one that is safe to send under the gateway's name. Returns null if there is none. */
+/**
+ * Turns a servicer's response into one that is safe to send under the gateway's name, once links.ts has rewritten its links.
+ * Returns null if there is none.
+ */
 export function toClientResponse({ status, headers, body }: HttpResponse): HttpResponse | null {
   if (status < 200 || status > 599 || CONNECTION_STATUSES.has(status)) return null;
-  // A client that followed a redirect would send its `x-api-key` to a host of the servicer's choice.
-  const isRedirect = status >= 300 && status < 400;
-  const kept = filterResponseHeaders(headers).filter(({ name }) => !isRedirect || name.toLowerCase() !== 'location');
+  const kept = filterResponseHeaders(headers).filter(({ name }) => !GATEWAY_HEADER.test(name));
   const bytes = kept.reduce((sum, { name, value }) => sum + name.length + value.length + ': \r\n'.length, 0);
   if (kept.length > MAX_HEADERS || bytes > MAX_HEADER_BYTES) return null;
   return {

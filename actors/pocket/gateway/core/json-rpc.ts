@@ -1,83 +1,96 @@
-import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
+import type { HttpRequest } from '../../chain/relays/relay.ts';
+import { MAX_BATCH_CALLS } from '../service-config.ts';
+import { decodeText, isObject, parseJson, splitJson } from './json-text.ts';
 
-/** JSON-RPC methods that change state and must not run twice. */
-const WRITE_METHODS = /(?:^|_)(?:send|submit|broadcast|sign|commit)/i;
-const SAFE_HTTP_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
-/** A parsed value takes up to 60 bytes of heap for 3 bytes of text. A body with more values is forwarded unparsed. */
-const MAX_JSON_VALUES = 2_000_000;
-const COMMA = 0x2c;
-const OPEN_BRACKET = 0x5b;
-const OPEN_BRACE = 0x7b;
+/** A call has four members. An object with more than this many is not examined. */
+const MAX_MEMBERS = 256;
+const PRINTABLE_ASCII = /^[!-~]+$/;
+const USUAL_KEYS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
+/** Some servers run a message only if it is an object. Others also unwrap nested arrays. */
+const NO_METHOD = { method: null, params: undefined, id: undefined } as const;
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
-/** What the gateway needs to know about a request to retry it and to validate the response. */
-export interface RequestKind {
-  /** True if running the request twice does no harm. */
-  readonly isRepeatable: boolean;
-  /** The ids of its JSON-RPC calls as JSON text; null if it is not JSON-RPC. Notifications have no id. */
-  readonly ids: readonly string[] | null;
+/** One message of a JSON body: the whole body, or an element of a batch. */
+export interface RpcCall {
+  /** Null if the message is not a call. */
+  readonly method: string | null;
+  readonly params: unknown;
+  /** The id's source text, so that large numbers stay exact. Undefined for a notification. */
+  readonly id: string | undefined;
+  /** True if another JSON parser could find another method, for example because of a duplicate key. */
+  readonly isAmbiguous: boolean;
+  /** The message's source text. */
+  readonly text: string;
 }
 
-export function classifyRequest({ method, body }: HttpRequest): RequestKind {
-  const calls = method === 'POST' && !hasTooManyValues(body) ? parseCalls(body) : null;
-  if (calls === null) return { isRepeatable: SAFE_HTTP_METHODS.has(method), ids: null };
-  const isRepeatable = calls.every((call) => typeof call.method === 'string' && !WRITE_METHODS.test(call.method));
-  return { isRepeatable, ids: idsOf(calls) };
+export interface RpcBody {
+  /** `json` has no calls. `opaque` is not JSON, or too large to parse. */
+  readonly form: 'empty' | 'json-rpc' | 'json' | 'opaque';
+  readonly isBatch: boolean;
+  /** Empty unless the form is `json-rpc` or `json`. */
+  readonly calls: readonly RpcCall[];
+  /** What the request counts as in limits: at least 1, and at most one more than the largest possible limit. */
+  readonly callCount: number;
 }
 
-/** Returns what is wrong with a response, or null if it answers the request. Never throws. */
-export function findResponseFault({ ids }: RequestKind, { status, headers, body }: HttpResponse): string | null {
-  if (status >= 500) return `status ${status}`;
-  // A service that rejects a request with 4xx may do so in any format.
-  if (ids === null || ids.length === 0 || status >= 400) return null;
-  if (headers.some(isCompression)) return 'the response is compressed, so it cannot be validated';
-  if (hasTooManyValues(body)) return null;
-  const json = parseJson(body);
-  // A single error may answer a whole batch.
-  if (isObject(json) && json.error !== undefined && json.error !== null) return null;
-  const responses: unknown[] = Array.isArray(json) ? json : [json];
-  if (!responses.every(isObject)) return 'the response is not JSON-RPC';
-  const isMatch = idsOf(responses).sort().join() === [...ids].sort().join();
-  return isMatch ? null : 'the response has the ids of other calls';
+/** A client's request and the calls in its body. */
+export interface ParsedRequest extends HttpRequest {
+  readonly rpc: RpcBody;
 }
 
-function isCompression({ name, value }: HttpHeader): boolean {
-  return name.toLowerCase() === 'content-encoding' && value.toLowerCase() !== 'identity';
+export function parseRequest(request: HttpRequest): ParsedRequest {
+  return { ...request, rpc: parseRpcBody(request.body) };
 }
 
-function parseCalls(body: Uint8Array): JsonObject[] | null {
-  const json = parseJson(body);
-  const calls: unknown[] = Array.isArray(json) ? json : [json];
-  return calls.length > 0 && calls.every(isObject) && calls.every((call) => 'method' in call) ? calls : null;
-}
-
-/** Objects and arrays are not valid ids. They are not serialized, because deep nesting would overflow the stack. */
-function idsOf(messages: readonly JsonObject[]): string[] {
-  return messages.flatMap(({ id }) => {
-    if (id === undefined) return [];
-    return typeof id === 'object' && id !== null ? '{}' : JSON.stringify(id);
+/** A POST to the root of a service, for a WebSocket message or a call of the gateway's own. */
+export function toRpcRequest(body: Uint8Array): ParsedRequest {
+  return parseRequest({
+    method: 'POST',
+    path: '/',
+    headers: [{ name: 'content-type', value: 'application/json' }],
+    body,
   });
 }
 
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+/** The content type is ignored, as many servers ignore it. Never throws. */
+export function parseRpcBody(body: Uint8Array): RpcBody {
+  if (body.length === 0) return { form: 'empty', isBatch: false, calls: [], callCount: 1 };
+  const text = decodeText(body);
+  const isBatch = text.startsWith('[');
+  // Elements are counted even in invalid JSON, because some servers ignore whatever follows the first value.
+  const texts = isBatch ? splitJson(text, MAX_BATCH_CALLS + 1) : [text];
+  const callCount = Math.max(1, texts.length);
+  const json = callCount > MAX_BATCH_CALLS ? undefined : parseJson(text);
+  if (json === undefined) return { form: 'opaque', isBatch, calls: [], callCount };
+  const values: unknown[] = Array.isArray(json) ? json : [json];
+  const calls = values.map((value, i) => toCall(value, texts[i]!));
+  return { form: calls.some(({ method }) => method !== null) ? 'json-rpc' : 'json', isBatch, calls, callCount };
 }
 
-/** Counts an upper bound without parsing. */
-function hasTooManyValues(body: Uint8Array): boolean {
-  if (body.length <= MAX_JSON_VALUES) return false;
-  let values = 0;
-  for (let i = 0; i < body.length && values <= MAX_JSON_VALUES; i++) {
-    if (body[i] === COMMA || body[i] === OPEN_BRACKET || body[i] === OPEN_BRACE) values++;
+function toCall(value: unknown, text: string): RpcCall {
+  if (!isObject(value)) return { ...NO_METHOD, isAmbiguous: Array.isArray(value), text };
+  const method = typeof value.method === 'string' ? value.method : null;
+  const parts = splitJson(text, 2 * MAX_MEMBERS + 1);
+  let id: string | undefined;
+  let methodKeys = 0;
+  for (let i = 0; i + 1 < parts.length; i += 2) {
+    const key = parts[i]!;
+    if (key === '"id"') id = /^[[{]/.test(parts[i + 1]!) ? 'null' : parts[i + 1];
+    else if (key === '"method"' || (!USUAL_KEYS.has(key) && canPassForMethod(key))) methodKeys++;
   }
-  return values > MAX_JSON_VALUES;
+  const isPlain = method === null ? methodKeys === 0 : methodKeys === 1 && PRINTABLE_ASCII.test(method);
+  return { method, params: value.params, id, isAmbiguous: !isPlain || parts.length > 2 * MAX_MEMBERS, text };
 }
 
-function parseJson(body: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(body));
-  } catch {
-    return undefined;
-  }
+/** Go matches keys in any letter case, and C parsers end a string at NUL. */
+function canPassForMethod(keyText: string): boolean {
+  const [key = ''] = String(JSON.parse(keyText)).split('\0', 1);
+  return key.toLowerCase().replace(/[^a-z]/g, '') === 'method';
+}
+
+/** The source text of a JSON-RPC response. @param id the source text of the call's id */
+export function formatRpcResponse(
+  id: string,
+  fields: { readonly result: unknown } | { readonly error: unknown },
+): string {
+  return `{"jsonrpc":"2.0","id":${id},${JSON.stringify(fields).slice(1)}`;
 }

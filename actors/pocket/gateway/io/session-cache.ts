@@ -2,6 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
 import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
 import { fetchSession, type Session } from '../../node-api/session-api.ts';
@@ -51,10 +52,13 @@ export class SessionCache {
     return cached.session;
   }
 
-  /** Drops a session that a servicer has rejected, so that the next request fetches the current one. */
-  invalidate(application: string, { session_id }: Session, service: string): void {
+  /** Checks a servicer's claim that a session is not the current one. The cached session stays if the node does not answer. */
+  async hasEnded(session: Session, service: string): Promise<boolean> {
+    const application = toHex(session.application.address);
     const key = `${service} ${application}`;
-    if (this.#cached.get(key)?.session.session_id === session_id) this.#cached.delete(key);
+    if (this.#cached.get(key)?.session.session_height !== session.session_height) return true;
+    const current = await (this.#pending.get(key) ?? this.#fetch(key, application, service)).catch(() => session);
+    return current.session_height !== session.session_height;
   }
 
   async #fetch(key: string, application: string, service: string): Promise<Session> {

@@ -1,0 +1,37 @@
+import { CodedError } from '../../../runtime/errors.ts';
+import type { ParsedRequest } from './core/json-rpc.ts';
+import type { Settings } from './core/settings.ts';
+import { gatewayError } from './errors.ts';
+import type { RateLimits } from './io/rate-limits.ts';
+
+/** Decides whether a client may send a request or a WebSocket message. */
+export class Admission {
+  readonly #settings: Settings;
+  readonly #rates: RateLimits;
+
+  constructor(settings: Settings, rates: RateLimits) {
+    this.#settings = settings;
+    this.#rates = rates;
+  }
+
+  /**
+   * Returns the paying application. A request that is rejected uses none of the client's rate.
+   * @param key undefined if the client sent none
+   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED, GATEWAY_RATE_EXCEEDED
+   */
+  async admit(key: string | undefined, service: string, request: ParsedRequest): Promise<string> {
+    const { application, name, rate, methods: clientMethods } = this.#settings.client(key);
+    const { max_batch_calls, methods } = this.#settings.service(service);
+    const { callCount } = request.rpc;
+    if (callCount > max_batch_calls) throw gatewayError('GATEWAY_BATCH_TOO_LARGE', `The limit is ${max_batch_calls}.`);
+    const violation = methods.findViolation(request) ?? clientMethods.findViolation(request);
+    if (violation !== null) throw gatewayError('GATEWAY_METHOD_DENIED', violation);
+    if (rate === null) return application;
+    if (callCount > rate.burst) {
+      const message = `The batch has more calls than the rate limit allows at once (429). Send at most ${Math.floor(rate.burst)}.`;
+      throw new CodedError('GATEWAY_RATE_EXCEEDED', message);
+    }
+    if (!(await this.#rates.take(name, rate, callCount))) throw gatewayError('GATEWAY_RATE_EXCEEDED');
+    return application;
+  }
+}

@@ -1,0 +1,40 @@
+import type { ParsedRequest } from './json-rpc.ts';
+import { NamePatterns } from './name-patterns.ts';
+import { parseTarget } from './request-target.ts';
+
+/** How much of a client's method name or path an error message repeats. */
+const MAX_SHOWN = 100;
+
+/** An allow list and a deny list of methods and paths. A request that a server could read in two ways is denied. */
+export class MethodPolicy {
+  readonly isActive: boolean;
+  readonly #allowed: NamePatterns;
+  readonly #denied: NamePatterns;
+
+  constructor(lists: { readonly allowed_methods: readonly string[]; readonly denied_methods: readonly string[] }) {
+    this.#allowed = new NamePatterns(lists.allowed_methods);
+    this.#denied = new NamePatterns(lists.denied_methods);
+    this.isActive = !this.#allowed.isEmpty || !this.#denied.isEmpty;
+  }
+
+  /** Returns why the request is denied, or null if it may be relayed. */
+  findViolation({ path: target, rpc }: ParsedRequest): string | null {
+    if (!this.isActive) return null;
+    const { path, segments, queryMethods } = parseTarget(target);
+    const isPathListed = path !== '/' && this.#allowed.has(path);
+    if (rpc.form === 'opaque' && !isPathListed) return 'The body must be JSON of at most two million values.';
+    if (rpc.calls.some(({ isAmbiguous }) => isAmbiguous)) return 'Each call must have exactly one plain "method".';
+    const methods = [...rpc.calls.flatMap(({ method }) => method ?? []), ...queryMethods];
+    // CometBFT and others also take the method from the path.
+    const isPathAllowed = path === '/' || isPathListed || this.#allows(segments.length === 1 ? segments[0]! : path);
+    const denied =
+      [...methods, path, ...segments].find((name) => this.#denied.has(name)) ??
+      methods.find((method) => !this.#allows(method)) ??
+      (isPathAllowed ? undefined : path);
+    return denied === undefined ? null : `Denied: ${JSON.stringify(denied.slice(0, MAX_SHOWN))}.`;
+  }
+
+  #allows(name: string): boolean {
+    return this.#allowed.isEmpty || this.#allowed.has(name);
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest. Letter case
+ * is ignored, because some servers ignore it.
+ */
+export class NamePatterns {
+  readonly isEmpty: boolean;
+  readonly #exact: ReadonlySet<string>;
+  readonly #prefixes: readonly string[];
+
+  constructor(entries: readonly string[]) {
+    const lower = entries.map((entry) => entry.toLowerCase());
+    this.isEmpty = entries.length === 0;
+    this.#exact = new Set(lower.map((entry) => entry.replace(/(?<=.)\/$/, '')));
+    this.#prefixes = lower.filter((entry) => entry.endsWith('*')).map((entry) => entry.slice(0, -1));
+  }
+
+  /** @param name a method, or a path from `parseTarget` */
+  has(name: string): boolean {
+    const lower = name.toLowerCase();
+    return this.#exact.has(lower) || this.#prefixes.some((prefix) => lower.startsWith(prefix));
+  }
+}

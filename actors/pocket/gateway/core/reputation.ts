@@ -1,0 +1,95 @@
+const MAX_SCORE = 100;
+/** Below this score a servicer gets trial requests only, even if its last response was good. */
+const PROBATION_SCORE = 50;
+const SUCCESS_REWARD = 1;
+const TRIAL_REWARD = 15;
+/** The wait for the first trial. It doubles with each failed one. */
+const BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 60_000;
+/** A trial that its client could notice is made once in this many requests, or after MAX_BACKOFF_MS. */
+const NOTICEABLE_TRIAL_EVERY = 250;
+/** A servicer is slow after three slow responses in a row, or two that took longer than VERY_SLOW_MS. */
+const SLOW_STRIKES = 3;
+const VERY_SLOW_MS = 1_000;
+
+/** From best to worst. A backend that is behind is worst, because its wrong answers are not retried. */
+export const STATES = ['healthy', 'slow', 'failing', 'behind'] as const;
+export type ServicerState = (typeof STATES)[number];
+
+/** What a gateway knows about one servicer's quality for one service. Times are monotonic. */
+export class Reputation {
+  score = MAX_SCORE;
+  /** The reason of the latest failure, or an empty string. */
+  lastFailure = '';
+  /** The results of the sync and archival checks. */
+  isBehind = false;
+  isArchival: boolean | undefined;
+  #failures = 0;
+  #slowStrikes = 0;
+  /** True if the latest failure reached a client, which a retry could not hide. */
+  #wasNoticed = false;
+  #backoffUntilMs = 0;
+  #lastTryMs = 0;
+  #timesSkipped = 0;
+  #pending = 0;
+  /** Since when requests have been pending without any response. */
+  #silentSinceMs = 0;
+
+  /** @param slowAboveMs the latency above which a response counts as slow */
+  state(nowMs: number, slowAboveMs = Number.POSITIVE_INFINITY): ServicerState {
+    if (this.isBehind) return 'behind';
+    if (this.#failures > 0 || this.score < PROBATION_SCORE) return 'failing';
+    // A backend that hangs is avoided long before its first request times out.
+    const isStalled = this.#pending > 0 && nowMs - this.#silentSinceMs > slowAboveMs + VERY_SLOW_MS;
+    return isStalled || this.#slowStrikes >= SLOW_STRIKES ? 'slow' : 'healthy';
+  }
+
+  /**
+   * Call for each request that would skip this servicer. Returns true if it should get the request as a trial instead.
+   * @param canRetry true if a failure of the request would be retried
+   */
+  claimTrial(nowMs: number, canRetry: boolean): boolean {
+    this.#timesSkipped++;
+    if (this.isBehind || this.#pending > 0 || nowMs < this.#backoffUntilMs) return false;
+    const idleMs = nowMs - this.#lastTryMs;
+    const isHidden = canRetry && !this.#wasNoticed && this.#slowStrikes === 0;
+    const isDue =
+      idleMs >= MAX_BACKOFF_MS || (idleMs >= BACKOFF_MS && (isHidden || this.#timesSkipped >= NOTICEABLE_TRIAL_EVERY));
+    if (isDue) {
+      this.#timesSkipped = 0;
+      this.#lastTryMs = nowMs;
+    }
+    return isDue;
+  }
+
+  /** Each call must be followed by one of `end`. */
+  begin(nowMs: number): void {
+    if (this.#pending++ === 0) this.#silentSinceMs = nowMs;
+    this.#lastTryMs = nowMs;
+  }
+
+  end(): void {
+    this.#pending--;
+  }
+
+  recordSuccess(nowMs: number): void {
+    const isOnTrial = this.#failures > 0 || this.score < PROBATION_SCORE;
+    this.score = Math.min(MAX_SCORE, this.score + (isOnTrial ? TRIAL_REWARD : SUCCESS_REWARD));
+    this.#failures = 0;
+    this.#wasNoticed = false;
+    this.#silentSinceMs = nowMs;
+  }
+
+  recordFailure(nowMs: number, failure: { reason: string; penalty: number; wasNoticed: boolean }): void {
+    this.lastFailure = failure.reason;
+    this.#wasNoticed = failure.wasNoticed;
+    // Requests that were under way together fail together. That is one failure.
+    if (this.#failures > 0 && nowMs < this.#backoffUntilMs) return;
+    this.score = Math.max(0, this.score - failure.penalty);
+    this.#backoffUntilMs = nowMs + Math.min(BACKOFF_MS * 2 ** this.#failures++, MAX_BACKOFF_MS);
+  }
+
+  recordLatency(latencyMs: number, isSlow: boolean): void {
+    this.#slowStrikes = isSlow ? this.#slowStrikes + (latencyMs > VERY_SLOW_MS ? 2 : 1) : 0;
+  }
+}

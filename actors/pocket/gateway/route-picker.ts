@@ -1,0 +1,161 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { Clock } from '../../../runtime/clock.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { RateLimiter } from '../../../runtime/rate-limiter.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import type { LoadedKey } from '../keys/keystore.ts';
+import type { Session } from '../node-api/session-api.ts';
+import { penaltyFor, Scoreboard } from './core/scoreboard.ts';
+import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
+import type { ServiceSettings, Settings } from './core/settings.ts';
+import { gatewayError } from './errors.ts';
+import type { Route } from './io/batch-sender.ts';
+import type { SessionCache } from './io/session-cache.ts';
+import type { GatewayMetrics } from './metrics.ts';
+
+/** With these codes a servicer claims that the gateway has the wrong session. */
+export const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
+const NODE_RETRY_MS = 100;
+/** Warnings for each service and reason. The metric counts every failure. */
+const WARNING_RATE = { perSecond: 1 / 60, burst: 3 };
+const MAX_WARNING_KEYS = 1_000;
+
+export interface RoutePickerOptions {
+  readonly sessions: SessionCache;
+  readonly settings: Settings;
+  readonly keys: readonly LoadedKey[];
+  readonly metrics: GatewayMetrics;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+}
+
+/** A servicer of the current session that the service's lists allow. */
+export interface Seat extends Candidate {
+  readonly route: Route;
+  /** The servicer's address and its output address, 40 hex digits each. */
+  readonly address: string;
+  readonly owner: string;
+}
+
+export interface PickOptions extends Partial<Pick<SelectionOptions, 'slowAboveMs' | 'isArchival' | 'trials'>> {
+  /** Returns true for a seat that must not be picked. */
+  readonly exclude?: (seat: Seat) => boolean;
+  /** Until this monotonic time, an unreachable node is asked again. By default it is asked once. */
+  readonly untilMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Picks the servicer for a request, and learns from what is reported about it. */
+export class RoutePicker {
+  readonly #parts: RoutePickerOptions;
+  readonly #scoreboard = new Scoreboard();
+  readonly #seats = new WeakMap<Session, { readonly settings: ServiceSettings; readonly seats: readonly Seat[] }>();
+  readonly #warnings = new RateLimiter(WARNING_RATE, MAX_WARNING_KEYS);
+
+  constructor(parts: RoutePickerOptions) {
+    this.#parts = parts;
+  }
+
+  /** Returns undefined if every seat is excluded. @param application 40 hex digits. @throws GATEWAY_NO_SESSION */
+  async pick(application: string, service: string, options: PickOptions = {}): Promise<Seat | undefined> {
+    const { exclude, slowAboveMs = Number.POSITIVE_INFINITY, isArchival = false, trials = 'none' } = options;
+    const { clock, random } = this.#parts;
+    const seats = await this.seats(application, service, options);
+    const candidates = exclude === undefined ? seats : seats.filter((seat) => !exclude(seat));
+    return selectServicer(candidates, {
+      nowMs: clock.monotonicMs(),
+      chance: random.fraction(),
+      slowAboveMs,
+      isArchival,
+      trials,
+    });
+  }
+
+  /** The seats of the current session. @throws GATEWAY_NO_SESSION */
+  async seats(application: string, service: string, options: PickOptions = {}): Promise<readonly Seat[]> {
+    const session = await this.#session(application, service, options);
+    const settings = this.#parts.settings.service(service);
+    const cached = this.#seats.get(session);
+    if (cached?.settings === settings) return cached.seats;
+    const seats = this.#listSeats(session, service, settings);
+    this.#seats.set(session, { settings, seats });
+    return seats;
+  }
+
+  reportSuccess({ reputation }: Seat): void {
+    reputation.recordSuccess(this.#parts.clock.monotonicMs());
+  }
+
+  /**
+   * Accepts any failure, and ignores those that are not the servicer's fault. After one of the SESSION_CODES it resolves when the
+   * session has been fetched again. Never rejects.
+   * @param wasNoticed true if the client gets this failure as its answer
+   */
+  async reportFailure(seat: Seat, reason: string, wasNoticed = false): Promise<void> {
+    const { sessions, metrics, clock } = this.#parts;
+    const { session, service } = seat.route;
+    if (reason !== 'RELAY_CANCELLED') metrics.failures.inc({ reason });
+    const penalty = penaltyFor(reason);
+    if (penalty === 0) return;
+    if (SESSION_CODES.has(reason) && (await sessions.hasEnded(session, service))) return;
+    seat.reputation.recordFailure(clock.monotonicMs(), { reason, penalty, wasNoticed });
+    this.#warn(seat, reason);
+  }
+
+  #warn({ route, address }: Seat, reason: string): void {
+    const { log, clock } = this.#parts;
+    if (!this.#warnings.take(route.service + reason, 1, clock.monotonicMs())) return;
+    log.warn(
+      { service: route.service, servicer: address, url: route.servicer.service_url, reason },
+      reason === 'HTTP_ADDRESS_BLOCKED'
+        ? 'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses'
+        : 'a servicer failed; it is avoided until it recovers',
+    );
+  }
+
+  /** Retries while the node is unreachable, because it may be restarting. */
+  async #session(application: string, service: string, { untilMs = 0, signal }: PickOptions): Promise<Session> {
+    const { sessions, clock } = this.#parts;
+    for (;;) {
+      try {
+        return await sessions.current(application, service);
+      } catch (error) {
+        const { code, message } = toErrorRecord(error);
+        const canRetry = code.startsWith('HTTP_') && clock.monotonicMs() + NODE_RETRY_MS < untilMs && !signal?.aborted;
+        if (!canRetry) throw gatewayError('GATEWAY_NO_SESSION', `${code}: ${message}`);
+        await sleep(NODE_RETRY_MS);
+      }
+    }
+  }
+
+  #listSeats(session: Session, service: string, settings: ServiceSettings): Seat[] {
+    const { allowed_servicers, denied_servicers, preferred_servicers } = settings;
+    const signer = this.#findSigner(session);
+    return session.servicers.flatMap((servicer) => {
+      const [address, owner] = [toHex(servicer.address), toHex(servicer.output_addr)];
+      const isNamed = (entry: string): boolean => entry === address || entry === owner;
+      if (denied_servicers.some(isNamed) || (allowed_servicers.length > 0 && !allowed_servicers.some(isNamed)))
+        return [];
+      const position = preferred_servicers.findIndex(isNamed);
+      const preference = position < 0 ? Number.POSITIVE_INFINITY : position;
+      const reputation = this.#scoreboard.get(service, address);
+      return { route: { session, service, servicer, signer }, address, owner, preference, reputation };
+    });
+  }
+
+  /** @throws GATEWAY_NO_SESSION */
+  #findSigner({ application }: Session): Route['signer'] {
+    const { keys } = this.#parts;
+    const allowed = [application.address, ...application.gateways].map(toHex);
+    const key = keys.find(({ address }) => allowed.includes(address));
+    if (key !== undefined) return { publicKey: fromHex(key.publicKey), seed: key.seed };
+    const own = keys.map(({ address }) => address).join(', ');
+    throw new CodedError(
+      'GATEWAY_NO_SESSION',
+      `Application ${allowed[0]} had not delegated to this gateway (${own}) when the session began. A delegation takes effect in the next session. If there is none yet, run \`potoroo application delegate\`.`,
+    );
+  }
+}

@@ -1,0 +1,78 @@
+import * as z from 'zod';
+
+/** The most entries of a list of methods or servicers. */
+const MAX_ENTRIES = 1_000;
+
+/** Method names and paths. See core/name-patterns.ts. */
+export const namePatternsSchema = z
+  .array(
+    z
+      .string()
+      .regex(
+        /^(?:[!-)+-~]{1,200}\*?|\*)$/,
+        'must be a method such as eth_call or a path such as /status, with * at the end only',
+      ),
+  )
+  .max(MAX_ENTRIES)
+  .default([]);
+
+export const addressSchema = z.string().regex(/^[0-9a-f]{40}$/, 'must be 40 lowercase hex digits');
+const servicersSchema = z.array(addressSchema).max(MAX_ENTRIES).default([]);
+
+export const timeoutSchema = z.int().min(100).max(600_000);
+/** The most calls in a batch that can be configured. */
+export const MAX_BATCH_CALLS = 10_000;
+export const batchCallsSchema = z.int().min(1).max(MAX_BATCH_CALLS);
+
+/** An entry of `gateway.services`. */
+export const serviceConfigSchema = z.strictObject({
+  timeout_ms: timeoutSchema.optional().describe('Overrides gateway.timeout_ms.'),
+  try_timeout_ms: timeoutSchema.optional().describe('Overrides gateway.try_timeout_ms.'),
+  max_batch_calls: batchCallsSchema.optional().describe('Overrides gateway.max_batch_calls.'),
+  allowed_methods: namePatternsSchema.describe(
+    'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"].',
+  ),
+  denied_methods: namePatternsSchema.describe('Methods and paths that are never relayed: ["admin_*", "/unsafe*"].'),
+  read_methods: namePatternsSchema.describe(
+    'Methods and paths that change nothing, in addition to the built-in ones. Only reads are retried and hedged.',
+  ),
+  allowed_servicers: servicersSchema.describe('If not empty, only these servicers (or output addresses) are used.'),
+  denied_servicers: servicersSchema.describe('Servicers (or output addresses) that are never used.'),
+  preferred_servicers: servicersSchema.describe(
+    'Servicers (or output addresses) that are used first, in this order, while they are healthy.',
+  ),
+  fallback_url: z
+    .string()
+    .refine(
+      (text) => text === '' || (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)),
+      'must be a URL such as http://127.0.0.1:8545',
+    )
+    .default('')
+    .describe('Your own endpoint of the service. It is called directly, unpaid, when no servicer answers.'),
+  hedge: z
+    .boolean()
+    .default(false)
+    .describe('If true, a read that takes longer than usual is also sent to a second servicer. Both may be paid.'),
+  sync_check: z
+    .boolean()
+    .default(false)
+    .describe('If true, paid probes find servicers whose backend is behind the others, and those are avoided.'),
+  sync_allowance: z.int().min(0).default(5).describe('How many blocks a backend may be behind the median.'),
+  height_method: z
+    .string()
+    .min(1)
+    .default('eth_blockNumber')
+    .describe('JSON-RPC method that returns the height, such as getSlot, getblockcount or status (CometBFT).'),
+  check_interval_ms: z
+    .int()
+    .min(100)
+    .max(3_600_000)
+    .default(5_000)
+    .describe('Time between height probes, while the service has traffic.'),
+  archival_check: z
+    .boolean()
+    .default(false)
+    .describe('If true, paid probes find the Ethereum backends that keep old state, and calls for it go only to them.'),
+  archival_depth: z.int().min(1).default(128).describe('State that is more than this many blocks old is archival.'),
+});
+export type ServiceConfig = z.infer<typeof serviceConfigSchema>;
