@@ -1,21 +1,16 @@
-import { type IncomingMessage, type Server, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
+import { isWebSocketHandshake, onUpgrade } from '../../../../../runtime/http/upgrades.ts';
 
 /** Maximum size of a client message. Client messages are ignored. */
 const MAX_MESSAGE_BYTES = 4_096;
 
-/** Headers that offer another protocol. */
-const OFFERS = new Set(['upgrade', 'http2-settings']);
-
 export const SUBSCRIBE_PATH = '/v1/subscribe';
 
 /** True for the only upgrade that the API accepts: a WebSocket handshake, without a body, on the subscription route. */
-export function isWebSocketRequest({ method, url, headers }: IncomingMessage): boolean {
-  const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
-  const isRoute = method === 'GET' && url?.split('?', 1)[0] === SUBSCRIBE_PATH;
-  return isRoute && !hasBody && /^websocket$/i.test(headers.upgrade ?? '');
+export function isWebSocketRequest(request: IncomingMessage): boolean {
+  return request.url?.split('?', 1)[0] === SUBSCRIBE_PATH && isWebSocketHandshake(request);
 }
 
 /** WebSocket handshakes. They pass through the same hooks and validation as other requests until they are accepted. */
@@ -30,9 +25,7 @@ export class Upgrades {
   });
 
   constructor(app: FastifyInstance) {
-    app.server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      if (!isWebSocketRequest(request)) return serveAnyway(app.server, request, socket, head);
-      socket.on('error', () => socket.destroy());
+    onUpgrade(app.server, isWebSocketRequest, (request, socket, head) => {
       this.#waiting.set(request, head);
       const response = new ServerResponse(request);
       response.shouldKeepAlive = false;
@@ -57,27 +50,4 @@ export class Upgrades {
     const head = this.#waiting.get(request)!;
     return new Promise((resolve) => this.#server.handleUpgrade(request, request.socket, head, resolve));
   }
-}
-
-/**
- * Serves a request over HTTP/1.1 that offers another protocol, as Java's client does with HTTP/2. Only Node versions without
- * `shouldUpgradeCallback` (before 22.21 and 24.9) get here. They stop parsing after the headers, so the request is put back on
- * the socket without the offer.
- */
-function serveAnyway(server: Server, request: IncomingMessage, socket: Socket, head: Buffer): void {
-  const { method, url, httpVersion, rawHeaders } = request;
-  const lines = [`${method} ${url} HTTP/${httpVersion}`];
-  for (let at = 0; at < rawHeaders.length; at += 2) {
-    const name = rawHeaders[at]!;
-    const isConnection = name.toLowerCase() === 'connection';
-    const value = isConnection ? withoutOffers(rawHeaders[at + 1]!) : rawHeaders[at + 1]!;
-    if (!OFFERS.has(name.toLowerCase()) && !(isConnection && value === '')) lines.push(`${name}: ${value}`);
-  }
-  socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
-  server.emit('connection', socket);
-}
-
-function withoutOffers(connection: string): string {
-  const words = connection.split(',').map((word) => word.trim());
-  return words.filter((word) => !OFFERS.has(word.toLowerCase())).join(', ');
 }
