@@ -89,6 +89,12 @@ export const nodeConfigSchema = z
       .describe(
         'Height at which relays are activated, for a network whose genesis file predates relays. Must be the same on all nodes and a multiple of blocks_per_session (60, unless the genesis file sets a value above 1)',
       ),
+    halt_height: z
+      .int()
+      .min(1)
+      .max(Number.MAX_SAFE_INTEGER)
+      .optional()
+      .describe('Commit the block of this height, then shut down. `potoroo start --halt-height` overrides it'),
     upgrade_v2: upgradeV2Schema
       .optional()
       .describe('Switch to protocol version 2, for a network that began at version 1. Must be the same on all nodes'),

@@ -15,7 +15,8 @@ import { Blocks, Explore, LatestTransactions } from './views/explore.tsx';
 import { Find } from './views/find.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
-import { Parameters, Relays, Staked, Supply } from './views/state.tsx';
+import { Parameters } from './views/parameters.tsx';
+import { Relays, Staked, Supply } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
 /** The views, by the first segment of the route. */

@@ -20,6 +20,7 @@ import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
+import { HaltWatcher } from './halt-watcher.ts';
 import { relayGroups } from './relays.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
@@ -31,7 +32,7 @@ export interface NodeOptions extends ProcessContext {
 
 /** A running node. */
 export interface RunningNode {
-  /** Resolves with the reason when the node fails permanently. */
+  /** Resolves with the reason when the node fails permanently, or has committed the last block that it may. */
   readonly failed: Promise<CodedError>;
   /** The URL of the database, for use with psql. It contains no password. */
   readonly databaseUrl: string;
@@ -65,25 +66,35 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (url === '') clearLibpqEnvironment();
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
-  const supervisor = createSupervisor(supervisionGroups(options, { genesisFile, databaseUrl }), config, options);
+  const watcher = new HaltWatcher(config.halt_height);
+  const supervisor = createSupervisor(
+    supervisionGroups(options, { genesisFile, databaseUrl }),
+    config,
+    options,
+    watcher,
+  );
   let isStarting = true;
   void options.stopping?.then(() => (isStarting ? supervisor.stop() : undefined));
   try {
     await supervisor.start();
   } catch (error) {
+    watcher.stop();
     await embedded?.stop();
     throw error;
   } finally {
     isStarting = false;
   }
   return {
-    failed: supervisor.failed,
+    failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),
     reload: reloader(supervisor, options, genesisFile.genesis),
-    stop: () => stopAll(supervisor, embedded),
+    stop() {
+      watcher.stop();
+      return stopAll(supervisor, embedded);
+    },
   };
 }
 
@@ -128,7 +139,7 @@ export function supervisionGroups(
   { genesisFile: { text, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
-  const schedule = scheduleOf(genesis, config);
+  const schedule = { ...scheduleOf(genesis, config), haltHeight: config.halt_height };
   const database = { ...config.database, url: databaseUrl };
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, folder, start, dependents);
@@ -146,7 +157,7 @@ export function supervisionGroups(
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
     child<UtilityStart>('pocket/utility', { utility, genesis, ...schedule }),
-    child<ConsensusStart>('pocket/consensus', { consensus, genesis, upgradeV2: schedule.upgradeV2, version }),
+    child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);

@@ -6,6 +6,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { MainPart } from '../../runtime/supervision/main-actor.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
 
@@ -32,6 +33,7 @@ export function createSupervisor(
   groups: readonly GroupSpec[],
   { log: { level, file }, telemetry }: Pick<NodeConfig, 'log' | 'telemetry'>,
   { home, version, log, relay }: ProcessContext,
+  main?: MainPart,
 ): Supervisor {
   const { crashes, deadLetters } = homeLayout(home);
   return new Supervisor({
@@ -45,5 +47,6 @@ export function createSupervisor(
     software: `potoroo ${version}`,
     crashes,
     deadLetters,
+    ...(main && { main }),
   });
 }

@@ -138,7 +138,8 @@ async function supervise<Config, Node extends RunningNode<Config>>(
     },
   );
   const orderly = await Promise.race([stopped, failure === undefined ? stopping.overdue : stopDeadline()]);
-  if (failure !== undefined) throw failure;
+  if (failure?.code === 'HALT_HEIGHT_REACHED') note(`${failure.code}: ${failure.message}`);
+  else if (failure !== undefined) throw failure;
   if (orderly === undefined) throw stopTimeoutError(parts.log);
   parts.log.info('stopped');
   return EXIT_OK;

@@ -12,10 +12,14 @@ import { type Endpoints, readPublishedUrl } from './run-files.ts';
 /**
  * A Pocket Network node.
  * @param start from actors/nodes/pocket.ts. It is passed in because its libraries are slow to load.
+ * @param overrides settings from the command line
  */
-export function pocketNode(start: (options: NodeOptions) => Promise<RunningNode>): NodeKind<NodeConfig, RunningNode> {
+export function pocketNode(
+  start: (options: NodeOptions) => Promise<RunningNode>,
+  overrides: Partial<NodeConfig> = {},
+): NodeKind<NodeConfig, RunningNode> {
   return {
-    load: (layout) => withAddressFiles(loadConfig(layout.home), layout),
+    load: (layout) => withAddressFiles({ ...loadConfig(layout.home), ...overrides }, layout),
     start(parts) {
       warnIfExposed(parts);
       return start(parts);

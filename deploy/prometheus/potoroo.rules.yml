@@ -111,6 +111,13 @@ groups:
           summary: "{{ $labels.actor }} of {{ $labels.instance }} has an event loop lag above 0.5 s, which delays votes"
           page: docs/operate/troubleshooting.md#an-actor-does-not-respond
 
+      - alert: PotorooUpgradeNeeded
+        expr: potoroo_upgrade_needed_height > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} lacks a scheduled upgrade and will stop before block {{ $value | printf \"%.0f\" }}"
+          page: docs/operate/troubleshooting.md#an-upgrade-is-needed
+
       - alert: PotorooDatabaseUnsteady
         expr: increase(potoroo_persistence_retries_total[10m]) > 5
         labels: { severity: warning }

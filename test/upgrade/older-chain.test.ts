@@ -14,7 +14,7 @@ import { connect, silent, type TestServer, testServer } from '../../actors/pocke
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
-import { fetchRelaysStartHeight } from '../../cli/commands/init/relays.ts';
+import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { RealLedger } from '../support/real-ledger.ts';
 
@@ -62,11 +62,11 @@ async function restore(schema: string): Promise<void> {
 }
 
 /** What `init --join` writes into the configuration of a new node. */
-async function toldToJoiners(): Promise<number | null> {
+async function toldToJoiners(): Promise<ActivationHeights> {
   const node = await startNode(healthyPeers(), {}, server.url);
   const client = new NodeClient(node.url);
   try {
-    return await fetchRelaysStartHeight(client, parseGenesis(older.genesis));
+    return await fetchActivationHeights(client, parseGenesis(older.genesis));
   } finally {
     client.close();
     await node.behaviour.stop();
@@ -90,14 +90,14 @@ test('a chain from an earlier release continues, including past the activation h
   const former = await trees();
   while ((await tip()).height < BEGIN - 1n) await ledger.advance();
   assert.deepEqual(await trees(), former);
-  assert.equal(await toldToJoiners(), null);
+  assert.deepEqual(await toldToJoiners(), {});
   const [waiting] = await ledger.balances(leaver);
   assert.equal(waiting, undefined, 'nobody paid out applications');
   await ledger.advance();
   assert.deepEqual(await trees(), [...former, 'session'].sort());
   const [paid] = await ledger.balances(leaver);
   assert.equal(paid, STAKE, 'who was due long ago');
-  assert.equal(await toldToJoiners(), Number(BEGIN));
+  assert.deepEqual(await toldToJoiners(), { relays_from_height: Number(BEGIN) });
 
   const signer = owner.address;
   const stake = { actorType: ACTOR_APP, publicKey: owner.publicKey, chains: ['0001'], amount: STAKE, serviceUrl: '' };

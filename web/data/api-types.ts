@@ -1,3 +1,4 @@
+import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
 import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
 import type * as api from '../../actors/pocket/rpc/core/responses.ts';
@@ -10,6 +11,7 @@ export type Balance = Parsed<api.BalanceResponse>;
 export type Block = Parsed<api.BlockResponse>;
 export type BlockLine = Parsed<api.BlockLineResponse>;
 export type Claim = Parsed<api.ClaimResponse>;
+export type Governance = Parsed<GovernanceResponse>;
 export type Session = Parsed<api.SessionResponse>;
 export type Transaction = Parsed<api.TxResponse>;
 

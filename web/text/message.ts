@@ -12,6 +12,9 @@ const NAMES: Readonly<Record<string, string>> = {
   Proof: 'Relay proof',
   DoubleSign: 'Double-sign evidence',
   ChangeParameter: 'Parameter change',
+  Upgrade: 'Protocol upgrade',
+  Feature: 'Feature switch',
+  DaoTreasury: 'DAO treasury',
 };
 
 export function messageName(type: string): string {

@@ -1,17 +1,14 @@
-import { useEffect, useRef } from 'preact/hooks';
 import { useQuery } from '../data/api.ts';
 import type { Actor } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { Claims } from '../parts/claims.tsx';
-import { Copy } from '../parts/copy.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Session } from '../parts/session.tsx';
 import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, ChainText } from '../parts/values.tsx';
-import { formatNumber } from '../text/format.ts';
 
 const LINES = 50;
 
@@ -170,53 +167,6 @@ export function Supply() {
             </>
           );
         }}
-      </QueryResult>
-    </>
-  );
-}
-
-type ParamsAnswer = readonly { readonly parameter_name: string; readonly parameter_value: string }[];
-
-/** @param id the name of the parameter to scroll to */
-export function Parameters({ id }: Route) {
-  const answer = useQuery<ParamsAnswer>('v1/query/all_chain_params');
-  const wanted = useRef<HTMLTableRowElement>(null);
-  // Runs when the list has loaded or the requested parameter changes.
-  useEffect(() => wanted.current?.scrollIntoView({ block: 'center' }), [answer.value, id]);
-  return (
-    <>
-      <Title>Parameters</Title>
-      <QueryResult answer={answer} what="parameters">
-        {(params) => (
-          <>
-            {id !== '' && !params.some((one) => one.parameter_name === id) && (
-              <p class="notice">The network has no parameter named {id}.</p>
-            )}
-            <p class="soft">{formatNumber(params.length)} governance parameters.</p>
-            <div class="scroll">
-              <table class="cards">
-                <thead>
-                  <tr>
-                    <th>Name</th>
-                    <th>Value</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {params.map(({ parameter_name: name, parameter_value: value }) => (
-                    <tr key={name} ref={name === id ? wanted : undefined} class={name === id ? 'wanted' : undefined}>
-                      <td>
-                        <code>{name}</code>
-                      </td>
-                      <td class="written">
-                        <ChainText value={value} /> <Copy value={value} what={name} />
-                      </td>
-                    </tr>
-                  ))}
-                </tbody>
-              </table>
-            </div>
-          </>
-        )}
       </QueryResult>
     </>
   );

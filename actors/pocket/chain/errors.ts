@@ -95,6 +95,19 @@ export const CHAIN_ERRORS = {
   RELAY_TARGET_INVALID: 'The relay difficulty target is not a positive 32-byte number.',
   RELAY_ESTIMATE_INVALID: 'The target or estimated number of relays is not positive.',
 
+  UPGRADE_NEEDED:
+    'The next block needs a protocol version or feature that this software lacks. Install a release that has it.',
+  HALT_HEIGHT_REACHED: 'The node has committed the block of its halt height and shuts down. The exit code is 0.',
+  NOT_OWNER: 'The signer does not own the parameter, or is not acl_owner. The built-in default owner can never govern.',
+  PARAM_UNKNOWN: 'The network has no parameter of this name.',
+  PARAM_VALUE_INVALID: 'The value has the wrong type or is out of range. The message gives the range.',
+  PARAM_CONFLICT:
+    'The value conflicts with another parameter, an open session or a pending upgrade. The message gives the fix.',
+  UPGRADE_VERSION_INVALID: 'The protocol version is not above the current one, or is too large.',
+  ACTIVATION_HEIGHT_INVALID: 'The height is not a future session start, or it is 0 and nothing is pending.',
+  FEATURE_INVALID:
+    'The feature name is malformed, the feature is already in that state, or there are too many features.',
+  DAO_FUNDS_INSUFFICIENT: 'The DAO pool holds less than the amount.',
   UPGRADE_CONFIG_INVALID: 'upgrade_v2 in the configuration does not fit the genesis file. The message gives the fix.',
 
   STATE_MALFORMED: 'The state value cannot be decoded or has an invalid field.',

@@ -58,6 +58,8 @@ export interface ConsensusStart {
   consensus: ConsensusConfig;
   genesis: Genesis;
   upgradeV2?: UpgradeV2 | undefined;
+  /** The last block that this node commits. */
+  haltHeight?: number | undefined;
   /** The software version. A journal is replayed only by the version that wrote it. */
   version: string;
 }

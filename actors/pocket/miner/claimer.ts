@@ -41,6 +41,8 @@ interface Sent {
 interface Moment {
   readonly height: bigint;
   readonly params: ReadonlyMap<string, string>;
+  /** The rules that a session began with. For a session that is no longer known, the current ones are assumed. */
+  sessionRules?(height: bigint): RelayRules | undefined;
 }
 
 /**
@@ -58,7 +60,6 @@ export class Claimer {
   readonly #parts: ClaimerParts;
   /** Submitted transactions that are not yet visible in the state. */
   readonly #sent = new Map<PendingClaim, Sent>();
-  #rules: RelayRules | undefined;
 
   constructor(parts: ClaimerParts) {
     this.#parts = parts;
@@ -66,18 +67,18 @@ export class Claimer {
 
   /** Does the work that is due at a height. Failures are retried at the next height. */
   async follow(moment: Moment): Promise<void> {
-    this.#rules ??= relayRules(moment.params, 0n);
-    const rules = this.#rules;
+    const current = relayRules(moment.params, 0n);
     const due = this.#parts.logs.works.flatMap((work) => {
+      const rules = moment.sessionRules?.(work.place.sessionHeight) ?? current;
       const session = { height: work.place.sessionHeight, blocks: rules.blocksPerSession };
       const windows = sessionWindows(session, rules.offsets);
       // One block later than the window allows, because the servicer may see blocks later than the miner.
-      return moment.height >= windows.claimOpen ? [{ work, windows, key: claimKey(work.place) }] : [];
+      return moment.height >= windows.claimOpen ? [{ work, rules, windows, key: claimKey(work.place) }] : [];
     });
     const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
     const claims = new Map(open.map((claim) => [seatOf(claim), claim]));
     const fines: Fines = new Map();
-    for (const { work, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
+    for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
       try {
         await this.#advance(work, windows, { moment, rules, fines, claim: claims.get(seatOf(work.earning)) });
       } catch (error) {

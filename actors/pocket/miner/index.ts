@@ -66,7 +66,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     if (isBusy || chain.params === undefined) return;
     isBusy = true;
     try {
-      await claimer.follow({ height, params: chain.params });
+      await claimer.follow({ height, params: chain.params, sessionRules: (start) => chain.sessionRules(start) });
     } catch (error) {
       log.warn({ error: toErrorRecord(error) }, 'failed to process claims: retrying at the next block');
     } finally {

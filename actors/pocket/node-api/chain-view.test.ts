@@ -4,6 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import pino from 'pino';
 import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
+import { RELAY_PARAMS } from '../chain/state/params.ts';
 import { ChainView } from './chain-view.ts';
 
 /** Blocks come so often. */
@@ -17,7 +18,9 @@ it('misses almost no fast blocks after startup or after a node outage', async ()
   const health = () => ({ height: height(), block_time: new Date(clock.now()).toISOString() });
   const ask = async (path: string) => {
     if (isAway) throw new Error('away');
-    return path === '/v1/health' ? health() : [{ parameter_name: 'session_grace', parameter_value: '1' }];
+    return path === '/v1/health'
+      ? health()
+      : [...RELAY_PARAMS].map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
   };
   const view = new ChainView({
     api: { ask: ask as never },

@@ -2,16 +2,15 @@ import type { Logger } from 'pino';
 import * as z from 'zod';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import type { RelayRules } from '../chain/relays/relay-rules.ts';
+import { ChainRules } from './chain-rules.ts';
 import type { NodeApi } from './node-api.ts';
 
 const healthSchema = z
-  .object({ height: z.int(), block_time: z.string() })
+  .object({ height: z.int(), block_time: z.string(), params_hash: z.string().optional() })
   // The time is empty, and the height negative, while the node's database is unavailable.
   .refine(({ height, block_time }) => height < 0 || !Number.isNaN(Date.parse(block_time)), 'block_time is not a time');
-const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
 
-/** A network that predates relays has this parameter only from the height at which relays begin. */
-const RELAYS_MARKER_PARAM = 'session_grace';
 /** The interval for polling the node's height. It is a fraction of the shortest block time. */
 const POLL_MS = 250;
 /** After a new block, polling pauses for this fraction of the last block interval, and for QUIET_MAX_MS at most. */
@@ -30,7 +29,7 @@ export class ChainView {
   #blockTimeMs = 0;
   /** Monotonic time at which the latest block was seen; null at the start and after an outage. */
   #seenMs: number | null = null;
-  #params: ReadonlyMap<string, string> | undefined;
+  readonly #rules: ChainRules;
   readonly #waiters = new Set<{ readonly height: bigint; release(): void }>();
   #cancel: () => void = () => undefined;
   #isStopped = false;
@@ -39,6 +38,7 @@ export class ChainView {
 
   constructor(parts: { api: Pick<NodeApi, 'ask'>; clock: Clock; log: Logger; onHeight?: (height: bigint) => void }) {
     this.#api = parts.api;
+    this.#rules = new ChainRules(parts.api);
     this.#clock = parts.clock;
     this.#log = parts.log;
     this.#onHeight = parts.onHeight ?? (() => undefined);
@@ -56,7 +56,12 @@ export class ChainView {
 
   /** The governance parameters; undefined until the node has responded and relays have begun. */
   get params(): ReadonlyMap<string, string> | undefined {
-    return this.#params;
+    return this.#rules.params;
+  }
+
+  /** The rules of the session that starts at this height; undefined if no recent session does. */
+  sessionRules(height: bigint): RelayRules | undefined {
+    return this.#rules.ofSession(height);
   }
 
   start(): void {
@@ -87,11 +92,11 @@ export class ChainView {
   async #poll(): Promise<void> {
     let delayMs = POLL_MS;
     try {
-      const { height, block_time } = await this.#api.ask('/v1/health', null, healthSchema);
+      const { height, block_time, params_hash } = await this.#api.ask('/v1/health', null, healthSchema);
       this.#isUnreachable = false;
       // The height is negative while the node's database is unavailable.
       if (height >= 0 && BigInt(height) !== this.#height) {
-        this.#params ??= await this.#readParams();
+        await this.#rules.update(BigInt(height), params_hash);
         this.#advance(BigInt(height), Date.parse(block_time));
         delayMs = this.#quietMs();
       }
@@ -117,11 +122,5 @@ export class ChainView {
     const gapMs = nowMs - (this.#seenMs ?? nowMs);
     this.#seenMs = nowMs;
     return Math.max(POLL_MS, Math.min(QUIET_PART * gapMs, QUIET_MAX_MS));
-  }
-
-  async #readParams(): Promise<ReadonlyMap<string, string> | undefined> {
-    const params = await this.#api.ask('/v1/query/all_chain_params', null, paramsSchema);
-    const byName = new Map(params.map((one) => [one.parameter_name, one.parameter_value]));
-    return byName.has(RELAYS_MARKER_PARAM) ? byName : undefined;
   }
 }

@@ -6,7 +6,7 @@ import { addToJournal, removeFromJournal } from './handlers/journal.ts';
 import { prove } from './handlers/prove.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
-import { getParams, getRelayState, getSession, getValidators, readState } from './handlers/state.ts';
+import { getParams, getRelayState, getSession, getValidators, listSessions, readState } from './handlers/state.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -32,6 +32,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         validators: (body) => getValidators(store, body),
         params: (body) => getParams(store, body),
         relays: (body) => getRelayState(store, body),
+        sessions: () => listSessions(store),
         session: (body) => getSession(store, body),
         read: (body, envelope) => readState(store, body, envelope),
         stage: (body, envelope) => stageBlock(store, body, envelope),

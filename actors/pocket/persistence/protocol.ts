@@ -220,6 +220,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['at', 'height', 'pausedSince', 'actors', 'claims'],
       ['actors', 'staked', 'sessions', 'claims', 'seats', 'beacon'],
     ),
+    /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
+    sessions: question<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
     /** @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY */
     session: question<SessionRequest, Session>(
       'sync',

@@ -273,7 +273,7 @@ test('account history lists transactions and balances, newest first', async () =
         [one.height, one.tx.txMsg.fee.amount].join(),
       ),
     );
-    assert.deepEqual([...fees], ['4,20000', '3,20000'], 'as it was at their heights');
+    assert.deepEqual([...fees], ['4,20000', '3,10000'], 'the change in block 3 applies from block 4');
   }
   const nobody = await node.post('/v1/query/account_txs', { address: '00'.repeat(20) });
   assert.deepEqual(nobody.body, { txs: [], total_txs: 0, page: 1, total_pages: 1 });

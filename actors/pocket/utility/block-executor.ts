@@ -9,7 +9,10 @@ import {
   type Header,
 } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { findHaltReason } from '../chain/governance/halt.ts';
+import { sessionRules } from '../chain/relays/session-rules.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
+import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol, type RelayRequest } from '../persistence/protocol.ts';
@@ -50,6 +53,8 @@ export class BlockExecutor {
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
   readonly #room = new AdaptiveBlockSize();
+  /** The open sessions at the latest read. Each has its own limits for claims and proofs. */
+  #sessions: readonly SessionStart[] = [];
   /** Resolves when the latest block in progress is done. */
   #inHand: Promise<void> | null = null;
 
@@ -118,9 +123,10 @@ export class BlockExecutor {
     const sinceNs = this.#context.clock.monotonicNs();
     const block = judged(() => decodeBlock(bytes));
     checkBlock(block, bytes.length, this.#rules);
-    const prepared = await this.#examine(block);
     const { parentHash, proposerAddress: proposer, height } = block.header;
+    // First, because a block of an unknown version may hold messages that look invalid.
     const rules = await this.#rulesAfter(parentHash, height, trace);
+    const prepared = await this.#examine(block);
     const { parent, view } = await this.#read(parentHash, prepared, { proposer, height }, rules, trace);
     checkSuccession(block.header, parent, rules);
     await this.#verifier.verifyEvidence(prepared, view.validators, (error) => {
@@ -143,10 +149,13 @@ export class BlockExecutor {
     return { blockHash };
   }
 
-  /** The rules of the block at `height` on this parent. */
+  /** The rules of the block at `height` on this parent. @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
   async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
     const { params } = await this.#context.peer(persistenceProtocol).ask('params', { at: parent }, { trace });
-    return rulesAt(this.#rules, new Map(params), height);
+    const before = new Map(params);
+    const halt = findHaltReason(before, height, this.#context.config.haltHeight);
+    if (halt !== null) throw halt;
+    return rulesAt(this.#rules, before, height);
   }
 
   /** Records a span for each transaction if tracing is enabled. */
@@ -191,12 +200,14 @@ export class BlockExecutor {
   /** Leaves room for what persistence adds to the header. */
   #limits(terms: ProposalTerms, rules: LedgerRules): BlockLimits {
     const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), [], rules);
+    const { relays } = rules;
+    const sessions = relays === null ? [] : [relays, ...this.#sessions.map((one) => sessionRules(one, relays))];
     return {
       bytes: rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
       transactions: this.#room.transactions(this.#context.config.utility.max_proposed_transactions),
-      claims: rules.relays?.claimsPerBlock ?? 0,
-      proofs: rules.relays?.proofsPerBlock ?? 0,
+      claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
+      proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
     };
   }
 
@@ -251,6 +262,7 @@ export class BlockExecutor {
   async #readRelays(at: Uint8Array, request: RelayRequest, trace: string) {
     const { height } = request;
     const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
+    this.#sessions = answer.sessions;
     const earning = new Set(
       answer.claims.filter(({ settleHeight }) => settleHeight <= height).map(({ servicer }) => toHex(servicer)),
     );

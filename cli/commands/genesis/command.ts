@@ -6,7 +6,14 @@ import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { genesisValidator, hashGenesisText } from '../init/genesis.ts';
-import { NETWORK_PARAMS, RECOMMENDED_STAKE } from '../init/network-params.ts';
+import {
+  DEFAULT_VERSION,
+  networkParams,
+  ownerParams,
+  parseOwner,
+  protocolVersionOption,
+  RECOMMENDED_STAKE,
+} from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
 
 interface Flags {
@@ -14,8 +21,13 @@ interface Flags {
   validator: string[];
   account: string[];
   stake: string;
+  owner?: string;
+  protocolVersion: string;
   json: boolean;
 }
+
+const NO_OWNER =
+  'No --owner was given, so nobody can change a parameter, schedule an upgrade or spend DAO funds on this network.';
 
 export function genesisCommand(): Command {
   return new Command('genesis')
@@ -25,6 +37,8 @@ export function genesisCommand(): Command {
     .requiredOption('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable', collect)
     .requiredOption('--account <address=amount>', 'account and its balance in uPOKT; repeatable', collect)
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
+    .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
+    .addOption(protocolVersionOption().default(String(DEFAULT_VERSION)))
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
@@ -34,7 +48,7 @@ The parameters suit a real network: see docs/operate/home.md. You can edit them,
 election in the file before the first node starts.
 
 Example:
-  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 \\
+  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 --owner ADDRESS \\
       --validator KEY1@node1.example.org:42069 --validator KEY2@node2.example.org:42069
 `,
     )
@@ -45,12 +59,14 @@ function collect(one: string, before: string[] = []): string[] {
   return [...before, one];
 }
 
-function write(file: string, { chainId, validator, account, stake, json }: Flags): void {
+function write(file: string, { chainId, validator, account, stake, owner, protocolVersion, json }: Flags): void {
+  const version = Number(protocolVersion);
   const entries = {
     genesis_time: new Date().toISOString(),
     chain_id: chainId,
     relays_from_height: 0,
-    params: NETWORK_PARAMS,
+    protocol_version: version,
+    params: { ...networkParams(version), ...ownerParams(owner === undefined ? undefined : parseOwner(owner)) },
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
@@ -77,6 +93,7 @@ function write(file: string, { chainId, validator, account, stake, json }: Flags
   }
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
+  if (owner === undefined) note(NO_OWNER);
   const made = { file, genesis_sha256: hashGenesisText(text) };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);

@@ -6,10 +6,10 @@ import { httpUrl } from '../../../runtime/http/listen.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
+import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
 import { initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
-import { fetchRelaysStartHeight } from './relays.ts';
 import { parseKeyProtection } from './validator-key.ts';
 
 /** A genesis file with a million accounts is about 100 MB. */
@@ -63,7 +63,7 @@ async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
   const protection = parseKeyProtection(flags);
   const given = flags.peer.map(parsePeerAddress);
-  const { text, genesis, hash, peers, relaysFrom } = await networkOf(flags);
+  const { text, genesis, hash, peers, heights } = await networkOf(flags);
   if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
   if (flags.join !== undefined && given.length + peers.length === 0) {
     const fix = 'Add one with --peer host:port';
@@ -74,7 +74,7 @@ async function init(flags: InitFlags): Promise<void> {
   }
   const key = await initializeHome(layout, {
     genesis: text,
-    relaysFrom,
+    heights,
     peers: [...new Set([...given, ...peers])],
     announce: flags.announce,
     protection,
@@ -101,7 +101,7 @@ async function init(flags: InitFlags): Promise<void> {
 
 interface Network extends LoadedGenesis {
   readonly peers: string[];
-  readonly relaysFrom: number | null;
+  readonly heights: ActivationHeights;
 }
 
 /** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, and the node's errors */
@@ -109,7 +109,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   if ((join === undefined) === (file === undefined)) {
     throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
   }
-  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], relaysFrom: null };
+  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {} };
   const url = resolveNodeUrl({ node: join, dir });
   const client = new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
   try {
@@ -118,7 +118,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
     return {
       ...found,
       peers: await fetchPeerAddresses(client),
-      relaysFrom: await fetchRelaysStartHeight(client, found.genesis),
+      heights: await fetchActivationHeights(client, found.genesis),
     };
   } finally {
     client.close();

@@ -6,6 +6,7 @@ import type { NodeConfigInput } from '../../../config/schema.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { choosePorts, type NodePorts } from '../localnet/ports.ts';
+import type { ActivationHeights } from './activation-heights.ts';
 import { isLocalAddress, parsePeerAddress } from './peers.ts';
 import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';
 
@@ -15,8 +16,7 @@ const STANDARD_PORTS: NodePorts = { rpc: 50_832, metrics: 9_100, p2p: 42_069 };
 export interface HomeOptions {
   /** Text of the genesis file. */
   readonly genesis: string;
-  /** The value of `relays_from_height`, or null to omit it. */
-  readonly relaysFrom: number | null;
+  readonly heights: ActivationHeights;
   readonly peers: readonly string[];
   /** host, or host:port. */
   readonly announce: string | undefined;
@@ -38,11 +38,11 @@ export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Pr
   return key;
 }
 
-function configOf(ports: NodePorts, { peers, announce, protection, relaysFrom }: HomeOptions): NodeConfigInput {
+function configOf(ports: NodePorts, { peers, announce, protection, heights }: HomeOptions): NodeConfigInput {
   const listen = `/ip4/${announce === undefined ? '127.0.0.1' : '0.0.0.0'}/tcp/${ports.p2p}`;
   return {
     version: 1,
-    ...(relaysFrom === null ? {} : { relays_from_height: relaysFrom }),
+    ...heights,
     ...('passwordFile' in protection ? { signer: { password_file: protection.passwordFile } } : {}),
     p2p: {
       listen: [listen],

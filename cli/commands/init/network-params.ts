@@ -1,3 +1,10 @@
+import { Option } from 'commander';
+import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { checkOwner } from '../../../actors/pocket/chain/governance/param-value.ts';
+import { hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { isOwnerParam, RELAY_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
+import { usageError } from '../../terminal/terminal.ts';
+
 /** Blocks under load, one every 0.5 s. An idle chain makes one per second, so each period lasts up to twice as long. */
 const MINUTE = 120;
 const HOUR = 60 * MINUTE;
@@ -28,3 +35,32 @@ export const NETWORK_PARAMS: Readonly<Record<string, number>> = {
   claim_window_close_offset: 8 * MINUTE,
   proof_window_close_offset: 8 * MINUTE,
 };
+
+/** The protocol version of a new network. */
+export const DEFAULT_VERSION = 1;
+
+export function networkParams(version: number): Readonly<Record<string, number>> {
+  if (!hasRule(version, 'stakedGateways')) return NETWORK_PARAMS;
+  return { ...NETWORK_PARAMS, gateway_unstaking_blocks: 3 * WEEK, gateway_max_pause_blocks: WEEK };
+}
+
+/** Makes an address the owner of every parameter. Those of later versions default to `acl_owner`. */
+export function ownerParams(owner: string | undefined): Record<string, string> {
+  if (owner === undefined) return {};
+  return Object.fromEntries([...RELAY_PARAMS.keys()].filter(isOwnerParam).map((name) => [name, owner]));
+}
+
+/** @throws USAGE */
+export function parseOwner(text: string): string {
+  const address = normalizeHex(text);
+  const fix = checkOwner(address);
+  if (fix !== null) throw usageError(`--owner is invalid: ${fix}`);
+  return address;
+}
+
+export function protocolVersionOption(): Option {
+  const description = 'protocol version of a new network; nodes of earlier releases can join only version 1';
+  return new Option('--protocol-version <n>', description).choices(
+    Array.from({ length: LATEST_VERSION }, (_, index) => String(index + 1)),
+  );
+}

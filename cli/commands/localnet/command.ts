@@ -4,6 +4,7 @@ import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { protocolVersionOption } from '../init/network-params.ts';
 import { CHAOS_MODES, type ChaosMode } from './chaos-plan.ts';
 import { type NodeCommand, sendNodeCommand } from './control.ts';
 import { localnetLayout } from './files.ts';
@@ -24,6 +25,7 @@ interface Flags {
   dir: string;
   databaseUrl?: string;
   genesis?: string;
+  protocolVersion?: string;
   service: Record<string, string>;
   relays: boolean;
   chaos?: ChaosMode;
@@ -59,6 +61,7 @@ export function localnetCommand(): Command {
       'PostgreSQL server for all nodes, with one schema per node (default: an embedded server per node)',
     )
     .option('--genesis <file>', 'JSON file with genesis entries that override the defaults of a new network')
+    .addOption(protocolVersionOption())
     .option(
       '--service <id=url>',
       'backend that serves the relays of a service, such as an Ethereum node; repeatable',
@@ -96,6 +99,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         validators: flags.validators,
         databaseUrl,
         genesis: flags.genesis,
+        protocolVersion: flags.protocolVersion === undefined ? undefined : Number(flags.protocolVersion),
         services: flags.service,
         relays: flags.relays,
         blocks: flags.blocks,

@@ -12,6 +12,8 @@ export interface LocalnetLayout {
   readonly lock: string;
   /** Keys of the funded accounts, one file each. */
   readonly accounts: string;
+  /** Key file of the account that governs the network. */
+  readonly ownerKey: string;
   /** Seed of the accounts that generate load. */
   readonly loadSeed: string;
   /** A marker file that exists while the network is being created and is still incomplete. */
@@ -26,6 +28,7 @@ export function localnetLayout(given: string): LocalnetLayout {
     status: join(directory, 'localnet.json'),
     lock: join(directory, 'localnet.lock'),
     accounts: join(directory, 'accounts'),
+    ownerKey: join(directory, 'owner.json'),
     loadSeed: join(directory, 'load-seed'),
     unfinished: join(directory, '.unfinished'),
     home: (number) => join(directory, `node-${number}`),
@@ -76,6 +79,8 @@ const statusSchema = z.strictObject({
   nodes: z.array(nodeSchema),
   /** Absent in networks that were created before relays existed. */
   relays: relaysSchema.optional(),
+  /** The key file and address of the owner of every parameter. Absent in networks that began at protocol version 1. */
+  governance: z.strictObject({ owner: z.string(), address: z.string() }).optional(),
 });
 /** Content of localnet.json. */
 export type LocalnetStatus = z.infer<typeof statusSchema>;

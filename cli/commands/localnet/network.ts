@@ -3,7 +3,9 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
+import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
@@ -11,6 +13,7 @@ import { createHome, writeConfig } from '../../../config/home.ts';
 import { parseConfig, readConfigText } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
@@ -18,6 +21,7 @@ import { withoutPassword } from '../../../runtime/logging/secrets.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { loadAccounts } from '../../load/accounts.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
+import { DEFAULT_VERSION } from '../init/network-params.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
@@ -55,6 +59,11 @@ const PARAMS = {
   proof_window_open_offset: '2',
   proof_window_close_offset: '4',
 } as const;
+const V2_PARAMS = {
+  target_num_relays: '1000',
+  fisherman_unstaking_blocks: '30',
+  gateway_unstaking_blocks: '30',
+} as const;
 /** Enough for a few thousand pools and parameters. */
 const ENTRIES_BYTES_MAX = 16_000_000;
 /** The number of funded accounts for users. */
@@ -67,6 +76,8 @@ export interface NetworkOptions {
   readonly databaseUrl: string | undefined;
   /** A file of genesis entries that override the defaults of a new network. */
   readonly genesis?: string | undefined;
+  /** Undefined keeps the existing network, or means the default version for a new one. */
+  readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID, in addition to the network's own API. */
   readonly services?: Readonly<Record<string, string>> | undefined;
   /** False for a new network without servicers and gateway. */
@@ -112,6 +123,8 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
     throw differs('--database-url', withoutPassword(status.database_url));
   }
   if (genesis !== undefined) throw differs('its own genesis, not with --genesis', genesis);
+  const began = status.governance === undefined ? 1 : RULES_SINCE.governance;
+  if ((options.protocolVersion ?? began) !== began) throw differs('--protocol-version', began);
   const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
   if (unknown !== undefined) {
     throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
@@ -121,7 +134,8 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
   // The directory may have been moved.
   const nodes = status.nodes.map((node) => ({ ...node, ...placeOf(layout, node.number) }));
-  return { ...status, nodes, ...(relays && { relays }) };
+  const governance = status.governance && { ...status.governance, owner: layout.ownerKey };
+  return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
 }
 
 function placeOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
@@ -155,6 +169,8 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
   const serving = options.relays === false ? undefined : await planServing(validators, ports, options.services);
+  const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? DEFAULT_VERSION);
+  const owner = hasRule(version, 'governance') ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,
     network_id: networkId,
@@ -168,8 +184,9 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
       return { ...node, ...blank, ...placeOf(layout, index + 1) };
     }),
     ...(serving && { relays: serving.relays }),
+    ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
   };
-  const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving }, entries);
+  const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving, version, owner }, entries);
   for (const [index, key] of keys.entries()) {
     const config = nodeConfig(status, index + 1, ports);
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
@@ -179,6 +196,13 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   writeStatus(layout, status);
   rmSync(layout.unfinished);
   return status;
+}
+
+/** Writes the owner's key file and returns its address. */
+async function createOwner(layout: LocalnetLayout): Promise<string> {
+  const { seed, address } = newKey();
+  writeFileAtomically(layout.ownerKey, await encodeKeyFile(seed, { unencrypted: true }), 0o600);
+  return address;
 }
 
 /** The relay roles of a new network and their ports. */
@@ -241,19 +265,26 @@ interface Founders {
   readonly validators: readonly Key[];
   readonly ports: readonly NodePorts[];
   readonly serving: Serving | undefined;
+  readonly version: number;
+  /** Undefined in protocol version 1, which has no governance. */
+  readonly owner: string | undefined;
 }
 
 async function writeGenesis(
   layout: LocalnetLayout,
   networkId: string,
-  { validators, ports, serving }: Founders,
+  { validators, ports, serving, version, owner }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
   const play = Array.from({ length: PLAY_ACCOUNTS }, newKey);
   for (const { seed } of play) await createKey(layout.accounts, { seed, unencrypted: true });
   const seed = randomBytes(32);
   writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
-  const addresses = [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))];
+  const addresses = [
+    ...play.map((key) => key.address),
+    ...(owner === undefined ? [] : [owner]),
+    ...loadAccounts(seed).map((one) => toHex(one.address)),
+  ];
   const { accounts = [], params, ...staked } = serving ? relayGenesis(serving.keys, serving.relays) : {};
   const file = {
     genesis_time: new Date().toISOString(),
@@ -264,8 +295,15 @@ async function writeGenesis(
       genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
     ),
     relays_from_height: 0,
+    protocol_version: version,
+    ...(owner && { pools: [{ address: toHex(POOL_DAO), amount: BALANCE_UPOKT.toString() }] }),
     ...entries.values,
-    params: { ...PARAMS, ...params, ...(entries.values.params as object | undefined) },
+    params: {
+      ...PARAMS,
+      ...(owner && { ...V2_PARAMS, acl_owner: owner }),
+      ...params,
+      ...(entries.values.params as object | undefined),
+    },
   };
   // Parsing validates the entries, and serializing writes out every default.
   return genesisJson(parseGenesisFile(JSON.stringify(file), entries.name));

@@ -29,6 +29,7 @@ export interface LocalnetOptions {
   readonly genesis?: string | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean;
+  readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID. */
   readonly services?: Readonly<Record<string, string>> | undefined;
   /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */

@@ -13,6 +13,7 @@ import {
   withNode,
 } from '../../client/resolve-node.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
+import { formatGovernance, governanceSchema } from '../governance/state.ts';
 
 interface Flags extends TargetFlags {
   height?: string;
@@ -106,6 +107,31 @@ const QUERIES: readonly Query[] = [
     body: (_argument, height) => ({ height }),
     show: showSupply,
   },
+  {
+    name: 'params',
+    description: 'Show the protocol version, the pending upgrade, the features, and the parameters with their owners',
+    atHeight: true,
+    example: 'params',
+    path: '/v1/query/governance',
+    body: (_argument, height) => ({ height }),
+    show: (answer) => formatGovernance(governanceSchema.parse(answer)),
+  },
+  {
+    name: 'param',
+    description: 'Show the value of a parameter, and the height of its last change',
+    argument: { name: 'name', description: 'name of the parameter', read: (text) => text },
+    atHeight: true,
+    example: 'param message_send_fee --height 12',
+    path: '/v1/query/param',
+    body: (name, height) => ({ param_name: name, height }),
+    show: (answer) => {
+      const { parameter_value, height } = z.object({ parameter_value: z.string(), height: z.int() }).parse(answer);
+      return [
+        ['value', parameter_value],
+        ['height', String(height)],
+      ];
+    },
+  },
 ];
 
 export function queryCommand(): Command {
@@ -139,8 +165,10 @@ async function run(query: Query, argument: string, flags: Flags): Promise<void> 
     const text = body === undefined ? await client.get(path) : await client.post(path, body);
     const answer = parseAnswer(client.url, text);
     // Print the original text, because parsing would round large numbers.
-    if (flags.json) printJsonText(text);
-    else for (const [name, value] of shown(query, answer, client.url)) print(`${name.padEnd(14)}  ${value}`);
+    if (flags.json) return printJsonText(text);
+    const rows = shown(query, answer, client.url);
+    const width = Math.max(14, ...rows.map(([name]) => name.length));
+    print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
   } finally {
     client.close();
   }

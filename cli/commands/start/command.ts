@@ -2,7 +2,13 @@ import { Command, Option } from 'commander';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { pocketNode } from '../../process/pocket-node.ts';
+import { usageError } from '../../terminal/terminal.ts';
 import { version } from '../../version.ts';
+
+interface Flags extends TargetFlags {
+  logFormat?: 'text' | 'json';
+  haltHeight?: string;
+}
 
 export function startCommand(): Command {
   return withNode(new Command('start'))
@@ -10,11 +16,22 @@ export function startCommand(): Command {
     .addOption(
       new Option('--log-format <format>', 'log format (default: log.format in config.json)').choices(['text', 'json']),
     )
-    .addHelpText('after', '\nExamples:\n  $ potoroo start\n  $ potoroo start --home ./localnet/node-1\n')
-    .action(async ({ logFormat, ...place }: TargetFlags & { logFormat?: 'text' | 'json' }) => {
+    .option('--halt-height <height>', 'commit the block of this height, then shut down with exit code 0')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ potoroo start\n  $ potoroo start --home ./localnet/node-1\n  $ potoroo start --halt-height 120000\n',
+    )
+    .action(async ({ logFormat, haltHeight, ...place }: Flags) => {
+      const overrides = haltHeight === undefined ? {} : { halt_height: parseHaltHeight(haltHeight) };
       const { home } = resolveHome(place);
       // Imported here so that other commands do not pay for loading the node.
       const { startNode } = await import('../../../actors/nodes/pocket.ts');
-      await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode));
+      await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode, overrides));
     });
+}
+
+/** @throws USAGE */
+function parseHaltHeight(text: string): number {
+  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
+  throw usageError(`--halt-height must be a whole number above 0, not "${text}"`);
 }

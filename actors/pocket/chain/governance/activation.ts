@@ -22,11 +22,13 @@ export interface UpgradeV2 {
   readonly owner: string;
 }
 
-/** The rule changes that come from the configuration, because the genesis file predates them. */
+/** The heights that come from the configuration: rule changes that the genesis file predates, and a planned stop. */
 export interface Schedule {
   /** The first height with relays. */
   readonly relaysFrom: number | null;
   readonly upgradeV2?: UpgradeV2 | undefined;
+  /** The last block that this node commits. Unlike the others, it can differ between nodes. */
+  readonly haltHeight?: number | undefined;
 }
 
 /**

@@ -20,6 +20,8 @@ export const RULES_SINCE = {
   strictUrls: 2,
   /** A claim or proof without a last valid height makes its block invalid. */
   boundClaims: 2,
+  /** Evidence is accepted at once, even if its maximum age is longer than the transaction window. */
+  promptEvidence: 2,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -29,6 +29,8 @@ export interface Settings {
   readonly election: LeaderElection;
   /** The first height whose header has a beacon proof. Null if no such height is scheduled. */
   readonly beaconFrom: bigint | null;
+  /** Snapshots above this height are ignored. */
+  readonly haltHeight?: number | undefined;
   /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
   readonly snapshotThresholdBlocks: number;
 }

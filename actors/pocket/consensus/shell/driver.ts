@@ -112,7 +112,7 @@ export class Driver {
   }
 }
 
-function toSettings({ genesis, upgradeV2, consensus }: ConsensusStart, self: Uint8Array): Settings {
+function toSettings({ genesis, upgradeV2, haltHeight, consensus }: ConsensusStart, self: Uint8Array): Settings {
   const { networkId, blockInterval_ms, emptyBlockInterval_ms, maxBlockBytes, leaderElection } = genesis;
   const { timeout_ms, timeout_cap_ms, resend_ms, max_clock_drift_ms, snapshot_threshold_blocks } = consensus;
   return {
@@ -127,6 +127,7 @@ function toSettings({ genesis, upgradeV2, consensus }: ConsensusStart, self: Uin
     maxClockDriftMs: max_clock_drift_ms,
     election: leaderElection,
     beaconFrom: firstBeaconHeight(genesis.params, upgradeV2),
+    haltHeight,
     snapshotThresholdBlocks: snapshot_threshold_blocks,
   };
 }

@@ -84,6 +84,7 @@ export class EffectRunner {
         submitEvidence(effect.evidence, {
           genesis: context.config.genesis,
           utility: peers.utility,
+          persistence: peers.persistence,
           clock: context.clock,
           log: context.log,
           isWanted: (until) => !driver.isStopped && driver.requireState().height <= until,

@@ -8,6 +8,7 @@ import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import { testGenesis } from '../../persistence/testing/harness.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import { submitEvidence } from './submit-evidence.ts';
@@ -31,8 +32,16 @@ async function asked(codes: string[], heights = 1_000): Promise<number> {
     return { results: [{ code: 0, hash: '', message: '' }] };
   };
   const utility = { ask } as unknown as Peer<UtilityProtocol>;
+  const persistence = { ask: async () => ({ params: [...genesis.params] }) } as unknown as Peer<PersistenceProtocol>;
   let ended = false;
-  const court = { genesis, utility, clock, log: pino({ level: 'silent' }), isWanted: () => asks < heights };
+  const court = {
+    genesis,
+    utility,
+    persistence,
+    clock,
+    log: pino({ level: 'silent' }),
+    isWanted: () => asks < heights,
+  };
   const done = submitEvidence(evidence, court).then(() => {
     ended = true;
   });

@@ -3,15 +3,18 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { integerParam } from '../../chain/governance/param-value.ts';
 import type { Genesis } from '../../chain/state/genesis.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../chain/transactions/transaction.ts';
+import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 
 export interface EvidenceContext {
   readonly genesis: Genesis;
   readonly utility: Peer<UtilityProtocol>;
+  readonly persistence: Peer<PersistenceProtocol>;
   readonly clock: Clock;
   readonly log: Logger;
   /** @param until the last height at which the evidence can be committed */
@@ -24,11 +27,19 @@ const RETRYABLE_CODES = new Set([...UNAVAILABLE_CODES, 'INTAKE_FULL', 'JOURNAL_F
 /** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
 export async function submitEvidence(evidence: Evidence, court: EvidenceContext): Promise<void> {
   const { genesis, utility, clock, log } = court;
-  const maxAgeBlocks = BigInt(genesis.params.get('validator_max_evidence_age_in_blocks') ?? 0);
   const { height, round, step } = evidence.first;
   const facts = { validator: toHex(evidence.address), height, round, step };
-  const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
   try {
+    const readParams = () => court.persistence.ask('params', { at: null });
+    const tip = await retryWhileWanted(
+      clock,
+      () => court.isWanted(height + BigInt(genesis.txWindowBlocks)),
+      readParams,
+      RETRYABLE_CODES,
+    );
+    if (tip === null) return;
+    const maxAgeBlocks = integerParam(new Map(tip.params), 'validator_max_evidence_age_in_blocks');
+    const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
     const isWanted = () => court.isWanted(height + maxAgeBlocks);
     const submit = () => utility.ask('submit', { transactions: [transaction] });
     const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);

@@ -34,13 +34,24 @@ export function getRelayState({ chain }: Store, { at, ...request }: Request<'rel
   return { ...view.answer(request, rules), staked, beacon: beaconOf(header) };
 }
 
-export function getSession({ chain, context }: Store, request: Request<'session'>): Reply<'session'> {
+export function getSession(store: Store, request: Request<'session'>): Reply<'session'> {
+  const { view, rules, tip } = relaysAtTip(store);
+  return view.session(request, rules, tip);
+}
+
+export function listSessions(store: Store): Reply<'sessions'> {
+  const { view, rules, tip } = relaysAtTip(store);
+  return { height: tip.height, sessions: view.sessionsWithNext(rules, tip) };
+}
+
+/** The committed relay state, with the rules of the next block. */
+function relaysAtTip({ chain, context }: Store) {
   const { view, rules } = chain.state.relays(null);
   const { header } = chain.state.tip;
   const tip = { height: header.height, beacon: beaconOf(header) };
   const next = paramsAt(chain.state.tip.params, tip.height + 1n, context.config);
   const isGoverned = hasRule(protocolVersion(next), 'governance');
-  return view.session(request, isGoverned ? readRelayRules(next, rules.from) : rules, tip);
+  return { view, rules: isGoverned ? readRelayRules(next, rules.from) : rules, tip };
 }
 
 /** Balances come from the staged branch, else from the cache, else from the database. */

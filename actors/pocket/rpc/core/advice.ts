@@ -24,6 +24,7 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'wait until the stake is returned, then run `potoroo validator stake` to validate again',
     'the-validator-is-unstaking',
   ],
+  [/^protocol: UPGRADE_NEEDED/, 'install a release that supports it, and restart the node', 'an-upgrade-is-needed'],
   [/^consensus: NO_BLOCK_FOR/, 'check whether other nodes have newer blocks', 'no-new-blocks'],
   [/^consensus: SYNCING/, 'wait until the node has caught up', 'the-node-is-behind'],
   [
@@ -58,7 +59,7 @@ export function findRootCauses(reasons: readonly string[]): string[] {
 /** Without peers there is no quorum, and without a quorum there are no blocks. */
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
   if (reason.startsWith('consensus: NO_BLOCK_FOR'))
-    return reasons.some((one) => one !== reason && !one.startsWith('validator: '));
+    return reasons.some((one) => one !== reason && !/^(validator|protocol): /.test(one));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
 

@@ -21,6 +21,7 @@ const WELL: ProbeResults = {
   persistence: { fault: '' },
   supervisor: actors(),
   validator: null,
+  params: null,
 };
 
 function verdict(change: Partial<ProbeResults>) {
@@ -141,6 +142,7 @@ test('every unresponsive actor is listed as a reason; without the supervisor the
   });
   const away = computeHealth({
     validator: null,
+    params: null,
     database: { code: 'DATABASE_UNAVAILABLE' },
     consensus: { code: 'ACTOR_RESTARTED' },
     p2p: { code: 'MAILBOX_FULL' },

@@ -1,4 +1,8 @@
 import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { describeUnsupported } from '../../chain/governance/halt.ts';
+import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { HealthResponse } from './responses.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
@@ -32,6 +36,8 @@ export interface ProbeResults {
   readonly supervisor: ProbeResult<{ readonly actors: readonly ActorHealth[] }>;
   /** The node's own validator; null if it is not staked, or not known yet. */
   readonly validator: OwnValidator | null;
+  /** The parameters at the tip; null if persistence did not respond. */
+  readonly params: Params | null;
 }
 
 /** Assumed while consensus does not respond. The node may be behind, so it does not claim to be in sync. */
@@ -45,7 +51,7 @@ const SILENT = {
 } as const;
 
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth({ validator, ...findings }: ProbeResults): HealthResponse {
+export function computeHealth({ validator, params, ...findings }: ProbeResults): HealthResponse {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -71,6 +77,8 @@ export function computeHealth({ validator, ...findings }: ProbeResults): HealthR
   // While the node syncs, its state is history: a pause in it may have ended long ago.
   const problem = validator === null || syncing ? null : validatorProblem(validator);
   if (problem !== null) add('validator', problem);
+  const unsupported = params && findUnsupported(params);
+  if (unsupported !== null) add('protocol', `UPGRADE_NEEDED: ${describeUnsupported(unsupported)}`);
   const reasons = [...causes].map(([part, cause]) => `${part}: ${cause}`);
   const latest = answered(findings.database);
   return {
@@ -83,7 +91,21 @@ export function computeHealth({ validator, ...findings }: ProbeResults): HealthR
     peers: answered(findings.p2p)?.peers.filter((peer) => peer.connected).length ?? -1,
     syncing,
     sync_state: consensus.sync.state,
+    ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
   };
+}
+
+function hashParams(params: Params): string {
+  return toHex(
+    sha256(
+      new TextEncoder().encode(
+        [...params]
+          .map(([name, value]) => `${name}=${value}`)
+          .sort()
+          .join('\n'),
+      ),
+    ),
+  );
 }
 
 function answered<T>(finding: ProbeResult<T>): T | undefined {

@@ -44,7 +44,7 @@ export const healthResponse = z
     degraded: z
       .boolean()
       .describe(
-        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, or no blocks are committed.',
+        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, no blocks are committed, or an upgrade is needed.',
       ),
     reasons: z
       .array(z.string())
@@ -60,6 +60,11 @@ export const healthResponse = z
         'False only if the node is known to be in sync. True while it fetches blocks, and while `sync_state` is `unknown`.',
       ),
     sync_state: syncState,
+    protocol_version: z
+      .int()
+      .optional()
+      .describe('Protocol version of the latest block; absent while persistence is busy.'),
+    params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
   })
   .describe('Node health.');
 

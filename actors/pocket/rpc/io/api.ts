@@ -16,6 +16,7 @@ import { createQueries } from './queries.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
+import { registerGovernanceRoutes } from './routes/governance-routes.ts';
 import { registerHistoryRoutes } from './routes/history-routes.ts';
 import { registerNodeRoutes } from './routes/node-routes.ts';
 import { registerPageRoutes } from './routes/page-routes.ts';
@@ -71,6 +72,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerHistoryRoutes(app, parts.database, read, parts.validatorLimit);
   registerActorRoutes(app, read);
   registerRelayRoutes(app, read, persistence);
+  registerGovernanceRoutes(app, parts.database, read, persistence);
   registerProofRoutes(app, persistence, config.max_concurrent_proofs);
   return { app, hub };
 }

@@ -111,14 +111,13 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       return row?.count ?? 0;
     },
 
-    /** Message fees at each of these heights. */
+    /** Message fees in the block of each of these heights. */
     async fees(heights: readonly bigint[]): Promise<ReadonlyMap<bigint, Fees>> {
       const fees = new Map(heights.map((height) => [height, new Map<string, bigint>()]));
       const rows = await database.query(
         'fees_of_heights',
         (sql) => sql<{ at: bigint; name: string; value: string }[]>`
-        select at, name, value from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at, params_at(at)
-        where name like 'message%fee'`,
+        select at, name, value from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at, fees_at(at)`,
       );
       for (const { at, name, value } of rows) fees.get(at)?.set(name, BigInt(value));
       return fees;

@@ -70,6 +70,10 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
     p2p: finding(p2p.ask('peers', {}, options)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
+    params: persistence.ask('params', { at: null }, options).then(
+      ({ params }) => new Map(params),
+      () => null,
+    ),
     supervisor: finding(supervisor.ask('status', {}, options)),
   };
   const [database, network] = [await asked.database, await asked.p2p];
@@ -81,6 +85,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
     consensus: await asked.consensus,
     p2p: network,
     persistence: await asked.persistence,
+    params: await asked.params,
     supervisor: await asked.supervisor,
   });
 }

@@ -93,12 +93,12 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       return [...rows];
     },
 
-    /** Message fees at a height, by parameter name. */
+    /** Message fees in the block of a height, by parameter name. */
     async fees(height: bigint): Promise<Fees> {
       const rows = await database.query(
         'fees',
         (sql) => sql<{ name: string; value: string }[]>`
-      select name, value from params_at(${height}) where name like 'message%fee'`,
+      select name, value from fees_at(${height})`,
       );
       return new Map(rows.map(({ name, value }) => [name, BigInt(value)]));
     },

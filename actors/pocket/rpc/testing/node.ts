@@ -19,7 +19,7 @@ export interface Peers {
   utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
-  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health'>;
+  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'>;
   main: Pick<Asks<MainProtocol>, 'status' | 'actors'>;
 }
 
@@ -92,6 +92,7 @@ export function healthyPeers(): Peers {
     p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }] }) },
     persistence: {
       health: async () => ({ fault: '' }),
+      sessions: async () => ({ height: 7n, sessions: [] }),
       prove: async () => {
         throw new CodedError('BLOCK_NOT_FOUND', 'a well node without a chain');
       },

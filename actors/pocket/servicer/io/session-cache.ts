@@ -4,7 +4,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayBatch } from '../../chain/relays/relay.ts';
-import { type RelayRules, relayRules } from '../../chain/relays/relay-rules.ts';
+import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { MinerProtocol } from '../../miner/protocol.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
@@ -51,7 +51,6 @@ export class SessionCache {
   readonly #pending = new Map<string, Promise<ServedSession>>();
   readonly #failures = new FailureCache();
   readonly #applications: ApplicationFilter;
-  #rules: RelayRules | undefined;
 
   constructor(parts: SessionCacheOptions) {
     this.#parts = parts;
@@ -96,13 +95,13 @@ export class SessionCache {
   /** Rejects, without a node query, every height at which no session is being served. */
   async #requireOpenSession(height: bigint): Promise<void> {
     const { chain } = this.#parts;
-    const { blocksPerSession: blocks, offsets } = this.#relayRules();
-    if (height % blocks !== 0n || height > chain.height + CATCH_UP_BLOCKS)
-      throw createServicerError('RELAY_SESSION_UNKNOWN');
-    if (chain.height >= sessionWindows({ height, blocks }, offsets).graceEnd)
-      throw createServicerError('RELAY_SESSION_OVER');
+    if (chain.params === undefined) throw createServicerError('RELAY_NODE_BEHIND');
+    if (height > chain.height + CATCH_UP_BLOCKS) throw createServicerError('RELAY_SESSION_UNKNOWN');
     await chain.reached(height - 1n, CATCH_UP_MS);
     if (height > chain.height + 1n) throw createServicerError('RELAY_SESSION_UNKNOWN');
+    const { blocksPerSession: blocks, offsets } = this.#rulesOf(height);
+    if (chain.height >= sessionWindows({ height, blocks }, offsets).graceEnd)
+      throw createServicerError('RELAY_SESSION_OVER');
   }
 
   async #fetchAndCache(key: SessionKey, cacheKey: string): Promise<ServedSession> {
@@ -135,14 +134,13 @@ export class SessionCache {
       sessionHeight,
     };
     const { units } = await miner.ask('served', logId);
-    return new ServedSession(termsOf(session), logId, this.#relayRules(), units);
+    return new ServedSession(termsOf(session), logId, this.#rulesOf(sessionHeight), units);
   }
 
-  #relayRules(): RelayRules {
-    const { params } = this.#parts.chain;
-    if (params === undefined) throw createServicerError('RELAY_NODE_BEHIND');
-    this.#rules ??= relayRules(params, 0n);
-    return this.#rules;
+  #rulesOf(sessionHeight: bigint): RelayRules {
+    const rules = this.#parts.chain.sessionRules(sessionHeight);
+    if (rules === undefined) throw createServicerError('RELAY_SESSION_UNKNOWN');
+    return rules;
   }
 }
 

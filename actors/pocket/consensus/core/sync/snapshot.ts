@@ -104,6 +104,7 @@ function bestOffer(s: State): { height: bigint; letDowns: number } | null {
     if (!peer.known || !isAvailable(s, peer)) continue;
     const { letDowns } = peer;
     for (const height of peer.snapshots) {
+      if (height > (s.settings.haltHeight ?? height)) continue;
       if (isReached(s, height)) continue;
       const isBetter = !best || letDowns < best.letDowns || (letDowns === best.letDowns && height > best.height);
       if (isBetter) best = { height, letDowns };

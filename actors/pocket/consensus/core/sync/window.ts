@@ -1,3 +1,4 @@
+import { hasCode } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeBlock, type Header } from '../../../chain/blocks/block.ts';
 import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
 import { decodeQc, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
@@ -27,6 +28,8 @@ const MAX_ASKED = 64;
 const FIRST_ASKED = 16;
 /** The target response size: small enough to spread over peers and to retry, large enough to be efficient. */
 const ANSWER_BYTES = 1_000_000;
+
+const NEWER_VERSION = 'newer_version';
 
 /** Requests the blocks that are missing from the window, as separate ranges from different peers. */
 export function fetchBlocks(s: State) {
@@ -121,6 +124,8 @@ export function onBlocks(s: State, flight: PendingRequest, blocks: readonly Sync
     const height = ask.height + BigInt(index);
     if (height < s.height || s.sync.window.has(height)) continue;
     const arrival = examine(s, peer, height, one);
+    // The network has upgraded. The blocks before this one are still needed, because the last of them names the version.
+    if (arrival === NEWER_VERSION) return served(s, peer, height);
     if (typeof arrival === 'string') return discardPeerBlocks(s, peer, arrival);
     keep(s, height, arrival);
   }
@@ -150,7 +155,7 @@ export function markReliable(peer: SyncPeer) {
 function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): FetchedBlock | string {
   if (block.length > s.settings.maxBlockBytes) return 'block_too_large';
   const header = headerOf(block);
-  if (!header) return 'block_malformed';
+  if (typeof header === 'string') return header;
   if (header.height !== height || header.networkId !== s.settings.networkId) return 'wrong_block';
   const hash = blockHash(header);
   const certified = certifyAhead(s, header, hash, commitQc);
@@ -158,11 +163,13 @@ function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: 
   return { block, commitQc, header, hash, peer, certified, ahead: 'waiting' };
 }
 
-function headerOf(block: Uint8Array): Header | null {
+function headerOf(block: Uint8Array): Header | string {
   try {
     return decodeBlock(block).header;
-  } catch {
-    return null;
+  } catch (error) {
+    // Unknown fields make a block non-canonical before its version is read.
+    const mayBeNewer = hasCode(error, 'BLOCK_VERSION_UNSUPPORTED') || hasCode(error, 'BLOCK_NOT_CANONICAL');
+    return mayBeNewer ? NEWER_VERSION : 'block_malformed';
   }
 }
 

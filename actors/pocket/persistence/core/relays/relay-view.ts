@@ -55,6 +55,14 @@ export class RelayView {
     };
   }
 
+  /** The unsettled sessions, and the one that the block after `tip` begins, if any. */
+  sessionsWithNext(rules: RelayRules, tip: { readonly height: bigint; readonly beacon: Uint8Array }): SessionStart[] {
+    const next = tip.height + 1n;
+    const sessions = this.#sessions();
+    const begun = sessionStartedAt(next, tip.beacon, sessions.at(-1), rules);
+    return begun === null || next < rules.from ? sessions : [...sessions, begun];
+  }
+
   /**
    * The servicers of an application, with all actors as they were at the start of the session.
    * @param tip the height and beacon of this view's block
@@ -67,11 +75,8 @@ export class RelayView {
   ): Session {
     const next = tip.height + 1n;
     const at = height === 0n ? next : height;
-    const sessions = this.#sessions();
-    const begun = sessionStartedAt(next, tip.beacon, sessions.at(-1), rules);
-    const start = [...sessions, ...(begun === null || next < rules.from ? [] : [begun])].find(
-      (one) => one.height <= at && at < one.height + one.blocks,
-    );
+    const sessions = this.sessionsWithNext(rules, tip);
+    const start = sessions.find((one) => one.height <= at && at < one.height + one.blocks);
     if (start === undefined) throw unknownSession(at, sessions[0]?.height, next);
     const application = this.#actor(actorMapKey({ type: ACTOR_APP, address }));
     if (application === undefined || !termAt(application, start.height).chains.includes(service)) {

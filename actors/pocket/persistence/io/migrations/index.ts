@@ -11,6 +11,7 @@ import { hashPrefix } from './010-hash-prefix.ts';
 import { keyedLookups } from './011-keyed-lookups.ts';
 import { beacon } from './012-beacon.ts';
 import { services } from './013-services.ts';
+import { governance } from './014-governance.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -28,4 +29,5 @@ export const MIGRATIONS: readonly Migration[] = [
   keyedLookups,
   beacon,
   services,
+  governance,
 ];

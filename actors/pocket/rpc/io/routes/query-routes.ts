@@ -34,7 +34,7 @@ import type { Queries } from '../queries.ts';
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Schema of a query route. */
-function about(summary: string, answer: z.ZodType, request: { body?: z.ZodType; querystring?: z.ZodType } = {}) {
+export function about(summary: string, answer: z.ZodType, request: { body?: z.ZodType; querystring?: z.ZodType } = {}) {
   return { schema: { tags: ['query'], summary, ...request, response: { 200: answer, ...FAILURES } } };
 }
 
@@ -150,7 +150,7 @@ function mempoolRoute(app: FastifyInstance, queries: Queries, utility: Peer<Util
     async ({ body }) => {
       const { transactions, total } = await utility.ask('pending', { page: body.page, perPage: body.per_page });
       const { total_pages } = paginate(body.page, body.per_page, total);
-      const fees = await queries.fees(await queries.tip());
+      const fees = await queries.fees((await queries.tip()) + 1n);
       return {
         transactions: transactions.map((one) =>
           renderTransaction(one.bytes, { hash: one.hash, height: 0n, index: 0 }, fees),

@@ -1,0 +1,77 @@
+import type { Context } from '../../runtime/actor/actor.ts';
+import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
+import type { CodedError } from '../../runtime/errors.ts';
+import type { MainPart } from '../../runtime/supervision/main-actor.ts';
+import { describeUnsupported, findHaltReason } from '../pocket/chain/governance/halt.ts';
+import { findUnsupported, type Params, protocolVersion } from '../pocket/chain/governance/protocol-state.ts';
+import { persistenceProtocol } from '../pocket/persistence/protocol.ts';
+import { type ProtocolMetrics, protocolMetrics } from './metrics.ts';
+
+const POLL_MS = 1_000;
+/** All nodes stop at the same height. Each stays up this long, so that slower peers can fetch the last block. */
+const LINGER_MS = 2_000;
+const WARN_EVERY_MS = 600_000;
+
+type MainContext = Context<MainProtocol, unknown>;
+
+/**
+ * Runs on the main thread. It warns about an upgrade that this software lacks, and reports when the node has committed
+ * the last block that it may. Utility refuses every later block, so the timing here does not matter for safety.
+ */
+export class HaltWatcher implements MainPart {
+  readonly uses = [persistenceProtocol];
+  readonly observes = false;
+  /** Resolves with UPGRADE_NEEDED or HALT_HEIGHT_REACHED when the node should shut down. */
+  readonly halted: Promise<CodedError>;
+  readonly #haltHeight: number | undefined;
+  #halt!: (reason: CodedError) => void;
+  #cancel: () => void = () => undefined;
+  #isStopped = false;
+  #warning = { text: '', atMs: 0 };
+
+  constructor(haltHeight: number | undefined) {
+    this.#haltHeight = haltHeight;
+    this.halted = new Promise((resolve) => {
+      this.#halt = resolve;
+    });
+  }
+
+  readonly started = (context: MainContext): void => {
+    const metrics = protocolMetrics(context.metrics);
+    this.#cancel = context.clock.after(POLL_MS, () => void this.#poll(context, metrics));
+  };
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+
+  async #poll(context: MainContext, metrics: ProtocolMetrics): Promise<void> {
+    // The request fails while persistence is starting.
+    const tip = await context
+      .peer(persistenceProtocol)
+      .ask('params', { at: null })
+      .catch(() => null);
+    if (this.#isStopped) return;
+    const params = new Map(tip?.params);
+    if (tip !== null) this.#report(context, metrics, params, tip.height);
+    const reason = tip && findHaltReason(params, tip.height + 1n, this.#haltHeight);
+    if (reason !== null) context.log.warn({ code: reason.code, ...reason.data }, reason.message);
+    this.#cancel =
+      reason === null
+        ? context.clock.after(POLL_MS, () => void this.#poll(context, metrics))
+        : context.clock.after(LINGER_MS, () => this.#halt(reason));
+  }
+
+  #report({ log, clock }: MainContext, metrics: ProtocolMetrics, params: Params, height: bigint): void {
+    const unsupported = findUnsupported(params);
+    metrics.version.set(protocolVersion(params));
+    metrics.upgradeNeeded.set(unsupported === null ? 0 : Number(unsupported.height || height + 1n));
+    const text = unsupported === null ? '' : describeUnsupported(unsupported);
+    const nowMs = clock.monotonicMs();
+    if (text === this.#warning.text && (text === '' || nowMs - this.#warning.atMs < WARN_EVERY_MS)) return;
+    this.#warning = { text, atMs: nowMs };
+    if (unsupported === null) log.info('the upgrade that this node lacks was cancelled');
+    else log.warn({ code: 'UPGRADE_NEEDED', ...unsupported }, `upgrade needed: ${text}`);
+  }
+}

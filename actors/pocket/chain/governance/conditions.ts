@@ -1,0 +1,117 @@
+import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { type RelayRules, relayRules } from '../relays/relay-rules.ts';
+import { sessionRules } from '../relays/session-rules.ts';
+import { sessionWindows } from '../relays/windows.ts';
+import type { SessionStart } from '../state/session-start.ts';
+import { integerParam } from './param-value.ts';
+import { PARAM_SPECS } from './parameters.ts';
+import { listFeatures, type Params, pendingUpgrade } from './protocol-state.ts';
+
+/** Every open session adds a term to the actors that change in it, and a state value has a size limit. */
+const MAX_OPEN_SESSIONS = 16n;
+
+/** The chain in the block that changes a parameter. */
+export interface ChainMoment {
+  readonly height: bigint;
+  /** The open sessions, oldest first. The last one is in progress. */
+  readonly sessions: readonly SessionStart[];
+}
+
+interface Condition {
+  /** The parameters that it constrains. */
+  readonly names: readonly string[];
+  readonly holds: boolean;
+  readonly fix: string;
+}
+
+const WINDOWS = [
+  'claim_window_open_offset',
+  'claim_window_close_offset',
+  'proof_window_open_offset',
+  'proof_window_close_offset',
+];
+/** The actors that are parties to claims. */
+const RELAY_ACTORS = ['app', 'servicer'];
+
+/**
+ * Checks a changed parameter against the others, the open sessions and the pending upgrades. A network that began at version 1 may
+ * already violate a condition, so only those that name the parameter are checked.
+ * @param params the parameters after the change
+ * @returns how to fix the conflict, or null if there is none
+ */
+export function findConflict(name: string, params: Params, moment: ChainMoment): string | null {
+  let next: RelayRules;
+  try {
+    next = relayRules(params, 0n);
+  } catch (error) {
+    if (hasCode(error, 'RELAY_PARAMS_INVALID')) return toErrorRecord(error).message;
+    throw error;
+  }
+  const conditions = [...staticConditions(params, next), ...sessionConditions(params, next, moment)];
+  return conditions.find(({ names, holds }) => !holds && names.includes(name))?.fix ?? null;
+}
+
+/** The conditions that the parameters alone decide. relay-rules.ts has those that also hold in version 1. */
+function staticConditions(params: Params, next: RelayRules): Condition[] {
+  const atMost = (lower: string, upper: string): Condition => ({
+    names: [lower, upper],
+    holds: integerParam(params, lower) <= integerParam(params, upper),
+    fix: `${lower} (${params.get(lower)}) must not exceed ${upper} (${params.get(upper)})`,
+  });
+  const actors = [...PARAM_SPECS.keys()].flatMap((name) => /^(.*)_unstaking_blocks$/.exec(name)?.[1] ?? []);
+  const { lastSettlement } = sessionWindows({ height: 0n, blocks: next.blocksPerSession }, next.offsets);
+  return [
+    ...actors.flatMap((actor) => [
+      atMost(`${actor}_minimum_pause_blocks`, `${actor}_max_pause_blocks`),
+      // An unstaking actor must stay slashable for as long as evidence is accepted.
+      ...(actor === 'gateway' ? [] : [atMost('validator_max_evidence_age_in_blocks', `${actor}_unstaking_blocks`)]),
+    ]),
+    {
+      names: ['blocks_per_session', ...WINDOWS],
+      holds: lastSettlement < MAX_OPEN_SESSIONS * next.blocksPerSession,
+      fix: `a session must be settled within ${MAX_OPEN_SESSIONS} sessions. Shorten the windows or lengthen the session`,
+    },
+  ];
+}
+
+/** The conditions that protect what is already under way. */
+function sessionConditions(params: Params, next: RelayRules, { height, sessions }: ChainMoment): Condition[] {
+  const windows = sessions.map((session) => sessionWindows(session, sessionRules(session, next).offsets));
+  const current = windows.at(-1)!;
+  const settled = windows.reduce((last, { lastSettlement }) => (lastSettlement > last ? lastSettlement : last), height);
+  const heights = [
+    pendingUpgrade(params)?.height ?? null,
+    ...listFeatures(params).map(({ switchHeight }) => switchHeight),
+  ];
+  return [
+    {
+      names: ['blocks_per_session'],
+      holds: current.claimClose <= current.end + next.blocksPerSession,
+      fix: `the claim window of the current session closes at height ${current.claimClose}, after the next session would end. Shorten the claim window first, and retry in the next session`,
+    },
+    {
+      names: ['blocks_per_session'],
+      holds: settled < current.end + MAX_OPEN_SESSIONS * next.blocksPerSession,
+      fix: `more than ${MAX_OPEN_SESSIONS} sessions would begin before the open ones are settled at height ${settled}. Shorten sessions in smaller steps`,
+    },
+    {
+      names: ['blocks_per_session'],
+      holds: heights.every((at) => at === null || sessionStartFrom(at, current.end + 1n, next.blocksPerSession) === at),
+      fix: 'a pending upgrade or feature would no longer activate at a session start. Cancel it first',
+    },
+    ...RELAY_ACTORS.map((actor) => ({
+      names: [`${actor}_unstaking_blocks`],
+      holds: height + integerParam(params, `${actor}_unstaking_blocks`) >= settled,
+      fix: `an actor could leave before the open sessions are settled at height ${settled}. Retry later`,
+    })),
+  ];
+}
+
+/**
+ * The first future session start at or after a height.
+ * @param nextStart the first height of the next session
+ * @param blocks the length of that session and all later ones
+ */
+export function sessionStartFrom(height: bigint, nextStart: bigint, blocks: bigint): bigint {
+  return height <= nextStart ? nextStart : nextStart + ((height - nextStart + blocks - 1n) / blocks) * blocks;
+}

@@ -1,0 +1,51 @@
+/** Sets a parameter. Its owner signs. */
+export interface MessageChangeParameter {
+  type: 'utility.MessageChangeParameter';
+  name: string;
+  value: string;
+  /** 20 bytes. In the messages below it is `acl_owner`. */
+  signer: Uint8Array;
+}
+
+/** Schedules a protocol version, replacing any pending upgrade. */
+export interface MessageUpgrade {
+  type: 'utility.MessageUpgrade';
+  version: number;
+  /** A future session start; 0 cancels the pending upgrade. */
+  height: bigint;
+  signer: Uint8Array;
+}
+
+/** Schedules a feature to turn on or off, replacing any pending switch of it. */
+export interface MessageFeature {
+  type: 'utility.MessageFeature';
+  name: string;
+  enabled: boolean;
+  /** A future session start; 0 cancels the pending switch. */
+  height: bigint;
+  signer: Uint8Array;
+}
+
+/** Transfers or burns funds of the DAO pool. */
+export interface MessageDaoTreasury {
+  type: 'utility.MessageDaoTreasury';
+  action: 'send' | 'burn';
+  /** 20 bytes; empty for a burn. */
+  to: Uint8Array;
+  /** uPOKT, at least 1. */
+  amount: bigint;
+  signer: Uint8Array;
+}
+
+export type GovernanceMessage = MessageChangeParameter | MessageUpgrade | MessageFeature | MessageDaoTreasury;
+
+const TYPES: ReadonlySet<string> = new Set<GovernanceMessage['type']>([
+  'utility.MessageChangeParameter',
+  'utility.MessageUpgrade',
+  'utility.MessageFeature',
+  'utility.MessageDaoTreasury',
+]);
+
+export function isGovernanceMessage(message: { type: string }): message is GovernanceMessage {
+  return TYPES.has(message.type);
+}

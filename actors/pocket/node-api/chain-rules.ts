@@ -1,0 +1,78 @@
+import * as z from 'zod';
+import { type Params, protocolVersion } from '../chain/governance/protocol-state.ts';
+import { hasRule } from '../chain/governance/versions.ts';
+import { type RelayRules, readRelayRules } from '../chain/relays/relay-rules.ts';
+import type { NodeApi } from './node-api.ts';
+
+const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
+const sessionsSchema = z.object({
+  sessions: z.array(
+    z.object({ session_height: z.int().min(0).transform(BigInt), params: z.record(z.string(), z.string()) }),
+  ),
+});
+
+/** A network that predates relays has this parameter only from the height at which relays begin. */
+const RELAYS_MARKER_PARAM = 'session_grace';
+/** Four times the most that can be open, so a session is still known for a while after it is settled. */
+const REMEMBERED_SESSIONS = 64;
+
+/** A client's copy of the parameters, and of the rules that each recent session began with. */
+export class ChainRules {
+  readonly #api: Pick<NodeApi, 'ask'>;
+  #current: RelayRules | undefined;
+  #paramsHash: string | undefined;
+  /** By first height, oldest first. */
+  readonly #sessions = new Map<bigint, RelayRules>();
+  /** The height after the latest known session. */
+  #nextStart = 0n;
+
+  constructor(api: Pick<NodeApi, 'ask'>) {
+    this.#api = api;
+  }
+
+  /** The latest parameters; undefined until the node has responded and relays have begun. */
+  get params(): Params | undefined {
+    return this.#current?.params;
+  }
+
+  /** The rules of the session that starts at this height; undefined if no known session does. */
+  ofSession(height: bigint): RelayRules | undefined {
+    const current = this.#current;
+    if (current === undefined || hasRule(current.version, 'governance')) return this.#sessions.get(height);
+    return height % current.blocksPerSession === 0n ? current : undefined;
+  }
+
+  /**
+   * Fetches what has changed, up to the session of the block after `height`.
+   * @param paramsHash from the node's health. Nodes of earlier releases have none, and their parameters never change.
+   */
+  async update(height: bigint, paramsHash: string | undefined): Promise<void> {
+    let current = this.#current;
+    if (current === undefined || paramsHash !== this.#paramsHash) current = await this.#fetchCurrent();
+    if (
+      current !== undefined &&
+      hasRule(protocolVersion(current.params), 'governance') &&
+      height + 1n >= this.#nextStart
+    ) {
+      await this.#fetchSessions(current.params);
+    }
+    this.#current = current;
+    this.#paramsHash = paramsHash;
+  }
+
+  async #fetchCurrent(): Promise<RelayRules | undefined> {
+    const list = await this.#api.ask('/v1/query/all_chain_params', null, paramsSchema);
+    const params = new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
+    return params.has(RELAYS_MARKER_PARAM) ? readRelayRules(params, 0n) : undefined;
+  }
+
+  async #fetchSessions(params: Params): Promise<void> {
+    const { sessions } = await this.#api.ask('/v1/query/sessions', null, sessionsSchema);
+    for (const { session_height: height, params: own } of sessions) {
+      const rules = readRelayRules(new Map([...params, ...Object.entries(own)]), 0n);
+      this.#sessions.set(height, rules);
+      this.#nextStart = height + rules.blocksPerSession;
+    }
+    for (const height of [...this.#sessions.keys()].slice(0, -REMEMBERED_SESSIONS)) this.#sessions.delete(height);
+  }
+}

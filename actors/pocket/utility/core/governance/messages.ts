@@ -1,0 +1,127 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { withChanges } from '../../../chain/governance/activation.ts';
+import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/governance/conditions.ts';
+import { checkParamValue, integerParam } from '../../../chain/governance/param-value.ts';
+import {
+  featureEntry,
+  isProtocolState,
+  listFeatures,
+  type Params,
+  pendingUpgrade,
+  protocolVersion,
+  readFeature,
+  upgradeEntries,
+} from '../../../chain/governance/protocol-state.ts';
+import { ACL_OWNER, DEFAULT_OWNER, ownerOf } from '../../../chain/state/params.ts';
+import { POOL_DAO } from '../../../chain/state/pools.ts';
+import type {
+  GovernanceMessage,
+  MessageChangeParameter,
+  MessageFeature,
+  MessageUpgrade,
+} from '../../../chain/transactions/governance-messages.ts';
+import type { BlockState } from '../block-state.ts';
+
+/** The most features that the state can name. Entries are never removed, and every node keeps them in memory. */
+const MAX_FEATURES = 256;
+const DAO = toHex(POOL_DAO);
+
+/** The state that a governance message is checked against. */
+export interface GovernanceView extends ChainMoment {
+  readonly params: Params;
+  readonly daoBalance: bigint;
+}
+
+type Entries = [name: string, value: string][];
+
+/**
+ * Applies a governance message. It sees the block's earlier changes, so two changes in one block cannot together break a
+ * condition, and a replaced owner loses its authority at once.
+ * @throws as checkGovernanceMessage, before it writes
+ */
+export function applyGovernanceMessage(state: BlockState, message: GovernanceMessage): void {
+  const { rules, height, changedParams, pools, accounts } = state;
+  const params = withChanges(rules.params, changedParams);
+  const view = { height, params, sessions: state.relays!.sessions, daoBalance: pools.get(DAO) };
+  for (const [name, value] of checkGovernanceMessage(message, view)) changedParams.set(name, value);
+  if (message.type !== 'utility.MessageDaoTreasury') return;
+  pools.add(DAO, -message.amount);
+  if (message.action === 'send') accounts.add(toHex(message.to), message.amount);
+}
+
+/**
+ * Validates a message and returns its changes to the parameter trie.
+ * @throws NOT_OWNER, PARAM_*, UPGRADE_VERSION_INVALID, FEATURE_INVALID, ACTIVATION_HEIGHT_INVALID, DAO_FUNDS_INSUFFICIENT
+ */
+export function checkGovernanceMessage(message: GovernanceMessage, view: GovernanceView): Entries {
+  if (message.type === 'utility.MessageChangeParameter') return checkChange(message, view);
+  requireOwner(view.params, ACL_OWNER, message.signer);
+  if (message.type === 'utility.MessageUpgrade') return checkUpgrade(message, view);
+  if (message.type === 'utility.MessageFeature') return checkFeature(message, view);
+  const { daoBalance: balance } = view;
+  if (message.amount <= balance) return [];
+  throw new CodedError('DAO_FUNDS_INSUFFICIENT', `The DAO pool holds only ${balance} uPOKT.`, { balance });
+}
+
+/** @param owner the parameter that names the owner @throws NOT_OWNER */
+function requireOwner(params: Params, owner: string, signer: Uint8Array): void {
+  const address = params.get(owner);
+  if (address === DEFAULT_OWNER) {
+    throw new CodedError('NOT_OWNER', `${owner} is the built-in default, which can never govern.`, { owner });
+  }
+  if (address !== toHex(signer))
+    throw new CodedError('NOT_OWNER', `Only ${owner}, ${address}, can sign this.`, { owner });
+}
+
+function checkChange({ name, value, signer }: MessageChangeParameter, view: GovernanceView): Entries {
+  const { params } = view;
+  if (!params.has(name) || isProtocolState(name)) {
+    throw new CodedError('PARAM_UNKNOWN', `There is no parameter ${name}. List them with \`potoroo query params\`.`, {
+      name,
+    });
+  }
+  requireOwner(params, ownerOf(name), signer);
+  const fix = checkParamValue(name, value);
+  if (fix !== null) throw new CodedError('PARAM_VALUE_INVALID', `The value of ${name} is invalid: ${fix}.`, { name });
+  const conflict = findConflict(name, new Map(params).set(name, value), view);
+  if (conflict !== null)
+    throw new CodedError('PARAM_CONFLICT', `Cannot set ${name} to ${value}: ${conflict}.`, { name });
+  return [[name, value]];
+}
+
+function checkUpgrade({ version, height }: MessageUpgrade, view: GovernanceView): Entries {
+  const current = protocolVersion(view.params);
+  if (height !== 0n && version <= current) {
+    const text = `The network already runs protocol version ${current}, and versions only rise.`;
+    throw new CodedError('UPGRADE_VERSION_INVALID', text, { version });
+  }
+  checkActivationHeight(height, pendingUpgrade(view.params) !== null, view);
+  return upgradeEntries(height === 0n ? null : { version, height });
+}
+
+function checkFeature({ name, enabled, height }: MessageFeature, view: GovernanceView): Entries {
+  const { params } = view;
+  const feature = readFeature(params, name);
+  checkActivationHeight(height, feature.switchHeight !== null, view);
+  const isUnchanged = enabled === feature.isEnabled;
+  if (isUnchanged && feature.switchHeight === null) {
+    throw new CodedError('FEATURE_INVALID', `The feature ${name} is already ${enabled ? 'on' : 'off'}.`, { name });
+  }
+  const entry = featureEntry({ ...feature, switchHeight: height === 0n || isUnchanged ? null : height });
+  if (!params.has(entry[0]) && listFeatures(params).length >= MAX_FEATURES) {
+    throw new CodedError('FEATURE_INVALID', `A network can name at most ${MAX_FEATURES} features.`, { name });
+  }
+  return [entry];
+}
+
+/** Accepts a future session start, or 0 if there is something to cancel. */
+function checkActivationHeight(height: bigint, isPending: boolean, { params, sessions }: GovernanceView): void {
+  if (height === 0n && isPending) return;
+  if (height === 0n) throw new CodedError('ACTIVATION_HEIGHT_INVALID', 'Height 0 cancels, but nothing is pending.');
+  const session = sessions.at(-1)!;
+  const start = sessionStartFrom(height, session.height + session.blocks, integerParam(params, 'blocks_per_session'));
+  if (start === height) return;
+  const text = `Height ${height} is not a future session start. The next one is ${start}.`;
+  throw new CodedError('ACTIVATION_HEIGHT_INVALID', text, { height, next: start });
+}

@@ -1,0 +1,98 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { useQuery } from '../data/api.ts';
+import type { Governance } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
+import { Copy } from '../parts/copy.tsx';
+import { Facts } from '../parts/facts.tsx';
+import { QueryResult } from '../parts/query-result.tsx';
+import { Title } from '../parts/title.tsx';
+import { Address, ChainText, Height } from '../parts/values.tsx';
+import { formatNumber } from '../text/format.ts';
+
+/** @param id the name of the parameter to scroll to */
+export function Parameters({ id }: Route) {
+  const answer = useQuery<Governance>('v1/query/governance', {}, refreshCount.value);
+  return (
+    <>
+      <Title>Parameters</Title>
+      <QueryResult answer={answer} what="parameters">
+        {(governance) => (
+          <>
+            <Protocol governance={governance} />
+            <ParameterTable parameters={governance.parameters} wanted={id} />
+          </>
+        )}
+      </QueryResult>
+    </>
+  );
+}
+
+function Protocol({ governance }: { governance: Governance }) {
+  const { protocol_version, upgrade, upgrade_needed, features } = governance;
+  const onOff = (isOn: boolean): string => (isOn ? 'on' : 'off');
+  return (
+    <>
+      {upgrade_needed !== null && (
+        <p class="notice down">
+          This node lacks <ChainText value={upgrade_needed.needs} /> and will stop before block{' '}
+          {formatNumber(upgrade_needed.height || governance.height + 1)}. Install a release that has it.
+        </p>
+      )}
+      <Facts
+        facts={[
+          ['Protocol version', protocol_version],
+          [
+            'Pending upgrade',
+            upgrade === null ? 'None' : `Version ${upgrade.version} from block ${formatNumber(upgrade.height)}`,
+          ],
+          ...features.map(({ name, enabled, switch_height: at }): [string, string] => [
+            `Feature ${name}`,
+            onOff(enabled) + (at === null ? '' : `, ${onOff(!enabled)} from block ${formatNumber(at)}`),
+          ]),
+        ]}
+      />
+    </>
+  );
+}
+
+function ParameterTable({ parameters, wanted }: { parameters: Governance['parameters']; wanted: string }) {
+  const row = useRef<HTMLTableRowElement>(null);
+  useEffect(() => row.current?.scrollIntoView({ block: 'center' }), [wanted]);
+  // An owner is shown beside its parameter, and has its own row only if it is requested.
+  const shown = parameters.filter(({ name, type }) => type !== 'address' || name === 'acl_owner' || name === wanted);
+  return (
+    <section>
+      {wanted !== '' && !shown.some(({ name }) => name === wanted) && (
+        <p class="notice">The network has no parameter named {wanted}.</p>
+      )}
+      <p class="soft">{formatNumber(shown.length)} governance parameters.</p>
+      <div class="scroll">
+        <table class="cards">
+          <thead>
+            <tr>
+              <th>Name</th>
+              <th>Value</th>
+              <th>Owner</th>
+              <th class="end wide">Changed</th>
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map(({ name, value, owner, height }) => (
+              <tr key={name} ref={name === wanted ? row : undefined} class={name === wanted ? 'wanted' : undefined}>
+                <td>
+                  <code>{name}</code>
+                </td>
+                <td class="written">
+                  <ChainText value={value} /> <Copy value={value} what={name} />
+                </td>
+                <td>{owner === null ? <span class="soft">Nobody</span> : <Address value={owner} />}</td>
+                <td class="end wide">{height === 0 ? <span class="soft">Genesis</span> : <Height value={height} />}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
