@@ -4,15 +4,17 @@ import { STORED_BLOCK_BYTES, splitBlocks } from './chain/block-stream.ts';
 
 const PIECE_BYTES = 4 * STORED_BLOCK_BYTES;
 
-/** Yields the stored blocks of a file of any size, reading it in chunks. */
-export function* readBlockFile(path: string): Generator<Uint8Array> {
+/** Yields the stored blocks of a file of any size, reading it in chunks. @param offset must be 0 for a pipe */
+export function* readBlockFile(path: string, offset = 0): Generator<Uint8Array> {
   const fd = openSync(path, 'r');
   try {
     let rest: Uint8Array = new Uint8Array();
+    let position = offset === 0 ? null : offset;
     for (let isFirst = true, isLast = false; !isLast; isFirst = false) {
       const piece = new Uint8Array(rest.length + PIECE_BYTES);
       piece.set(rest);
-      const filled = fill(fd, piece, rest.length, path);
+      const filled = fill({ fd, path, position }, piece, rest.length);
+      if (position !== null) position += filled - rest.length;
       if (isFirst && filled === 0) throw new CodedError('BYRON_MALFORMED', `${path} is empty.`, { path });
       isLast = filled < piece.length;
       let taken = 0;
@@ -27,11 +29,18 @@ export function* readBlockFile(path: string): Generator<Uint8Array> {
   }
 }
 
+/** An open file, and where to read. Null reads from the current position. */
+interface Input {
+  readonly fd: number;
+  readonly path: string;
+  readonly position: number | null;
+}
+
 /** Reads until the buffer is full or the input ends. A pipe returns less per read. */
-function fill(fd: number, buffer: Uint8Array, from: number, path: string): number {
+function fill(input: Input, buffer: Uint8Array, from: number): number {
   let at = from;
   while (at < buffer.length) {
-    const read = readNext(fd, buffer, at, path);
+    const read = readNext({ ...input, position: input.position && input.position + at - from }, buffer, at);
     if (read === 0) break;
     at += read;
   }
@@ -39,9 +48,9 @@ function fill(fd: number, buffer: Uint8Array, from: number, path: string): numbe
 }
 
 /** Adds the path to read errors, which the system omits (for a directory, for example). */
-function readNext(fd: number, buffer: Uint8Array, at: number, path: string): number {
+function readNext({ fd, path, position }: Input, buffer: Uint8Array, at: number): number {
   try {
-    return readSync(fd, buffer, at, buffer.length - at, null);
+    return readSync(fd, buffer, at, buffer.length - at, position);
   } catch (error) {
     throw Object.assign(error as Error, { path });
   }

@@ -1,6 +1,8 @@
+import { CodedError } from '../../../runtime/errors.ts';
 import { readSscKind, readSscPayload, type SscParts } from './body-proof.ts';
 import { CborReader } from './cbor-reader.ts';
 import { join } from './cbor-writer.ts';
+import { laterEraOf } from './eras.ts';
 import {
   type Certificate,
   type Proposal,
@@ -98,10 +100,20 @@ export function decodeHeader(kind: number, bytes: Uint8Array): Header {
 /** Decodes only the header of a stored block. @throws CodedError BYRON_MALFORMED */
 export function headerOf(stored: Uint8Array): Header {
   const reader = new CborReader(stored);
-  reader.record(2);
-  const isBoundary = reader.small(1) === 0;
+  const isBoundary = readKind(reader) === 0;
   reader.record(3);
   return readAnyHeader(reader, isBoundary);
+}
+
+/** Reads the start of a stored block: 0 for a boundary block, 1 for a main block. */
+function readKind(reader: CborReader): number {
+  const era = (reader.bytes[1] ?? 0) > 1 ? laterEraOf(reader.bytes) : undefined;
+  if (era !== undefined)
+    throw new CodedError('BYRON_MALFORMED', `The block belongs to a later era (${era}). Only Byron is supported.`, {
+      era,
+    });
+  reader.record(2);
+  return reader.small(1);
 }
 
 function readAnyHeader(reader: CborReader, isBoundary: boolean): Header {
@@ -121,8 +133,7 @@ export function headerHashInput(isBoundary: boolean, header: Uint8Array): Uint8A
 /** Decodes a stored block: [kind, block], with kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */
 export function decodeBlock(bytes: Uint8Array): Block {
   const reader = new CborReader(bytes);
-  reader.record(2);
-  const isMain = reader.small(1) === 1;
+  const isMain = readKind(reader) === 1;
   const block = isMain ? readMain(reader) : readBoundary(reader);
   reader.end();
   return block;

@@ -2,7 +2,10 @@
 export const BYRON_STORAGE_ERRORS = {
   BYRON_DATABASE_FOREIGN:
     'The database belongs to another network. Use another directory, or the genesis file that matches this one.',
-  BYRON_DATABASE_LOCKED: 'Another process is using the database. Stop it, or use another directory.',
+  BYRON_DATABASE_ERA:
+    'The database holds blocks of an era after Byron, and was left unchanged. Copy its Byron chunks to another directory.',
+  BYRON_DATABASE_LOCKED:
+    'Another process is using the database, or cardano-node left its lock file there. Stop it, or use another directory.',
   BYRON_DATABASE_FULL: "The database's disk is full. No data is lost: the node continues once you free some space.",
   BYRON_DATABASE_IO: 'The database cannot be read or written. The message includes the operating system error.',
   BYRON_POINT_UNKNOWN: 'The block is unknown, or was rolled back long ago. Find a new intersection.',

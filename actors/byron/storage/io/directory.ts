@@ -1,20 +1,20 @@
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
-import { takeFileLock } from '../../../../runtime/files/file-lock.ts';
-import { equalBytes } from '../../../../wasm/bytes.ts';
-import { type Header, headerOf } from '../../chain/block.ts';
+import { readLock, takeFileLock } from '../../../../runtime/files/file-lock.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import { withDiskErrors } from './disk.ts';
+import { inspectDatabase, readMarker } from './inspect.ts';
 
 /** Lock attempts: a process that is exiting may still hold the lock. */
 const LOCK_LOOKS = 20;
 const LOOK_MS = 100;
-/** Ten times the size of a boundary block's header. */
-const FIRST_BYTES = 1_000;
+/** How this program's lock files begin, even if they are torn. */
+const OWN_LOCK = '{"pid":';
+const SYSTEM_LOCKS = '/proc/locks';
 
 /** A database directory that this process has locked. */
 export interface DatabaseDirectory {
@@ -25,16 +25,20 @@ export interface DatabaseDirectory {
 }
 
 /**
- * Locks a database directory, creating it if needed, and checks its network.
- * @throws CodedError BYRON_DATABASE_LOCKED, BYRON_DATABASE_FOREIGN, BYRON_DATABASE_…
+ * Locks a database directory, creating it if needed. A directory of another network, era or program is left untouched.
+ * @throws CodedError BYRON_DATABASE_LOCKED, BYRON_DATABASE_FOREIGN, BYRON_DATABASE_ERA, BYRON_DATABASE_…
  */
 export async function lockDirectory(path: string, genesis: Genesis, log: Logger): Promise<DatabaseDirectory> {
   const clean = join(path, 'clean');
-  withDiskErrors(path, () => mkdirSync(path, { recursive: true }));
+  withDiskErrors(path, () => {
+    inspectDatabase(path, genesis);
+    refuseForeignLock(path);
+    mkdirSync(path, { recursive: true });
+  });
   const unlock = await lock(path);
   try {
     return withDiskErrors(path, () => {
-      checkNetwork(path, genesis, log);
+      writeMarker(path, genesis, log);
       const isClean = existsSync(clean);
       rmSync(clean, { force: true });
       return {
@@ -70,35 +74,34 @@ async function lock(path: string): Promise<() => void> {
   }
 }
 
-/** The magic has its own file. The first block distinguishes networks with the same magic, and decides if that file is torn. */
-function checkNetwork(path: string, { magic, hash }: Genesis, log: Logger): void {
+/**
+ * cardano-node holds `lock`, an empty file, with flock(2) and leaves it behind when it stops. Node.js cannot test such a
+ * lock, so a file that this program did not write is never replaced.
+ */
+function refuseForeignLock(path: string): void {
+  const file = join(path, 'lock');
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found === undefined) return;
+  const text = readLock(file);
+  // A node that was stopping may have just removed its lock.
+  if (text.startsWith(OWN_LOCK) ? !isFlocked(found.ino) : !existsSync(file)) return;
+  throw new CodedError(
+    'BYRON_DATABASE_LOCKED',
+    `${file} is the lock of another program, such as cardano-node. Nothing was changed. Use another directory. If that program is stopped and Potoroo may modify its database, remove the file.`,
+    { path, pid: null },
+  );
+}
+
+/** Detects a cardano-node that was started on the lock file of a killed Potoroo node. Only Linux lists its locks. */
+function isFlocked(inode: number): boolean {
+  const locks = existsSync(SYSTEM_LOCKS) ? readFileSync(SYSTEM_LOCKS, 'utf8') : '';
+  return new RegExp(`FLOCK .*:${inode} `).test(locks);
+}
+
+function writeMarker(path: string, { magic }: Genesis, log: Logger): void {
   const file = join(path, 'protocolMagicId');
-  const found = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
-  const first = firstHeader(join(path, 'immutable', '00000.chunk'));
-  const network = first?.magic.toString() ?? (found || magic.toString());
-  const isOther = network !== magic.toString() || (first !== undefined && !equalBytes(first.previous, hash));
-  if (isOther)
-    throw new CodedError(
-      'BYRON_DATABASE_FOREIGN',
-      `${path} holds the chain of ${network === magic.toString() ? 'another genesis' : `network ${network}`}, not of ${magic}. Use another directory, or the genesis file that matches this one.`,
-      { path, network },
-    );
+  const found = readMarker(path);
   if (found === magic.toString()) return;
   writeFileAtomically(file, magic.toString());
   if (found !== undefined) log.warn({ path: file }, 'rewrote a corrupt protocolMagicId file');
-}
-
-function firstHeader(path: string): Header | undefined {
-  if (!existsSync(path)) return undefined;
-  const fd = openSync(path, 'r');
-  try {
-    const bytes = new Uint8Array(FIRST_BYTES);
-    return headerOf(bytes.subarray(0, readSync(fd, bytes)));
-  } catch (error) {
-    // Corruption is handled when the chain is opened.
-    if (hasCode(error, 'BYRON_MALFORMED')) return undefined;
-    throw error;
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hashKey } from '../../../../actors/byron/chain/hashes.ts';
@@ -88,6 +88,7 @@ function create(
   layout: LocalnetLayout,
   { nodes: count = DEFAULT_NODES, k = 10, slotMs = 1_000 }: NetworkPlan,
 ): ByronLocalnetStatus {
+  for (let number = 1; number <= count; number++) refuseUsedHome(layout.home(number));
   const delegates = Array.from({ length: count }, newAccount);
   const makers = delegates.map((delegate): GenesisDelegation => {
     const issuer = newAccount();
@@ -119,6 +120,15 @@ function create(
     };
   });
   return { version: 1, network: 'byron', pid: null, control: null, nodes };
+}
+
+/** Only what an interrupted `create` leaves behind may be replaced. @throws LOCALNET_MISMATCH */
+function refuseUsedHome(home: string): void {
+  const names = existsSync(home) ? readdirSync(home) : [];
+  const other = names.find((name) => !['keys', 'genesis.json', 'config.json'].includes(name));
+  if (other === undefined) return;
+  const message = `${home} already holds ${other}, and there is no localnet.json beside it: use another --dir to create a new network`;
+  throw new CodedError('LOCALNET_MISMATCH', message, { directory: home });
 }
 
 function newAccount(): Account {

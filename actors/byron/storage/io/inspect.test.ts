@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { blob, record, uint } from '../../chain/cbor-writer.ts';
+import { readGenesis } from '../../chain/genesis.ts';
+import { genesisText, K, MAGIC, signer } from '../../chain/testing/fixtures.ts';
+import type { ChainDbOptions } from '../chain-db.ts';
+import { bytesOf, FIRST, genesis, grow, openChain, temporaryDirectory } from '../testing/chains.ts';
+
+const blocks = bytesOf([FIRST, ...grow(FIRST, K + 5)]);
+const BYRON = Buffer.concat(blocks);
+/** The outline of an Alonzo block: a header with its signature, and four empty body parts. */
+const ALONZO = record(
+  uint(5),
+  record(record(record(), blob(new Uint8Array(448))), record(), record(), record(), record()),
+);
+
+function directoryWith(t: TestContext, files: Partial<Record<string, Uint8Array | string>>): string {
+  const directory = temporaryDirectory(t);
+  for (const [name, content = ''] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
+  }
+  return directory;
+}
+
+function contentsOf(directory: string): unknown[] {
+  const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name));
+  return paths.sort().map((path) => [path, statSync(path).isFile() && readFileSync(path)]);
+}
+
+async function assertUntouched(directory: string, error: object, options: Partial<ChainDbOptions> = {}): Promise<void> {
+  const before = contentsOf(directory);
+  await assert.rejects(openChain(directory, options), error);
+  assert.deepEqual(contentsOf(directory), before);
+}
+
+test('a database with blocks of a later era is refused and left unchanged, wherever they are', async (t) => {
+  const error = { code: 'BYRON_DATABASE_ERA', message: /Alonzo/ };
+  const mixed = Buffer.concat([BYRON, ALONZO]);
+  for (const files of [
+    { 'immutable/00000.chunk': BYRON, 'immutable/00001.chunk': ALONZO, clean: '', lock: '' },
+    { 'immutable/00000.chunk': mixed },
+    { 'volatile/blocks-3.dat': mixed.subarray(0, -10) },
+  ])
+    await assertUntouched(directoryWith(t, files), error);
+
+  const indexed = directoryWith(t, { 'volatile/blocks-0.dat': BYRON });
+  await (await openChain(indexed)).close();
+  appendFileSync(join(indexed, 'immutable/00000.chunk'), ALONZO);
+  await assertUntouched(indexed, error);
+});
+
+test('a Byron block with a corrupt kind is repaired, not taken for a later era', async (t) => {
+  const corrupt = Buffer.from(BYRON);
+  corrupt[BYRON.length - blocks.at(-1)!.length + 1] = 5;
+  const chain = await openChain(directoryWith(t, { 'volatile/blocks-0.dat': corrupt }));
+  assert.equal(chain.tip?.number, BigInt(K + 4));
+  await chain.close();
+});
+
+test("another program's lock file is never replaced, and the database opens once it is removed", async (t) => {
+  const directory = directoryWith(t, { 'immutable/00000.chunk': BYRON, protocolMagicId: `${MAGIC}`, lock: '' });
+  await assertUntouched(directory, { code: 'BYRON_DATABASE_LOCKED', message: /cardano-node.*remove the file/ });
+  rmSync(join(directory, 'lock'));
+  const chain = await openChain(directory);
+  assert.equal(chain.tip?.number, BigInt(K + 5));
+  await chain.close();
+});
+
+test('blocks of another network are recognized without the marker file or the first block', async (t) => {
+  const error = { code: 'BYRON_DATABASE_FOREIGN' };
+  const later = readGenesis(genesisText().replace('1600000000', '1600000001'));
+  const withoutFirst = Buffer.concat(blocks.slice(1));
+  const otherKeys = Buffer.concat(bytesOf(grow(FIRST, 2, 0, { maker: signer(77) })));
+  await assertUntouched(directoryWith(t, { 'volatile/blocks-0.dat': BYRON }), error, { genesis: later });
+  await assertUntouched(directoryWith(t, { 'volatile/blocks-0.dat': withoutFirst }), error, {
+    genesis: { ...genesis, magic: 7 },
+  });
+  await assertUntouched(directoryWith(t, { 'volatile/blocks-0.dat': otherKeys }), error);
+  await assertUntouched(directoryWith(t, { 'immutable/00001.chunk': withoutFirst }), error);
+});
