@@ -1,3 +1,4 @@
+import { toHex } from '../../../wasm/bytes.ts';
 import type { CborReader } from './cbor-reader.ts';
 import { HASH_BYTES, KEY_BYTES } from './hashes.ts';
 import { type Parameters, readChanges } from './parameters.ts';
@@ -16,6 +17,13 @@ export interface Certificate {
   readonly signature: Uint8Array;
 }
 
+/** The installer of a proposed software version for one system. */
+export interface Installer {
+  readonly system: string;
+  /** In hex. */
+  readonly hash: string;
+}
+
 export interface Proposal {
   readonly bytes: Uint8Array;
   /** The signed fields, without an array header. */
@@ -24,8 +32,7 @@ export interface Proposal {
   readonly changes: Partial<Parameters>;
   readonly application: string;
   readonly applicationVersion: number;
-  /** System tags of the installers. */
-  readonly systems: readonly string[];
+  readonly installers: readonly Installer[];
   readonly proposer: Uint8Array;
   readonly signature: Uint8Array;
 }
@@ -60,18 +67,20 @@ export function readProposal(reader: CborReader): Proposal {
   reader.record(2);
   const application = reader.text();
   const applicationVersion = reader.small();
-  const systems: string[] = [];
+  const installers: Installer[] = [];
   for (let left = reader.map(); left > 0; left--) {
-    systems.push(reader.text());
+    const system = reader.text();
     reader.record(4);
-    for (let i = 0; i < 4; i++) reader.blob(HASH_BYTES);
+    // Only the second hash is in use.
+    const hashes = Array.from({ length: 4 }, () => reader.blob(HASH_BYTES));
+    installers.push({ system, hash: toHex(hashes[1] as Uint8Array) });
   }
   reader.skip();
   const signedBytes = reader.since(from);
   const proposer = reader.blob(KEY_BYTES);
   const signature = reader.blob(SIGNATURE_BYTES);
   const bytes = reader.since(start);
-  return { bytes, signedBytes, version, changes, application, applicationVersion, systems, proposer, signature };
+  return { bytes, signedBytes, version, changes, application, applicationVersion, installers, proposer, signature };
 }
 
 export function readVote(reader: CborReader): Vote {

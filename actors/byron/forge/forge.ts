@@ -2,9 +2,8 @@ import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
-import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
 import { type Genesis, MAIN_MAGIC, readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
@@ -47,8 +46,17 @@ export class Forge {
     this.#environment = environment;
     this.#genesis = readGenesis(config.genesis);
     this.#keys = readLeaderCredentials(config.key_file, config.certificate_file, this.#genesis.magic);
+    if (!this.#genesis.certificates.has(hashKey(this.#keys.genesisKey))) {
+      const file = config.certificate_file;
+      throw new CodedError(
+        'FORGE_KEY',
+        `Cannot forge blocks with ${file}: its issuer is not a genesis key of this network.`,
+        { file },
+      );
+    }
     this.#record = SlotRecord.open(config.record_file);
     this.#metrics = forgeMetrics(metrics);
+    this.#metrics.enabled.set(1);
     const present = this.#present();
     // A block is signed only during its slot, so even without an intact record no later slot can have been signed.
     const { last = present, isDamaged } = this.#record;
@@ -70,6 +78,7 @@ export class Forge {
     const slot = present > this.#last ? present : this.#last + 1n;
     const { endEpoch } = this.#config;
     if (endEpoch !== undefined && slot >= BigInt(endEpoch) * BigInt(10 * this.#genesis.k)) {
+      this.#metrics.enabled.set(0);
       log.warn({ slot, epoch: endEpoch }, 'forging has stopped: TestShelleyHardForkAtEpoch ends the Byron era');
       return;
     }
@@ -128,6 +137,7 @@ export class Forge {
     const { storage, log } = this.#environment;
     const { bytes, hash } = this.#sign(slot, prospect);
     this.#metrics.forged.inc();
+    this.#metrics.lastForged.set(Number(slot));
     const { tip, refused } = await storage.ask('add', { blocks: [bytes] });
     const isAdopted = equalBytes(tip.point.hash, hash);
     this.#metrics[isAdopted ? 'adopted' : 'notAdopted'].inc();
@@ -139,7 +149,7 @@ export class Forge {
   /** The slot is synced to disk before the signature is made. */
   #sign(slot: bigint, { previous, number, items }: BlockTemplate): ForgedBlock {
     const { version, application } = this.#config;
-    const { seed, genesisKey, mandate } = this.#keys;
+    const { sign, genesisKey, mandate } = this.#keys;
     const { magic, k } = this.#genesis;
     const bytesOf = (kind: number): Uint8Array[] =>
       items.filter((item) => item.kind === kind).map(({ bytes }) => bytes);
@@ -155,7 +165,7 @@ export class Forge {
     };
     return makeBlock(parts, (message) => {
       this.#record.advance(slot);
-      return sign(seed, message);
+      return sign(message);
     });
   }
 

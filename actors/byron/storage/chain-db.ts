@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { toHex } from '../../../wasm/bytes.ts';
+import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { decodeBlock } from '../chain/block.ts';
 import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
@@ -143,6 +143,14 @@ export class ChainDb {
 
   get state(): LedgerState {
     return this.#ledger.state;
+  }
+
+  /** The tip and update state after the immutable tip or a later block of the selected chain. Undefined for any other point. */
+  stateAt({ slot, hash }: Point): Pick<LedgerState, 'tip' | 'updates'> | undefined {
+    const index = this.blocks.fragment.indexOf(latin1(hash)) ?? -1;
+    const state = this.#undos[index + 1]?.before ?? this.#ledger.state;
+    const { point } = asTip(state.tip);
+    return point.slot === slot && equalBytes(point.hash, hash) ? state : undefined;
   }
 
   /** Whether a genesis key may sign another block without exceeding the threshold. */

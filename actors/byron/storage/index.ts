@@ -1,14 +1,17 @@
 import { defineActor } from '../../../runtime/actor/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
+import { toHex } from '../../../wasm/bytes.ts';
 import { readGenesis } from '../chain/genesis.ts';
+import { openTraces } from '../traces.ts';
 import { buildBlockTemplate } from './block-template.ts';
 import { ChainDb } from './chain-db.ts';
 import type { StorageStart } from './config.ts';
 import type { VolatileBlock } from './core/block-tree.ts';
+import { encodeUpdateState } from './core/update-state.ts';
 import { MempoolAdmission } from './mempool-admission.ts';
 import { type StorageMetrics, storageMetrics } from './metrics.ts';
-import { type StorageProtocol, storageProtocol } from './protocol.ts';
-import { ChainReader } from './reader.ts';
+import { type LedgerView, type Point, type StorageProtocol, storageProtocol } from './protocol.ts';
+import { asTip, ChainReader } from './reader.ts';
 
 /** Submissions that wait for mempool room must not block other requests. */
 const PARALLEL = 64;
@@ -21,6 +24,7 @@ export default defineActor<StorageProtocol, StorageStart>({
     const { clock, log, config } = context;
     const genesis = readGenesis(config.genesis, config.requiresMagic);
     const metrics = storageMetrics(context.metrics);
+    const traces = openTraces(log, config.traces);
     let follow: (takenBack: readonly VolatileBlock[]) => void = () => undefined;
     const chain = await ChainDb.open({
       folder: config.database,
@@ -28,7 +32,7 @@ export default defineActor<StorageProtocol, StorageStart>({
       onChange: (takenBack) => follow(takenBack),
     });
     const draft = () => chain.draft((chain.tip?.slot ?? -1n) + 1n);
-    const intake = new MempoolAdmission({ genesis, clock, log, metrics, draft: draft() });
+    const intake = new MempoolAdmission({ genesis, clock, trace: traces.Mempool, metrics, draft: draft() });
     const reader = new ChainReader(chain.blocks);
     measure(chain, metrics);
 
@@ -39,7 +43,9 @@ export default defineActor<StorageProtocol, StorageStart>({
       );
       if (takenBack.length > 0) metrics.forks.inc();
       measure(chain, metrics);
-      context.emit('tip', { tip: reader.tip() });
+      const tip = reader.tip();
+      traces.ChainDB?.info({ slot: tip.point.slot, block: tip.blockNumber, hash: toHex(tip.point.hash) }, 'new tip');
+      context.emit('tip', { tip });
     };
     const noted = <T extends { refused: { code: string } | null }>(answer: T): T => {
       if (answer.refused !== null) metrics.refused.inc({ code: answer.refused.code });
@@ -51,6 +57,13 @@ export default defineActor<StorageProtocol, StorageStart>({
       ask: {
         intersect: ({ points }) => ({ point: reader.intersect(points), tip: reader.tip() }),
         tips: () => ({ tip: reader.tip(), immutable: reader.immutable() }),
+        ledgerAt: ({ at }) => {
+          const point = typeof at === 'string' ? reader[at]().point : at;
+          const view = viewAt(chain, point);
+          const isImmutable =
+            point.hash.length === 0 || chain.blocks.immutable.find(point.slot, point.hash) !== undefined;
+          return { view, isTooOld: view === null && isImmutable };
+        },
         checkpoints: () => ({ points: reader.checkpoints() }),
         headersAfter: ({ after, limit }) => reader.headersAfter(after, limit),
         blocksAfter: ({ after, limit }) => reader.blocksAfter(after, limit),
@@ -93,6 +106,13 @@ export default defineActor<StorageProtocol, StorageStart>({
     };
   },
 });
+
+function viewAt(chain: ChainDb, point: Point): LedgerView | null {
+  const state = chain.stateAt(point);
+  if (state === undefined) return null;
+  const epoch = point.slot / BigInt(10 * chain.blocks.genesis.k);
+  return { ...asTip(state.tip), updateState: encodeUpdateState(state.updates, epoch) };
+}
 
 function measure({ blocks, tip }: ChainDb, metrics: StorageMetrics): void {
   const { fragment, branches, genesis } = blocks;

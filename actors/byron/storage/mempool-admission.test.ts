@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
@@ -13,13 +12,11 @@ import { storageMetrics } from './metrics.ts';
 import { genesis } from './testing/chains.ts';
 
 test('a transaction whose signature has a small-order component is not admitted to the mempool', async () => {
-  const log = pino({ level: 'silent' });
   const draft = new Ledger(genesis).draft(0n);
   const intake = new MempoolAdmission({
     genesis,
     draft,
     clock: systemClock,
-    log,
     metrics: storageMetrics(new Registry()),
   });
   const submit = async (part: bigint): Promise<string | undefined> => {

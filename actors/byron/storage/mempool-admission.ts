@@ -25,7 +25,8 @@ export interface MempoolAdmissionOptions {
   /** The state at the tip. */
   readonly draft: PendingState;
   readonly clock: Clock;
-  readonly log: Logger;
+  /** Receives an event for each item that is added, rejected or removed. */
+  readonly trace?: Logger | undefined;
   readonly metrics: StorageMetrics;
 }
 
@@ -113,9 +114,8 @@ export class MempoolAdmission {
   }
 
   #trace(event: string, kind: number, id: Uint8Array): void {
-    const { log } = this.#options;
     const { count, bytes } = this.mempool;
-    if (log.isLevelEnabled('debug')) log.debug({ kind, id: toHex(id), count, bytes }, event);
+    this.#options.trace?.info({ kind, id: toHex(id), count, bytes }, event);
   }
 
   #measure(): void {

@@ -1,25 +1,36 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { MetricAliases } from '../metric-aliases.ts';
 
 export type StorageMetrics = ReturnType<typeof storageMetrics>;
 
 /** The `cardano_` metrics use the names of cardano-node. */
 export function storageMetrics(registry: Registry) {
   const registers = [registry];
-  const gauge = (name: string, help: string) => new Gauge({ name, help, registers });
+  const cardano = new MetricAliases(registry);
+  const chain = (name: string, help: string) => cardano.gauge(help, `cardano_node_ChainDB_metrics_${name}`, name);
+  const startSeconds = (): number => Math.round(Date.now() / 1_000 - process.uptime());
+  cardano.observe('Start of the process, in Unix seconds', startSeconds, 'nodeStartTime_int', 'node_start_time_int');
+  cardano.observe('Uptime of the process in nanoseconds', () => Math.round(process.uptime() * 1e9), 'upTime_ns');
+  cardano.observe('Resident memory of the process in bytes', () => process.memoryUsage.rss(), 'Mem_resident_int');
   return {
-    blockNumber: gauge('cardano_node_ChainDB_metrics_blockNum_int', 'Block number of the tip'),
-    slot: gauge('cardano_node_ChainDB_metrics_slotNum_int', 'Absolute slot of the tip'),
-    slotInEpoch: gauge('cardano_node_ChainDB_metrics_slotInEpoch_int', 'Slot of the tip within its epoch'),
-    epoch: gauge('cardano_node_ChainDB_metrics_epoch_int', 'Epoch of the tip'),
-    density: gauge(
-      'cardano_node_ChainDB_metrics_density_real',
-      'Chain density: blocks per slot over the last k blocks',
+    blockNumber: chain('blockNum_int', 'Block number of the tip'),
+    slot: chain('slotNum_int', 'Absolute slot of the tip'),
+    slotInEpoch: chain('slotInEpoch_int', 'Slot of the tip within its epoch'),
+    epoch: chain('epoch_int', 'Epoch of the tip'),
+    density: chain('density_real', 'Chain density: blocks per slot over the last k blocks'),
+    forks: cardano.counter('Switches to another fork', 'forks_int', 'forks_counter'),
+    transactions: cardano.gauge('Transactions in the mempool', 'txsInMempool_int'),
+    mempoolBytes: cardano.gauge('Size of the mempool in bytes', 'mempoolBytes_int'),
+    processed: cardano.counter(
+      'Transactions that left the mempool for a block',
+      'txsProcessedNum_int',
+      'txsProcessedNum_counter',
     ),
-    forks: gauge('cardano_node_metrics_forks_int', 'Switches to another fork'),
-    transactions: gauge('cardano_node_metrics_txsInMempool_int', 'Transactions in the mempool'),
-    mempoolBytes: gauge('cardano_node_metrics_mempoolBytes_int', 'Size of the mempool in bytes'),
-    processed: gauge('cardano_node_metrics_txsProcessedNum_int', 'Transactions that left the mempool for a block'),
-    branchBlocks: gauge('potoroo_byron_branch_blocks', 'Blocks in the VolatileDB, on all forks'),
+    branchBlocks: new Gauge({
+      name: 'potoroo_byron_branch_blocks',
+      help: 'Blocks in the VolatileDB, on all forks',
+      registers,
+    }),
     refused: new Counter({
       name: 'potoroo_byron_refused_total',
       help: 'Rejected blocks, headers and transactions, by error code',

@@ -64,6 +64,12 @@ export interface BlockTemplate {
   items: MempoolItem[];
 }
 
+/** What a local client can query about the ledger after one block. */
+export interface LedgerView extends Tip {
+  /** The update state, in cardano-node's CBOR encoding. */
+  updateState: Uint8Array;
+}
+
 /** The first invalid item of a batch, and the reason. */
 export interface Rejection {
   index: number;
@@ -88,6 +94,16 @@ export const storageProtocol = defineProtocol('storage', {
     ),
     /** The tip and the immutable tip. */
     tips: question<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
+    /**
+     * The ledger at the tip, at the immutable tip, or at any point between them. For another point `view` is null, and
+     * `isTooOld` is true if it is on the selected chain.
+     */
+    ledgerAt: question<{ at: Point | 'tip' | 'immutable' }, { view: LedgerView | null; isTooOld: boolean }>(
+      'sync',
+      5_000,
+      ['at'],
+      ['view', 'isTooOld'],
+    ),
     /**
      * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip or the
      * origin.
@@ -182,6 +198,7 @@ export const storageProtocol = defineProtocol('storage', {
   records: [
     ['slot', 'hash'],
     ['point', 'blockNumber'],
+    ['point', 'blockNumber', 'updateState'],
     ['kind', 'header'],
     ['kind', 'header', 'point', 'size'],
     ['point', 'bytes'],

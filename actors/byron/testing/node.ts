@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pino } from 'pino';
+import { type Logger, pino } from 'pino';
 import { type ActorDefinition, defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { declaredPeers } from '../../../runtime/actor/control.ts';
 import { ActorHost } from '../../../runtime/actor/host.ts';
@@ -15,6 +15,7 @@ import network from '../network/index.ts';
 import { type NetworkProtocol, networkProtocol } from '../network/protocol.ts';
 import storage from '../storage/index.ts';
 import { type StorageProtocol, storageProtocol } from '../storage/protocol.ts';
+import type { TraceName } from '../traces.ts';
 
 export interface TestNodeOptions {
   /** Ports of the local nodes to dial. */
@@ -24,6 +25,7 @@ export interface TestNodeOptions {
   readonly genesis: string;
   /** The blocks that the node starts with. */
   readonly blocks: readonly Uint8Array[];
+  readonly traces: readonly TraceName[];
 }
 
 /** A node's storage and network actors, running on this thread in real time, on 127.0.0.1. */
@@ -32,6 +34,8 @@ export interface TestNode {
   readonly socket: string;
   readonly storage: Peer<StorageProtocol>;
   readonly network: Peer<NetworkProtocol>;
+  /** The warnings and traces so far. */
+  readonly logged: readonly Readonly<Record<string, unknown>>[];
   /** The value of a metric of the network actor. */
   counted(metric: string, labels: Readonly<Record<string, string>>): Promise<number>;
   stop(): Promise<void>;
@@ -40,7 +44,7 @@ export interface TestNode {
 const schedule = (task: () => void): void => void setImmediate(task);
 
 export async function startNode(options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
-  const { peers = [], port = 0, genesis = genesisText(), blocks = [] } = options;
+  const { peers = [], port = 0, genesis = genesisText(), blocks = [], traces = [] } = options;
   const folder = mkdtempSync(join(tmpdir(), 'byron-'));
   const topologyFile = join(folder, 'topology.json');
   const accessPoints = peers.map((port) => ({ address: '127.0.0.1', port }));
@@ -48,10 +52,17 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   const socket = join(folder, 'node.socket');
   const config = networkConfigSchema.parse({ port, socket, topology_file: topologyFile, retry_ms: 100 });
 
+  const logged: Record<string, unknown>[] = [];
+  const write = (line: string): void => {
+    logged.push(JSON.parse(line));
+    if (process.env.LOG) process.stdout.write(line);
+  };
+  const log = pino({ level: process.env.LOG ?? 'warn' }, { write });
+
   const asker = new Asker();
-  const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22 });
-  const peering = hosted(network, { network: config, genesis });
-  const test = hosted(asker.definition, {});
+  const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22, traces }, log);
+  const peering = hosted(network, { network: config, genesis, traces }, log);
+  const test = hosted(asker.definition, {}, log);
   const members = [chain, peering, test];
   for (const { host } of members) await host.start();
   const pairs = [
@@ -68,6 +79,7 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   return {
     port: Number(listen.split(':').at(-1)),
     socket,
+    logged,
     storage: asker.storage,
     network: asker.network,
     async counted(metric, labels) {
@@ -99,12 +111,12 @@ class Asker {
   });
 }
 
-function hosted<P extends Protocol, C>(definition: ActorDefinition<P, C>, config: C) {
+function hosted<P extends Protocol, C>(definition: ActorDefinition<P, C>, config: C, log: Logger) {
   const any = definition as unknown as ActorDefinition<Protocol, unknown>;
   const { name } = definition.protocol;
   const environment = {
     ...{ name, incarnation: 1, config, clock: systemClock, random: systemRandom, schedule },
-    log: pino({ name, level: process.env.LOG ?? 'silent' }),
+    log: log.child({ name }),
     fail: (error: unknown) => {
       throw error;
     },

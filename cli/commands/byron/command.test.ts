@@ -3,8 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { record, uint } from '../../../actors/byron/chain/cbor-writer.ts';
 import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
-import { boundaryBlock, genesisText, mainBlock } from '../../../actors/byron/chain/testing/fixtures.ts';
+import { boundaryBlock, delegateOf, genesisText, mainBlock } from '../../../actors/byron/chain/testing/fixtures.ts';
+import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
@@ -49,4 +51,14 @@ test('a rejected or truncated block is identified', async () => {
   assert.deepEqual(answer, { valid: false, code: 'BYRON_PREVIOUS', object: 2 });
   const cut = file('cut', first.bytes, second.bytes.subarray(0, -10));
   assert.match((await potoroo('byron', 'validate', cut, '--genesis', genesis)).stderr, /BYRON_MALFORMED: Object 2/);
+});
+
+test("a chain is validated with its network's signature threshold, up to the first block of a later era", async () => {
+  const solo = file('solo', ...bytesOf([FIRST, ...grow(FIRST, 12, 0, { maker: delegateOf(0) })]));
+  const refused = await potoroo('byron', 'validate', solo, '--genesis', genesis);
+  assert.match(refused.stderr, /BYRON_WINDOW.*--signature-threshold/);
+  const config = file('config.yaml', 'PBftSignatureThreshold: 1');
+  const shelley = file('shelley', record(uint(2), record(record(record(), record()), record(), record(), record())));
+  const { stderr } = await potoroo('byron', 'validate', solo, shelley, '--config', config);
+  assert.match(stderr, /Object 14: .*later era \(Shelley\)/);
 });

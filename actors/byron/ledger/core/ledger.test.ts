@@ -204,3 +204,14 @@ test('an update is proposed, voted on, endorsed and adopted at the epoch boundar
   assert.deepEqual(chain.ledger.state.updates.version, [0, 1, 0]);
   assert.equal(chain.ledger.state.updates.parameters.maxTxSize, 8192n);
 });
+
+test('RequiresNetworkMagic decides the addresses, and a state saved with the other value is refused', () => {
+  const withoutMagic = readGenesis(genesisText(), false);
+  assert.equal(withoutMagic.addressMagic, undefined);
+  assert.equal(readGenesis(genesisText(764_824_073), true).addressMagic, 764_824_073);
+  const saved = saveState(new Ledger(genesis));
+  assert.throws(() => loadState(saved, withoutMagic), { code: 'BYRON_STATE', message: /RequiresNetworkMagic/ });
+  // Version 0.2 saved neither of these fields.
+  const released = saved.replace('"requiresMagic":true,', '').replace('"releases":[],', '');
+  assert.equal(saveState({ genesis, state: loadState(released, genesis) }).length, saved.length);
+});

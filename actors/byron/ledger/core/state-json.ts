@@ -21,6 +21,8 @@ const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
 const version = z.tuple([z.int(), z.int(), z.int()]);
 const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
 const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
+/** Version 0.2 saved neither installers nor releases. */
+const installers = z.array(z.object({ system: z.string(), hash: z.string() })).default([]);
 
 const FILE = z.object({
   format: z.literal(FORMAT),
@@ -36,12 +38,13 @@ const FILE = z.object({
     version,
     parameters,
     applications: z.record(z.string(), z.int()),
+    releases: z.array(z.object({ name: z.string(), slot: natural, installers })).default([]),
     proposals: z.array(
       z.object({
         id: z.string(),
         slot: natural,
         protocol: z.object({ version, parameters }).optional(),
-        application: z.object({ name: z.string(), version: z.int() }).optional(),
+        application: z.object({ name: z.string(), version: z.int(), installers }).optional(),
         voters: z.array(z.string()),
         confirmed: natural.optional(),
         endorsers: z.array(z.string()),

@@ -1,5 +1,5 @@
 import { toHex } from '../../../../wasm/bytes.ts';
-import type { Proposal, Version, Vote } from '../../chain/governance.ts';
+import type { Installer, Proposal, Version, Vote } from '../../chain/governance.ts';
 import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
 import { ledgerError } from './ledger-error.ts';
 
@@ -16,9 +16,18 @@ export interface UpdateState {
   readonly version: Version;
   readonly parameters: Parameters;
   readonly applications: Readonly<Record<string, number>>;
+  /** Details of those application versions. No rule uses them, but clients can query them. */
+  readonly releases: readonly Release[];
   readonly proposals: readonly Pending[];
   /** Versions with enough endorsements, newest first. */
   readonly candidates: readonly Candidate[];
+}
+
+interface Release {
+  readonly name: string;
+  /** The slot in which the version was confirmed. */
+  readonly slot: bigint;
+  readonly installers: readonly Installer[];
 }
 
 interface Pending {
@@ -26,7 +35,9 @@ interface Pending {
   readonly slot: bigint;
   /** `undefined` if the proposal does not change the protocol. */
   readonly protocol: { readonly version: Version; readonly parameters: Parameters } | undefined;
-  readonly application: { readonly name: string; readonly version: number } | undefined;
+  readonly application:
+    | { readonly name: string; readonly version: number; readonly installers: readonly Installer[] }
+    | undefined;
   /** Genesis keys, as in `endorsers`. */
   readonly voters: readonly string[];
   readonly confirmed: bigint | undefined;
@@ -60,7 +71,7 @@ export type ProposalRule =
 export type VoteRule = 'proposal' | 'voter' | 'once' | 'signature';
 
 export function initialUpdateState(parameters: Parameters): UpdateState {
-  return { version: [0, 0, 0], parameters, applications: {}, proposals: [], candidates: [] };
+  return { version: [0, 0, 0], parameters, applications: {}, releases: [], proposals: [], candidates: [] };
 }
 
 /** At an epoch boundary, adopts the newest stable candidate and discards all other proposals. */
@@ -68,7 +79,7 @@ export function adoptUpdate(updates: UpdateState, firstSlot: bigint, k: bigint):
   const due = updates.candidates.find(({ slot }) => slot + 4n * k <= firstSlot);
   if (due === undefined) return updates;
   const { version, parameters } = due;
-  return { version, parameters, applications: updates.applications, proposals: [], candidates: [] };
+  return { ...updates, version, parameters, proposals: [], candidates: [] };
 }
 
 /** @param magic the protocol magic @throws CodedError BYRON_PROPOSAL */
@@ -110,17 +121,17 @@ function protocolChange(updates: UpdateState, { version, changes, bytes }: Propo
 }
 
 function applicationChange(updates: UpdateState, proposal: Proposal): Pending['application'] {
-  const { application: name, applicationVersion: version, systems } = proposal;
+  const { application: name, applicationVersion: version, installers } = proposal;
   const old = Object.hasOwn(updates.applications, name) ? updates.applications[name] : undefined;
   if (version === old) return undefined;
-  if (!systems.every((system) => SYSTEM.test(system)))
+  if (!installers.every(({ system }) => SYSTEM.test(system)))
     throw refuse('system_name', 'a system tag must be at most 10 ASCII characters');
   if (updates.proposals.some(({ application, confirmed }) => application?.name === name && confirmed === undefined))
     throw refuse('application_twice', `a version of ${JSON.stringify(name)} is already proposed`);
   if (!NAME.test(name)) throw refuse('application_name', 'the application name must be at most 12 ASCII characters');
   if (old === undefined ? version > 1 : version !== old + 1)
     throw refuse('application', `version ${version} of ${JSON.stringify(name)} does not follow ${old ?? 'none'}`);
-  return { name, version };
+  return { name, version, installers };
 }
 
 /** @param voter the genesis key that the vote counts for, if any @throws CodedError BYRON_VOTE */
@@ -141,13 +152,19 @@ export function registerVote(
   if (!isSigned) throw refuse('signature', `The vote of ${voter} has an invalid signature.`);
   const voters = [...pending.voters, voter];
   const isConfirmed = pending.confirmed === undefined && voters.length >= threshold(updates, keys);
-  const { application } = pending;
-  const applications =
-    isConfirmed && application !== undefined
-      ? { ...updates.applications, [application.name]: application.version }
-      : updates.applications;
   const confirmed = isConfirmed ? slot : pending.confirmed;
-  return replace({ ...updates, applications }, { ...pending, voters, confirmed });
+  return replace(isConfirmed ? release(updates, pending, slot) : updates, { ...pending, voters, confirmed });
+}
+
+/** Adopts the software version of a confirmed proposal. */
+function release(updates: UpdateState, { application }: Pending, slot: bigint): UpdateState {
+  if (application === undefined) return updates;
+  const { name, version, installers } = application;
+  return {
+    ...updates,
+    applications: { ...updates.applications, [name]: version },
+    releases: [...updates.releases.filter((one) => one.name !== name), { name, slot, installers }],
+  };
 }
 
 /** Records a block's endorsement of its protocol version, and drops expired proposals. */
@@ -182,7 +199,7 @@ function replace(updates: UpdateState, pending: Pending): UpdateState {
   return { ...updates, proposals: updates.proposals.map((one) => (one.id === pending.id ? pending : one)) };
 }
 
-function compareVersions(a: Version, b: Version): number {
+export function compareVersions(a: Version, b: Version): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 }
 

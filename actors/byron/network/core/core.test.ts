@@ -139,7 +139,8 @@ test('addresses are classified by reachability', () => {
 test('local state queries are answered as by current Cardano nodes', () => {
   const calendar = { startMs: 1_506_203_091_000, slotMs: 20_000, k: 2_160 };
   const tip = { point: at(3), blockNumber: 300n };
-  const ask = (query: string, where = tip): string => toHex(answerQuery(bytesOf(query), where, calendar));
+  const ask = (query: string, where = tip, version = 16): string =>
+    toHex(answerQuery(bytesOf(query), { ...where, updateState: bytesOf('17') }, calendar, version));
   // 23 September 2017 is day 266; 21:44:51 UTC.
   assert.equal(ask('8101'), `831907e119010a1b${(78_291n * 10n ** 12n).toString(16).padStart(16, '0')}`);
   assert.equal(ask('8102'), '820119012c');
@@ -148,7 +149,12 @@ test('local state queries are answered as by current Cardano nodes', () => {
   assert.equal(ask('820082028101'), '00');
   assert.equal(ask('820082028100'), '9f8383000000f684195460194e2083001910e081001910e0ff');
   assert.equal(ask('8200820082018100'), '828201675368656c6c65798200654279726f6e');
-  assert.throws(() => ask('8109'), { code: 'PEER_PROTOCOL' });
+  assert.equal(ask('820082028100', tip, 15), '9f8383000000f683195460194e2083001910e08100ff');
+  assert.equal(ask('82008200820000'), '8117');
+  assert.equal(ask('82008301810000'), '8183000000');
+  assert.equal(ask('82008301810001'), '80');
+  for (const unknown of ['8109', '82008200820001', '820082028107', '82008301810100'])
+    assert.throws(() => ask(unknown), { code: 'PEER_PROTOCOL', message: new RegExp(`state query .*: ${unknown}$`) });
 });
 
 test('a transaction offered by several peers at once is fetched from one, or from the next if that one fails', async () => {

@@ -1,8 +1,10 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import type { Traces } from '../../traces.ts';
 import type { ChangeNotifier } from '../core/change-notifier.ts';
 import type { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import type { KnownTransactions } from '../core/known-transactions.ts';
+import type { PeerEncodings } from '../core/peer-encodings.ts';
 import type { SlotConfig } from '../core/state-queries.ts';
 import type { NetworkMetrics } from '../metrics.ts';
 import type { StorageClient } from './storage-client.ts';
@@ -15,6 +17,8 @@ export interface NetworkContext {
   readonly random: Random;
   readonly metrics: NetworkMetrics;
   readonly transactions: KnownTransactions;
+  readonly encodings: PeerEncodings;
+  readonly traces: Traces;
   /** Block assignments, and a notifier for changes to them. */
   readonly claims: InFlightBlocks<object>;
   readonly claimed: ChangeNotifier;

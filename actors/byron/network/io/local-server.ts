@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { localChainSync } from '../core/protocols/chain-sync.ts';
-import type { VersionData } from '../core/protocols/handshake.ts';
+import { CLIENT_BIT, type VersionData } from '../core/protocols/handshake.ts';
 import { localSubmission } from '../core/protocols/local-submission.ts';
 import { stateQuery } from '../core/protocols/state-query.ts';
 import type { PeerEncoding } from '../core/protocols/transaction-encoding.ts';
@@ -13,7 +13,7 @@ import type { NetworkContext } from './context.ts';
 import { Connection } from './mux/connection.ts';
 import { respondToHandshake } from './mux/handshake.ts';
 import { serve } from './mux/serve.ts';
-import { followChainBlocks, serveChain } from './responder/chain-sync.ts';
+import { serveLocalChain } from './responder/chain-sync.ts';
 import { serveSubmission } from './responder/local-submission.ts';
 import { serveState } from './responder/state-query.ts';
 import { serveMempool } from './responder/tx-monitor.ts';
@@ -70,17 +70,19 @@ export class LocalServer {
   }
 
   async #serve(socket: Socket): Promise<void> {
-    const { clock, metrics, storage, calendar } = this.#shared;
+    const shared = this.#shared;
+    const { clock, metrics, storage } = shared;
     const traffic = { moved: (direction: string, n: number) => metrics.bytes.inc({ with: 'client', direction }, n) };
     const connection = new Connection(socket, clock, traffic);
     this.#open.add(connection);
     void connection.closed.then((reason) => this.#ended(connection, reason));
     try {
-      if (!(await respondToHandshake(connection, 'client', this.#offer))) return;
+      const agreement = await respondToHandshake(connection, 'client', this.#offer);
+      if (!agreement) return;
       const dialect: PeerEncoding = { form: 'kind' };
-      serve(connection, localChainSync, (channel) => serveChain(channel, storage, followChainBlocks(storage)));
-      serve(connection, localSubmission, (channel) => serveSubmission(channel, storage, dialect));
-      serve(connection, stateQuery, (channel) => serveState(channel, storage, calendar));
+      serve(connection, localChainSync, (channel) => serveLocalChain(channel, shared));
+      serve(connection, localSubmission, (channel) => serveSubmission(channel, shared, dialect));
+      serve(connection, stateQuery, (channel) => serveState(channel, shared, agreement.version & ~CLIENT_BIT));
       serve(connection, txMonitor, (channel) => serveMempool(channel, storage, dialect));
       connection.settled();
     } catch (error) {
@@ -92,7 +94,7 @@ export class LocalServer {
     this.#open.delete(connection);
     const { code = 'INTERNAL_ERROR' } = reason as { code?: string };
     this.#shared.metrics.ended.inc({ with: 'client', reason: code });
-    const level = code === 'PEER_CLOSED' ? 'debug' : 'info';
+    const level = code === 'PEER_CLOSED' ? 'debug' : code === 'PEER_PROTOCOL' ? 'warn' : 'info';
     this.#log[level]({ code, reason: reason.message }, 'local client disconnected');
   }
 }

@@ -6,10 +6,12 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
+import { openTraces } from '../../traces.ts';
 import type { NetworkStart } from '../config.ts';
 import { ChangeNotifier } from '../core/change-notifier.ts';
 import { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
+import { PeerEncodings } from '../core/peer-encodings.ts';
 import { NetworkMetrics } from '../metrics.ts';
 import type { ByronPeer } from '../protocol.ts';
 import type { NetworkContext } from './context.ts';
@@ -47,6 +49,7 @@ export class Network {
     const metrics = new NetworkMetrics(environment.metrics, {
       peers: (phase) => peers.count(phase),
       inbound: () => peers.inbound,
+      outbound: () => peers.outbound,
       clients: () => clients?.count ?? 0,
     });
     const shared: NetworkContext = {
@@ -60,6 +63,8 @@ export class Network {
         k: genesis.k,
       },
       transactions: new KnownTransactions(),
+      encodings: new PeerEncodings(),
+      traces: openTraces(log, start.traces),
       claims: new InFlightBlocks(),
       claimed: new ChangeNotifier(),
     };

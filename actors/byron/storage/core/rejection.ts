@@ -90,7 +90,7 @@ function certificateReason({ epoch, issuer }: Certificate, rule: DelegationRule,
 }
 
 function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, parameters }: PendingState): Uint8Array {
-  const { version, changes, application, applicationVersion, systems, bytes, proposer } = proposal;
+  const { version, changes, application, applicationVersion, installers, bytes, proposer } = proposal;
   const software = record(text(application), uint(applicationVersion));
   const tooLarge = (most: bigint, size: bigint): Uint8Array => record(uint(most), uint(size));
   const next = { ...parameters, ...changes };
@@ -122,7 +122,10 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
     case 'application_name':
       return record(uint(11), record(uint(0), misnamed(application, 12, 0)));
     case 'system_name':
-      return record(uint(12), misnamed(systems.find((system) => !/^[ -~]{0,10}$/.test(system)) ?? '', 10, 1));
+      return record(
+        uint(12),
+        misnamed(installers.map(({ system }) => system).find((system) => !/^[ -~]{0,10}$/.test(system)) ?? '', 10, 1),
+      );
     case 'nothing':
       return record(uint(13));
   }

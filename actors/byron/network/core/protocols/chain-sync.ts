@@ -1,10 +1,14 @@
 import { CborReader } from '../../../chain/cbor-reader.ts';
 import { embedded, record, uint } from '../../../chain/cbor-writer.ts';
+import { eraName } from '../../../chain/eras.ts';
 import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
+import { chainError } from '../peer-errors.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 
 /** The era index. Byron is the only era on this chain. */
+/** The peer's chain will not change, so there is no hurry to dial it again. */
+const LATER_ERA_REST_MS = 600_000;
 const BYRON = 0;
 const HEADER_BYTES_MAX = 65_535;
 
@@ -104,7 +108,12 @@ export function encodeHeader({ kind, size, header }: StoredHeader): Uint8Array {
 export function readHeader(content: Uint8Array): TaggedHeader & { readonly size: number } {
   const reader = new CborReader(content);
   reader.record(2);
-  reader.small(BYRON);
+  const era = reader.small();
+  if (era !== BYRON)
+    throw chainError(
+      `the peer's chain continues in a later era (${eraName(era)}). Only Byron is supported`,
+      LATER_ERA_REST_MS,
+    );
   reader.record(2);
   reader.record(2);
   const kind = reader.small(1);

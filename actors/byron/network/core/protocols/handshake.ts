@@ -5,7 +5,7 @@ import { readList } from './point.ts';
 
 /** Node-to-node or node-to-client. N2C version numbers have an extra bit set. */
 export type ProtocolSuite = 'node' | 'client';
-const CLIENT_BIT = 0x8000;
+export const CLIENT_BIT = 0x8000;
 const VERSIONS = { node: [7, 16], client: [9, 23] } as const;
 /** The versions that added fields to the version data. */
 const NODE_SHARING = 11;

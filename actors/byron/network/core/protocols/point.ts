@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../../../wasm/bytes.ts';
+import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
 import type { CborReader } from '../../../chain/cbor-reader.ts';
 import { blob, record, uint } from '../../../chain/cbor-writer.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
@@ -42,4 +42,9 @@ export function readTip(reader: CborReader): Tip {
 export function readList<T>(reader: CborReader, read: () => T): T[] {
   if (reader.bytes[reader.at] === 0x9f) return reader.list(read);
   return Array.from({ length: reader.array() }, read);
+}
+
+/** A point as log fields. */
+export function pointFields({ slot, hash }: Point): { slot: bigint; hash: string } {
+  return { slot, hash: toHex(hash) };
 }

@@ -1,12 +1,12 @@
 import { CborReader } from '../../../chain/cbor-reader.ts';
 import { blob, embedded, record, text, uint } from '../../../chain/cbor-writer.ts';
+import { eraName } from '../../../chain/eras.ts';
 import { HASH_BYTES } from '../../../chain/hashes.ts';
 import type { MempoolItem } from '../../../storage/protocol.ts';
 
 const BYRON = 0;
 const TRANSACTION = 0;
 const KIND_MAX = 3;
-const ERAS = ['Byron', 'Shelley', 'Allegra', 'Mary', 'Alonzo', 'Babbage', 'Conway', 'Dijkstra'];
 
 /**
  * How a peer encodes transactions and their ids. Haskell nodes include the kind, `[0, [0, transaction]]`. Some third-party
@@ -17,6 +17,8 @@ export type TxEncoding = 'kind' | 'embedded';
 /** The encoding that the peer of a connection used last. */
 export interface PeerEncoding {
   form: TxEncoding;
+  /** Whether ids were offered on this connection, and whether the peer has shown that it can read them. */
+  offer?: 'sent' | 'understood';
 }
 
 /** The id of an item of a mempool. */
@@ -68,7 +70,7 @@ export function decodeItem(
 
 /** Encodes the published rejection for an item of a later era. */
 export function eraMismatch({ era }: LaterEraItem): Uint8Array {
-  const named = (index: number): Uint8Array => record(uint(index), text(ERAS[index] ?? 'unknown'));
+  const named = (index: number): Uint8Array => record(uint(index), text(eraName(index)));
   return record(named(era), named(BYRON));
 }
 

@@ -4,6 +4,7 @@ import { hasHeader, type OfferedHeader } from '../../core/header.ts';
 import { STALL_MS } from '../../core/in-flight-blocks.ts';
 import { chainError, protocolViolation } from '../../core/peer-errors.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
+import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 import { sleep, waitForChange } from '../wait.ts';
@@ -24,12 +25,14 @@ export async function fetchBlocks(
   followed: ChainSyncState,
   shared: NetworkContext,
 ): Promise<void> {
-  const { claims, claimed, clock } = shared;
+  const { claims, claimed, clock, traces } = shared;
   while (!followed.isStopping) {
     const { count } = followed.news;
     const claimedBefore = claimed.count;
     const missing = await findMissing(followed, shared);
     const run = claims.take(channel, missing, clock.monotonicMs());
+    if (missing.length > 0)
+      traces['BlockFetch.Decision']?.info({ missing: missing.length, assigned: run.length }, 'assigned missing blocks');
     if (run.length > 0) {
       const isThere = await fetchRun(channel, run, followed, shared).finally(() => {
         claims.release(channel);
@@ -107,6 +110,10 @@ async function fetchRun(
       for (answered++; answered < asked; answered++) await receiveRange(channel, ranges[answered] ?? [], shared);
       return false;
     }
+    shared.traces['BlockFetch.Client']?.info(
+      { blocks: blocks.length, ...pointFields(last(range).point) },
+      'fetched blocks',
+    );
     await store(blocks, shared);
     followed.candidate.stored(last(range));
     followed.news.notify();

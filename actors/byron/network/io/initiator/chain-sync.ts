@@ -4,6 +4,7 @@ import type { ChangeNotifier } from '../../core/change-notifier.ts';
 import { readOfferedHeader } from '../../core/header.ts';
 import { chainError } from '../../core/peer-errors.ts';
 import type { ChainSyncMessage } from '../../core/protocols/chain-sync.ts';
+import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 import { sleep } from '../wait.ts';
@@ -53,7 +54,7 @@ export interface ChainSyncState {
 export async function followHeaders(
   channel: Channel<ChainSyncMessage>,
   followed: ChainSyncState,
-  { calendar, random }: NetworkContext,
+  { calendar, random, traces }: NetworkContext,
 ): Promise<void> {
   const { candidate, news } = followed;
   // A fork starts at most k blocks back, and is adopted once it is longer.
@@ -74,10 +75,15 @@ export async function followHeaders(
     if (message.type === 'forward') {
       const header = readOfferedHeader(message.content, calendar.k);
       candidate.extend(header);
+      traces['ChainSync.Client']?.info(
+        { block: header.blockNumber, ...pointFields(header.point) },
+        'received a header',
+      );
       // A boundary block shares its predecessor's number. One extra request is harmless.
       distance = Math.max(1, Number(message.tip.blockNumber - header.blockNumber));
     } else if (message.type === 'backward') {
       candidate.rollBack(message.point);
+      traces['ChainSync.Client']?.info(pointFields(message.point), 'received a rollback');
       // The next header will tell the distance to the tip.
       distance = 1;
     }

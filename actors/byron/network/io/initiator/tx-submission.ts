@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../../../wasm/bytes.ts';
+import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
 import type { MempoolEntry, MempoolItem } from '../../../storage/protocol.ts';
 import { protocolViolation } from '../../core/peer-errors.ts';
 import { decodeId, encodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
@@ -13,7 +13,7 @@ const WRAPPER_BYTES = 4;
 /** Offers each new mempool transaction to a peer once. */
 export async function offerTransactions(
   channel: Channel<TxSubmissionMessage>,
-  { storage, transactions, metrics }: NetworkContext,
+  { storage, transactions, metrics, traces }: NetworkContext,
   dialect: PeerEncoding,
 ): Promise<void> {
   await channel.send({ type: 'init' });
@@ -21,6 +21,7 @@ export async function offerTransactions(
   let offered: readonly MempoolEntry[] = [];
   for (;;) {
     const message = await channel.receive();
+    if (dialect.offer === 'sent') dialect.offer = 'understood';
     if (message.type === 'request') {
       const ids = message.ids.map((id) => decodeId(id).id);
       const isOffered = (id: Uint8Array): boolean => offered.some((one) => equalBytes(one.id, id));
@@ -28,10 +29,12 @@ export async function offerTransactions(
       const { items } = await storage.ask('pendingItems', { ids });
       const present = items.filter((item): item is MempoolItem => item !== null);
       metrics.transactions.inc({ direction: 'out' }, present.length);
+      traces['TxSubmission.TxOutbound']?.info({ ids: ids.map(toHex), found: present.length }, 'sent transactions');
       await channel.send({ type: 'items', items: present.map((item) => encodeItem(item, dialect.form)) });
     } else if (message.type === 'waitForIds' || message.type === 'askForIds') {
       offered = acknowledge(offered, message);
-      const fresh = await pending(storage, place, message.wanted, message.type === 'waitForIds');
+      const fresh = await pending(storage, place, message.wanted, message.type === 'waitForIds', dialect);
+      if (fresh.length > 0) dialect.offer ??= 'sent';
       offered = [...offered, ...fresh];
       for (const { id } of fresh) transactions.add(id);
       const ids = fresh.map((one) => ({ id: encodeId(one, dialect.form), size: one.size + WRAPPER_BYTES }));
@@ -65,13 +68,16 @@ async function pending(
   place: { ticket: bigint; life: number },
   limit: number,
   isPatient: boolean,
+  dialect: PeerEncoding,
 ): Promise<readonly MempoolEntry[]> {
   for (;;) {
     const { count } = storage.mempool;
     if (place.life !== storage.lives) Object.assign(place, { ticket: 0n, life: storage.lives });
     const { entries } = await storage.ask('pendingAfter', { ticket: place.ticket, limit });
     place.ticket = entries.at(-1)?.ticket ?? place.ticket;
-    if (entries.length > 0 || !isPatient) return entries;
-    await storage.mempool.after(count);
+    // The embedded encoding has no form for certificates, proposals and votes.
+    const sendable = entries.filter(({ kind }) => kind === 0 || dialect.form === 'kind');
+    if (sendable.length > 0 || !isPatient) return sendable;
+    if (entries.length === 0) await storage.mempool.after(count);
   }
 }

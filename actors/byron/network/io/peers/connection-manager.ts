@@ -103,6 +103,10 @@ export class ConnectionManager {
     return this.#accepted;
   }
 
+  get outbound(): number {
+    return [...this.#sessions.values()].filter(({ peer }) => peer.inboundId === undefined).length;
+  }
+
   list(): ByronPeer[] {
     const known = this.#governor.list();
     const listed = new Set(known.map(({ address }) => idOf(address)));

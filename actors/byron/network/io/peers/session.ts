@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { PeerAddress } from '../../core/address.ts';
+import { tracesForPeer } from '../../../traces.ts';
+import { formatAddress, type PeerAddress } from '../../core/address.ts';
 import { Candidate } from '../../core/candidate.ts';
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { blockFetch } from '../../core/protocols/block-fetch.ts';
@@ -18,7 +19,7 @@ import type { Channel } from '../mux/channel.ts';
 import type { Connection } from '../mux/connection.ts';
 import { serve } from '../mux/serve.ts';
 import { serveBlocks } from '../responder/block-fetch.ts';
-import { followChainHeaders, serveChain } from '../responder/chain-sync.ts';
+import { serveHeaders } from '../responder/chain-sync.ts';
 import { serveKeepAlive } from '../responder/keep-alive.ts';
 import { servePeers } from '../responder/peer-sharing.ts';
 import { receiveTransactions } from '../responder/tx-submission.ts';
@@ -42,7 +43,7 @@ export class PeerSession {
   readonly peer: PeerAddress;
   readonly #connection: Connection;
   readonly #shared: NetworkContext;
-  readonly #dialect: PeerEncoding = { form: 'kind' };
+  readonly #dialect: PeerEncoding;
   readonly #sharing: Channel<PeerSharingMessage> | undefined;
   #followed: ChainSyncState | undefined;
   /** Round-trip time of the last keep-alive. */
@@ -51,7 +52,9 @@ export class PeerSession {
   constructor({ peer, connection, agreement, isInbound, shared, knownPeers }: SessionOptions) {
     this.peer = peer;
     this.#connection = connection;
-    this.#shared = shared;
+    this.#shared = { ...shared, traces: tracesForPeer(shared.traces, formatAddress(peer)) };
+    this.#dialect = shared.encodings.open(peer);
+    void connection.closed.then(() => shared.encodings.close(peer, this.#dialect));
     const isDuplex = !agreement.initiatorOnly;
     if (isInbound || isDuplex) this.#serve(agreement, knownPeers);
     if (!isInbound || isDuplex) {
@@ -121,8 +124,7 @@ export class PeerSession {
   #serve(agreement: NegotiatedVersion, knownPeers: SessionOptions['knownPeers']): void {
     const connection = this.#connection;
     const shared = this.#shared;
-    const { storage } = shared;
-    serve(connection, chainSync, (channel) => serveChain(channel, storage, followChainHeaders(storage)));
+    serve(connection, chainSync, (channel) => serveHeaders(channel, shared));
     serve(connection, blockFetch, (channel) => serveBlocks(channel, shared));
     serve(connection, txSubmission, (channel) => receiveTransactions(channel, shared, this.#dialect));
     serve(connection, keepAlive, serveKeepAlive);

@@ -1,6 +1,7 @@
 import type { ReplyOf } from '../../../../../runtime/messaging/protocol.ts';
 import type { Point, StorageProtocol, StoredBlock } from '../../../storage/protocol.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
+import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 
@@ -17,7 +18,7 @@ export async function serveBlocks(channel: Channel<BlockFetchMessage>, shared: N
 
 async function sendRange(
   channel: Channel<BlockFetchMessage>,
-  { storage, metrics }: NetworkContext,
+  { storage, metrics, traces }: NetworkContext,
   { from, to }: { from: Point; to: Point },
 ): Promise<void> {
   for (let after: Point | null = null; ; ) {
@@ -35,6 +36,8 @@ async function sendRange(
     if (after === null) await channel.send({ type: 'start' });
     for (const { bytes } of blocks) await channel.send({ type: 'block', bytes });
     metrics.blocks.inc({ direction: 'out' }, blocks.length);
+    metrics.servedBlocks.inc(blocks.length);
+    traces['BlockFetch.Server']?.info({ blocks: blocks.length, ...pointFields(last.point) }, 'sent blocks');
     if (isEnd) return channel.send({ type: 'end' });
     after = last.point;
   }

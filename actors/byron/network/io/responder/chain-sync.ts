@@ -1,4 +1,7 @@
+import type { Point } from '../../../storage/protocol.ts';
 import { type ChainSyncMessage, encodeBlock, encodeHeader } from '../../core/protocols/chain-sync.ts';
+import { pointFields } from '../../core/protocols/point.ts';
+import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 import type { StorageClient } from '../storage-client.ts';
 import { Follower } from './follower.ts';
@@ -6,46 +9,71 @@ import { Follower } from './follower.ts';
 const HEADERS_AT_ONCE = 100;
 const BLOCKS_AT_ONCE = 16;
 
-/** Follows headers, for N2N. */
-export function followChainHeaders(storage: StorageClient): Follower {
-  return new Follower(storage, async (after) => {
+/** The N2N chain-sync responder, which sends headers. */
+export function serveHeaders(
+  channel: Channel<ChainSyncMessage>,
+  { storage, metrics, traces }: NetworkContext,
+): Promise<void> {
+  const follower = new Follower(storage, async (after) => {
     const { headers, ...answer } = await storage.ask('headersAfter', { after, limit: HEADERS_AT_ONCE });
     return { ...answer, entries: headers.map((one) => ({ point: one.point, content: encodeHeader(one) })) };
   });
-}
-
-/** Follows blocks, for N2C. */
-export function followChainBlocks(storage: StorageClient): Follower {
-  return new Follower(storage, async (after) => {
-    const { blocks, ...answer } = await storage.ask('blocksAfter', { after, limit: BLOCKS_AT_ONCE });
-    return { ...answer, entries: blocks.map((one) => ({ point: one.point, content: encodeBlock(one) })) };
+  return serveChain(channel, storage, follower, (message) => {
+    if (message.type === 'forward') metrics.servedHeaders.inc();
+    traces['ChainSync.ServerHeader']?.info(describe(message, follower), 'sent a chain-sync response');
   });
 }
 
-/** The chain-sync responder. */
-export async function serveChain(
+/** The N2C chain-sync responder, which sends blocks. */
+export function serveLocalChain(
+  channel: Channel<ChainSyncMessage>,
+  { storage, traces }: NetworkContext,
+): Promise<void> {
+  const follower = new Follower(storage, async (after) => {
+    const { blocks, ...answer } = await storage.ask('blocksAfter', { after, limit: BLOCKS_AT_ONCE });
+    return { ...answer, entries: blocks.map((one) => ({ point: one.point, content: encodeBlock(one) })) };
+  });
+  return serveChain(channel, storage, follower, (message) =>
+    traces['ChainSync.ServerBlock']?.info(describe(message, follower), 'sent a chain-sync response'),
+  );
+}
+
+async function serveChain(
   channel: Channel<ChainSyncMessage>,
   storage: StorageClient,
   follower: Follower,
+  onSent: (message: ChainSyncMessage) => void,
 ): Promise<void> {
   for (;;) {
-    const message = await channel.receive();
-    if (message.type === 'done') return;
-    if (message.type === 'find') {
-      const { point, tip } = await follower.find(message.points);
-      await channel.send(point === null ? { type: 'notFound', tip } : { type: 'found', point, tip });
-    } else {
-      await sendNext(channel, storage, follower);
-    }
+    const request = await channel.receive();
+    if (request.type === 'done') return;
+    const response =
+      request.type === 'find' ? await intersect(follower, request.points) : await nextStep(channel, storage, follower);
+    await channel.send(response);
+    onSent(response);
   }
 }
 
-async function sendNext(channel: Channel<ChainSyncMessage>, storage: StorageClient, follower: Follower): Promise<void> {
+async function intersect(follower: Follower, points: readonly Point[]): Promise<ChainSyncMessage> {
+  const { point, tip } = await follower.find(points);
+  return point === null ? { type: 'notFound', tip } : { type: 'found', point, tip };
+}
+
+/** At the tip, this tells the client to wait, and waits for the chain to change. */
+async function nextStep(
+  channel: Channel<ChainSyncMessage>,
+  storage: StorageClient,
+  follower: Follower,
+): Promise<ChainSyncMessage> {
   for (let hasWaited = false; ; hasWaited = true) {
     const { count } = storage.chain;
     const step = await follower.next();
-    if (step) return channel.send(step);
+    if (step) return step;
     if (!hasWaited) await channel.send({ type: 'await' });
     await storage.chain.after(count);
   }
+}
+
+function describe({ type }: ChainSyncMessage, { point }: Follower): object {
+  return { response: type, ...pointFields(point) };
 }

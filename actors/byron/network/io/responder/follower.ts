@@ -36,6 +36,10 @@ export class Follower {
     this.#read = read;
   }
 
+  get point(): Point {
+    return this.#at;
+  }
+
   /** Moves to the first of the points that is on the chain. Stays in place if none is. */
   async find(points: readonly Point[]): Promise<{ point: Point | null; tip: Tip }> {
     const { point, tip } = await this.#storage.ask('intersect', { points: [...points] });

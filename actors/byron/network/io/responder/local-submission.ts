@@ -1,13 +1,14 @@
+import { toHex } from '../../../../../wasm/bytes.ts';
 import { protocolViolation } from '../../core/peer-errors.ts';
 import type { LocalSubmissionMessage } from '../../core/protocols/local-submission.ts';
 import { decodeItem, eraMismatch, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
+import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import type { StorageClient } from '../storage-client.ts';
 
 /** The local tx-submission responder. The client waits while the mempool is full. */
 export async function serveSubmission(
   channel: Channel<LocalSubmissionMessage>,
-  storage: StorageClient,
+  { storage, traces }: NetworkContext,
   dialect: PeerEncoding,
 ): Promise<void> {
   for (;;) {
@@ -20,7 +21,11 @@ export async function serveSubmission(
     }
     dialect.form = sent.form;
     const [verdict] = await storage.submit([sent.item], () => channel.isOpen);
-    const { code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
+    const { id = new Uint8Array(), code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
+    traces['TxSubmission.LocalServer']?.info(
+      { id: toHex(id), result: code || 'accepted' },
+      'a local client submitted a transaction',
+    );
     // The protocol has no rejection reason for undecodable items.
     if (code !== '' && reason.length === 0) throw protocolViolation(`a malformed transaction. ${why}`);
     await channel.send(code === '' ? { type: 'accepted' } : { type: 'rejected', reason });

@@ -1,36 +1,28 @@
-import type { Tip } from '../../../storage/protocol.ts';
-import { isSamePoint } from '../../core/protocols/point.ts';
-import type { StateQueryMessage, Target } from '../../core/protocols/state-query.ts';
-import { answerQuery, type SlotConfig } from '../../core/state-queries.ts';
+import type { LedgerView } from '../../../storage/protocol.ts';
+import type { StateQueryMessage } from '../../core/protocols/state-query.ts';
+import { answerQuery } from '../../core/state-queries.ts';
+import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import type { StorageClient } from '../storage-client.ts';
 
-/** The local state-query responder. */
+/** The local state-query responder. An acquired state stays valid while the chain changes. @param version the N2C version */
 export async function serveState(
   channel: Channel<StateQueryMessage>,
-  storage: StorageClient,
-  calendar: SlotConfig,
+  { storage, calendar }: NetworkContext,
+  version: number,
 ): Promise<void> {
-  let state: Tip | undefined;
+  let state: LedgerView | null = null;
   for (;;) {
     const message = await channel.receive();
     if (message.type === 'done') return;
     if (message.type === 'acquire' || message.type === 'reacquire') {
-      const found = await acquire(message.target, storage);
-      state = typeof found === 'string' ? undefined : found;
-      await channel.send(typeof found === 'string' ? { type: 'failed', reason: found } : { type: 'acquired' });
+      const { target } = message;
+      const { view, isTooOld } = await storage.ask('ledgerAt', {
+        at: target.at === 'point' ? target.point : target.at,
+      });
+      state = view;
+      await channel.send(view ? { type: 'acquired' } : { type: 'failed', reason: isTooOld ? 'tooOld' : 'notOnChain' });
     } else if (message.type === 'query' && state) {
-      await channel.send({ type: 'result', content: answerQuery(message.content, state, calendar) });
+      await channel.send({ type: 'result', content: answerQuery(message.content, state, calendar, version) });
     }
   }
-}
-
-/** Only the states at the tip and at the immutable tip can be acquired. */
-async function acquire(target: Target, storage: StorageClient): Promise<Tip | 'tooOld' | 'notOnChain'> {
-  const { tip, immutable } = await storage.ask('tips', {});
-  if (target.at !== 'point') return target.at === 'tip' ? tip : immutable;
-  const known = [tip, immutable].find(({ point }) => isSamePoint(point, target.point));
-  if (known) return known;
-  const { point } = await storage.ask('intersect', { points: [target.point] });
-  return point === null ? 'notOnChain' : 'tooOld';
 }

@@ -1,3 +1,4 @@
+import { toHex } from '../../../../../wasm/bytes.ts';
 import { protocolViolation } from '../../core/peer-errors.ts';
 import { decodeId, decodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
@@ -29,11 +30,12 @@ export async function receiveTransactions(
 async function take(
   offered: readonly OfferedId[],
   channel: Channel<TxSubmissionMessage>,
-  { storage, transactions, metrics }: NetworkContext,
+  { storage, transactions, metrics, traces }: NetworkContext,
   dialect: PeerEncoding,
 ): Promise<void> {
   const ids = offered.map(({ id }) => decodeId(id));
   dialect.form = ids[0]?.form ?? dialect.form;
+  dialect.offer = 'understood';
   const { items: pending } = await storage.ask('pendingItems', { ids: ids.map(({ id }) => id) });
   // Request the ids in their original bytes, because clients encode them differently.
   const absent = ids.flatMap(({ id }, i) => (pending[i] ? [] : [{ id, sent: (offered[i] as OfferedId).id }]));
@@ -46,6 +48,9 @@ async function take(
     metrics.transactions.inc({ direction: 'in' }, answer.items.length);
     const items = answer.items.map(decodeItem).flatMap((sent) => ('era' in sent ? [] : [sent.item]));
     const verdicts = await storage.submit(items, () => channel.isOpen);
-    for (const { id, code } of verdicts) if (code === '') transactions.add(id);
+    for (const { id, code } of verdicts) {
+      if (code === '') transactions.add(id);
+      traces['TxSubmission.TxInbound']?.info({ id: toHex(id), result: code || 'accepted' }, 'received a transaction');
+    }
   });
 }

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readTopology } from './topology.ts';
+
+const accessPoints = [{ address: '127.0.0.1', port: 3001 }];
+const producers = [{ addr: '127.0.0.1', port: 3001, valency: 1 }];
+const cluster = [
+  { nodeId: 0, nodeAddress: { addr: '127.0.0.1', port: 3000 }, producers },
+  { nodeId: 1, nodeAddress: { addr: '127.0.0.1', port: 3001 }, producers: [] },
+];
+const local = [{ places: accessPoints, hot: 1, warm: 1, advertise: false }];
+
+test('every published topology format gives the same peers', () => {
+  const texts = [
+    JSON.stringify(cluster),
+    JSON.stringify({ resultcode: '201', Producers: producers }),
+    JSON.stringify({ LocalRoots: { groups: [{ localRoots: { accessPoints }, valency: 1 }] }, PublicRoots: [] }),
+    JSON.stringify({
+      localRoots: [
+        { accessPoints, trustable: true },
+        { accessPoints, behindFirewall: true },
+      ],
+    }),
+    'Producers:\n  - addr: 127.0.0.1\n    port: 3001\n',
+  ];
+  for (const text of texts) assert.deepEqual(readTopology(text, { port: 3000 }), { local, public: [] }, text);
+  assert.deepEqual(readTopology(JSON.stringify(cluster), { id: 0, port: 3001 }).local, local);
+  for (const file of [{ PublicRoots: [{ publicRoots: { accessPoints } }] }, { bootstrapPeers: accessPoints }])
+    assert.deepEqual(readTopology(JSON.stringify(file)), { local: [], public: accessPoints });
+});
+
+test('a topology whose peers would be lost is refused with the cause', () => {
+  const refused: readonly (readonly [unknown, RegExp])[] = [
+    [cluster, /exactly one must have port 9.*NodeId/],
+    [{ producers }, /must be spelled Producers/],
+    [{ peers: producers }, /none of the keys/],
+    [{ wallet: { relays: [[{ host: 'localhost' }]] } }, /cardano-sl/],
+    [{ Producers: producers, localRoots: [{ accessPoints }] }, /two formats/],
+    [{ bootstrapPeers: [{ address: 'localhost' }] }, /SRV/],
+    [{ bootstrapPeers: [{ address: '127.0.0.1:3001', port: 3001 }] }, /without a port/],
+    [null, /expected object/],
+  ];
+  for (const [file, message] of refused)
+    assert.throws(() => readTopology(JSON.stringify(file), { port: 9 }), { code: 'TOPOLOGY_INVALID', message });
+});

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { delegateOf, genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
+import { cardanoCliKey } from '../../actors/byron/forge/testing/cardano-cli-key.ts';
+import { temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
+import { BIN, until } from '../support/command.ts';
+import { commandLines } from '../support/pages.ts';
+
+const CONFIGURATION = `ByronGenesisFile: genesis.json
+Protocol: RealPBFT
+RequiresNetworkMagic: RequiresMagic
+hasPrometheus: 0
+hasEKG: 0
+TraceChainDb: True
+`;
+
+it("a Byron node forges with cardano-node's files and flags, as the manual shows", { timeout: 120_000 }, async (t) => {
+  const directory = temporaryDirectory(t);
+  const genesis = JSON.parse(genesisText());
+  genesis.startTime = Math.floor(Date.now() / 1_000);
+  genesis.blockVersionData.slotDuration = '100';
+  const files = {
+    'configuration.yaml': CONFIGURATION,
+    'genesis.json': JSON.stringify(genesis),
+    'topology.json': '{"Producers": []}',
+    'delegate-keys.000.key': cardanoCliKey(delegateOf(0)),
+    'delegation-cert.000.json': JSON.stringify(Object.values(genesis.heavyDelegation)[0]),
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content);
+  const command = commandLines('docs/byron/cardano-node.md').find((line) => line.includes('--signing-key'))!;
+  const node = spawn(process.execPath, [BIN, ...command.split(/\s+/).slice(1), '--port', '0'], { cwd: directory });
+  const exit = once(node, 'exit');
+  let log = '';
+  node.stderr.on('data', (text) => {
+    log += text;
+  });
+  const logged = (text: string, times = 1) =>
+    until(text, async () => {
+      assert.equal(node.exitCode, null, log);
+      return log.split(text).length > times;
+    });
+  try {
+    await logged('"forged a block"');
+    await logged('"trace":"ChainDB"');
+    const nodeFile = join(directory, 'db.potoroo/run/node.json');
+    await until('the addresses', async () => existsSync(nodeFile));
+    const { address, metrics_url, ekg_url } = JSON.parse(readFileSync(nodeFile, 'utf8'));
+
+    const metrics = await (await fetch(`${metrics_url}/metrics`)).text();
+    for (const name of ['ChainDB_metrics_blockNum_int', 'metrics_blockNum_int', 'metrics_Forge_adopted_counter'])
+      assert.match(metrics, new RegExp(`^cardano_node_${name}\\{.*\\} [1-9]`, 'm'));
+    const ekg = JSON.parse(await (await fetch(ekg_url)).text()).cardano.node.metrics;
+    assert(ekg.blockNum.int.val > 0 && ekg.Forge['node-is-leader'].int.val > 0);
+    assert.deepEqual(await (await fetch(`${ekg_url}/cardano/node/metrics/txsInMempool/int`)).json(), {
+      type: 'g',
+      val: 0,
+    });
+    assert.equal((await fetch(`${ekg_url}/constructor`)).status, 404);
+
+    // An invalid topology is not applied, and a valid one keeps the port that was picked.
+    writeFileSync(join(directory, 'topology.json'), '{"producers": []}');
+    node.kill('SIGHUP');
+    await logged('must be spelled Producers');
+    writeFileSync(join(directory, 'topology.json'), '{}');
+    node.kill('SIGHUP');
+    await logged(`"address":"${address}"`, 2);
+    const socket = connect(Number(address.split(':')[1]), '127.0.0.1');
+    await once(socket, 'connect');
+    socket.destroy();
+  } finally {
+    node.kill('SIGINT');
+    await exit;
+  }
+});
