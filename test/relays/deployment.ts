@@ -12,7 +12,6 @@ import { ManagedProcess } from './managed-process.ts';
 export const SERVICE = '0021';
 /** Development accounts of every Ethereum node that has some. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
-const SERVICERS = 2;
 const APPLICATION_STAKE_UPOKT = '1500000000000';
 const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
@@ -48,12 +47,26 @@ export interface Deployment {
   readonly gateway: ManagedProcess;
   /** Of the service, for clients. */
   readonly url: string;
+  readonly backendUrl: string;
+  readonly gatewayHome: string;
   end(): Promise<void>;
 }
 
-export async function createDeployment(directory: string, validators: number): Promise<Deployment> {
+export interface DeploymentOptions {
+  readonly servicers?: number;
+  /** Further genesis parameters. */
+  readonly params?: Readonly<Record<string, string>>;
+  /** Further services of every servicer, by service ID. */
+  readonly services?: Readonly<Record<string, { readonly url: string }>>;
+}
+
+export async function createDeployment(
+  directory: string,
+  validators: number,
+  options: DeploymentOptions = {},
+): Promise<Deployment> {
   const genesis = join(directory, 'genesis.json');
-  writeFileSync(genesis, JSON.stringify(GENESIS));
+  writeFileSync(genesis, JSON.stringify({ params: { ...GENESIS.params, ...options.params } }));
   const network = new LocalNetwork(
     join(directory, 'net'),
     ...['--validators', String(validators), '--genesis', genesis],
@@ -68,7 +81,7 @@ export async function createDeployment(directory: string, validators: number): P
     await network.reaches(1);
     const [ethereum, entry, ...relayed] = await chooseAdditionalPorts(
       network.nodes.map(({ ports }) => ports),
-      SERVICERS + 2,
+      (options.servicers ?? 2) + 2,
     );
     const backendUrl = `http://127.0.0.1:${ethereum}`;
     const backend = new ManagedProcess(
@@ -77,11 +90,11 @@ export async function createDeployment(directory: string, validators: number): P
         ...{ log: join(directory, 'anvil.log'), url: backendUrl },
       },
     );
-    const staking = stakingIn(network);
+    const staking = stakingIn(network, { [SERVICE]: { url: backendUrl }, ...options.services });
     const homes = await Promise.all(
       relayed.map(async (port, index) => {
         const home = join(directory, `servicer-${index + 1}`);
-        return staking.servicer(home, { index, port, backendUrl });
+        return staking.servicer(home, { index, port });
       }),
     );
     const gatewayHome = join(directory, 'gateway');
@@ -94,7 +107,8 @@ export async function createDeployment(directory: string, validators: number): P
     const gateway = partOf('gateway', gatewayHome, entry!);
     parts.push(backend, ...servicers, gateway);
     await Promise.all(parts.map((part) => part.start()));
-    return { network, backend, servicers, homes, gateway, url: `http://127.0.0.1:${entry}/v1/${SERVICE}`, end };
+    const url = `http://127.0.0.1:${entry}/v1/${SERVICE}`;
+    return { network, backend, servicers, homes, gateway, url, backendUrl, gatewayHome, end };
   } catch (error) {
     await end();
     throw error;
@@ -110,17 +124,24 @@ function anvil(): string {
 
 export const CLIENTS = new URL('../../../test/relays/clients', import.meta.url).pathname;
 
-/** An Ethereum node and clients have packages of their own: nobody else needs them. */
+function runInClients(program: string, ...parameters: string[]): void {
+  execFileSync(program, parameters, { cwd: CLIENTS, stdio: ['ignore', 2, 2] });
+}
+
+/** The Ethereum node and its clients are a separate package, because no other test needs them. */
+export function installJavaScriptClients(): void {
+  runInClients('npm', 'install', '--no-audit', '--no-fund', '--loglevel=error');
+}
+
 export function installClients(): void {
-  const run = (...[program, ...parameters]: string[]): unknown =>
-    execFileSync(program!, parameters, { cwd: CLIENTS, stdio: ['ignore', 2, 2] });
-  run('npm', 'install', '--no-audit', '--no-fund', '--loglevel=error');
-  run('python3', '-m', 'venv', 'node_modules/.python');
-  run('node_modules/.python/bin/pip', 'install', '--quiet', '--requirement', 'requirements.txt');
+  installJavaScriptClients();
+  runInClients('python3', '-m', 'venv', 'node_modules/.python');
+  runInClients('node_modules/.python/bin/pip', 'install', '--quiet', '--requirement', 'requirements.txt');
 }
 
 /** Stakes with the money of the network's accounts, by the commands of the manual. */
-function stakingIn(network: LocalNetwork) {
+function stakingIn(network: LocalNetwork, services: NonNullable<DeploymentOptions['services']>) {
+  const serviceIds = Object.keys(services).join(',');
   const accounts = join(network.directory, 'accounts');
   const payers = readdirSync(accounts).map((name) => join(accounts, name));
   const nodeUrl = network.node(1).rpc_url;
@@ -131,18 +152,14 @@ function stakingIn(network: LocalNetwork) {
     return createKey(keys, { unencrypted: true });
   };
   return {
-    async servicer(
-      home: string,
-      { index, port, backendUrl }: { index: number; port: number; backendUrl: string },
-    ): Promise<ServicerHome> {
-      const services = { [SERVICE]: { url: backendUrl } };
+    async servicer(home: string, { index, port }: { index: number; port: number }): Promise<ServicerHome> {
       const { address, path } = await homeWith(
         ...[home, { servicer: { port, node_url: nodeUrl, services } }, homeLayout(home).servicerKeys],
       );
       const { address: output } = await createKey(join(home, 'output'), { unencrypted: true });
       await submit('account', 'send', payers[index]!, address, SERVICER_MONEY_UPOKT);
       const url = `http://127.0.0.1:${port}`;
-      await submit('servicer', 'stake', path, SERVICER_STAKE_UPOKT, SERVICE, url, '--output', output);
+      await submit('servicer', 'stake', path, SERVICER_STAKE_UPOKT, serviceIds, url, '--output', output);
       return { home, address, output };
     },
     async application(home: string, port: number): Promise<void> {
@@ -150,7 +167,7 @@ function stakingIn(network: LocalNetwork) {
       const application = /([0-9a-f]{40})/.exec(payer)![1]!;
       const gateway = { port, node_url: nodeUrl, applications: [{ address: application }] };
       const { address } = await homeWith(home, { gateway }, homeLayout(home).gatewayKeys);
-      await submit('application', 'stake', payer, APPLICATION_STAKE_UPOKT, SERVICE);
+      await submit('application', 'stake', payer, APPLICATION_STAKE_UPOKT, serviceIds);
       await submit('application', 'delegate', payer, address);
     },
   };

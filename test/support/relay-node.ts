@@ -79,6 +79,11 @@ export class StandInNode {
     this.#servicers.push({ key, url });
   }
 
+  unstakeServicer(key: TestKey): void {
+    const index = this.#servicers.findIndex((one) => one.key === key);
+    this.#servicers.splice(index, 1);
+  }
+
   stop(): Promise<void> {
     return closeHttp(this.#server);
   }
