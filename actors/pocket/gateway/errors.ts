@@ -17,6 +17,10 @@ export const GATEWAY_ERRORS = {
   GATEWAY_ANSWER_TOO_LARGE: 'The response is too large. Request less data, such as a smaller block range.',
   GATEWAY_SERVICER_UNKNOWN:
     'The servicer in the `relay-servicer` header is not in the current session, or the gateway does not use it (409).',
+  GATEWAY_TOO_MANY_SUBSCRIPTIONS:
+    'The connection has gateway.max_subscriptions subscriptions. Unsubscribe from one, or open another connection.',
+  GATEWAY_EVENTS_LOST:
+    'No servicer could continue the subscriptions (WebSocket close code 1013). Connect again, and fetch the events that you missed.',
   GATEWAY_FULL: 'The gateway is overloaded (503). Retry in a second.',
   GATEWAY_NO_SESSION: 'The application has no usable session for this service (502).',
   GATEWAY_NO_ANSWER: 'No servicer returned a valid response (502).',
@@ -39,6 +43,8 @@ const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_REQUEST_INVALID: 400,
   GATEWAY_ANSWER_TOO_LARGE: 422,
   GATEWAY_SERVICER_UNKNOWN: 409,
+  GATEWAY_TOO_MANY_SUBSCRIPTIONS: 429,
+  GATEWAY_EVENTS_LOST: 502,
   GATEWAY_FULL: 503,
   GATEWAY_NO_SESSION: 502,
   GATEWAY_NO_ANSWER: 502,

@@ -1,4 +1,4 @@
-import { Counter, Histogram, type Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 export function gatewayMetrics(registry: Registry) {
   const registers = [registry];
@@ -32,6 +32,29 @@ export function gatewayMetrics(registry: Registry) {
       name: 'potoroo_gateway_hedges_total',
       help: 'Reads that were also sent to a second servicer, by service and by whether that one won or lost.',
       labelNames: ['service', 'result'] as const,
+      registers,
+    }),
+    sockets: new Gauge({ name: 'potoroo_gateway_websockets', help: 'Open WebSockets of clients.', registers }),
+    socketMessages: new Counter({
+      name: 'potoroo_gateway_websocket_messages_total',
+      help: 'Messages from WebSocket clients, by kind: managed (subscribe and unsubscribe), stateless or tunnel.',
+      labelNames: ['kind'] as const,
+      registers,
+    }),
+    subscriptions: new Gauge({
+      name: 'potoroo_gateway_subscriptions',
+      help: 'Active Ethereum subscriptions.',
+      registers,
+    }),
+    subscriptionEvents: new Counter({
+      name: 'potoroo_gateway_subscription_events_total',
+      help: 'Events delivered to Ethereum subscriptions.',
+      registers,
+    }),
+    subscriptionMoves: new Counter({
+      name: 'potoroo_gateway_subscription_moves_total',
+      help: "Times that a client's subscriptions moved to another backend socket, by cause: session or failure.",
+      labelNames: ['cause'] as const,
       registers,
     }),
   };
