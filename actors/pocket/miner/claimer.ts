@@ -27,7 +27,7 @@ export interface ClaimerParts {
   /** True while the servicer is still processing relays of a session. */
   readonly isServing: (place: RelayLogId) => Promise<boolean>;
   /** Called when a session is paid or lost. Resolves once that is saved. @param claimed uPOKT */
-  readonly settled: (earning: Earning, claimed: bigint) => Promise<void>;
+  readonly settled: (earning: Earning, claimed: bigint, place: RelayLogId) => Promise<void>;
 }
 
 /** A transaction derived only from the log, so rebuilding it gives the same bytes. */
@@ -67,11 +67,9 @@ export class Claimer {
 
   /** Does the work that is due at a height. Failures are retried at the next height. */
   async follow(moment: Moment): Promise<void> {
-    const current = relayRules(moment.params, 0n);
+    const findTerms = termsFinder(moment);
     const due = this.#parts.logs.works.flatMap((work) => {
-      const rules = moment.sessionRules?.(work.place.sessionHeight) ?? current;
-      const session = { height: work.place.sessionHeight, blocks: rules.blocksPerSession };
-      const windows = sessionWindows(session, rules.offsets);
+      const { rules, windows } = findTerms(work.place.sessionHeight);
       // One block later than the window allows, because the servicer may see blocks later than the miner.
       return moment.height >= windows.claimOpen ? [{ work, rules, windows, key: claimKey(work.place) }] : [];
     });
@@ -261,11 +259,20 @@ export class Claimer {
   async #end(work: PendingClaim, earning: Earning): Promise<void> {
     this.#sent.delete(work);
     work.earning = earning;
-    await this.#parts.settled(earning, work.claimed);
+    await this.#parts.settled(earning, work.claimed, work.place);
     await this.#parts.logs.remove(work);
     const { state, session_height, relays, upokt, reason } = earning;
     this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
   }
+}
+
+/** Returns a function that gives the rules and the windows of the session that starts at a height. */
+export function termsFinder(moment: Moment): (height: bigint) => { rules: RelayRules; windows: SessionWindows } {
+  const current = relayRules(moment.params, 0n);
+  return (height) => {
+    const rules = moment.sessionRules?.(height) ?? current;
+    return { rules, windows: sessionWindows({ height, blocks: rules.blocksPerSession }, rules.offsets) };
+  };
 }
 
 async function rootOf(work: PendingClaim): Promise<Uint8Array> {

@@ -5,6 +5,8 @@ export interface MinerStart {
   readonly node_url: string;
   readonly password_file: string;
   readonly claim_below_fee: boolean;
+  /** Empty if the logs are not shared. */
+  readonly valkey_url?: string;
   /** The file that contains the node's URL. Used if `node_url` is empty. */
   readonly nodeAddressFile: string;
   /** Directory of the keys. */

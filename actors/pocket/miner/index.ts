@@ -1,12 +1,15 @@
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { servicerProtocol } from '../servicer/protocol.ts';
-import { Claimer } from './claimer.ts';
+import { SharedLogs } from '../shared-log/shared-logs.ts';
+import { Claimer, termsFinder } from './claimer.ts';
 import type { MinerStart } from './config.ts';
 import { isSettled, withSettled } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
@@ -14,6 +17,7 @@ import { EarningsFile } from './io/earnings-file.ts';
 import { minerMetrics } from './metrics.ts';
 import { type MinerProtocol, minerProtocol, type RelayLogId, type ServedRelays } from './protocol.ts';
 import { RelayLogStore } from './relay-log-store.ts';
+import { SharedLogCollector } from './shared-log-collector.ts';
 
 /** The interval between syncs. A power failure loses at most this much of the logs. */
 const SYNC_MS = 1_000;
@@ -38,16 +42,28 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   const keys = await loadKeys(config.keys, config.password_file);
   const api = new NodeApi({ url: config.node_url, address_file: config.nodeAddressFile });
   const servicer = context.peer(servicerProtocol);
+  const valkey = config.valkey_url ? await Valkey.open(config.valkey_url, log) : undefined;
+  const collector =
+    valkey &&
+    new SharedLogCollector({
+      shared: new SharedLogs(valkey),
+      miner: `${hostname()}:${config.logs}`,
+      servicers: keys.map(({ address }) => address),
+      sessions: () => earnings.sessions,
+      ...{ logs, log },
+    });
   const claimer = new Claimer({
     api: new ChainApi(api),
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     belowFee: config.claim_below_fee,
-    settled: (one, claimed) => {
+    settled: async (one, claimed, place) => {
+      if (collector !== undefined && !(await collector.settle(place))) return;
       earnings = withSettled({ ...earnings, sessions: [...earnings.sessions.filter(isSettled), one] }, one, claimed);
-      return write();
+      await write();
     },
     // A servicer that does not reply may be busy with relays.
     isServing: async (place) => {
+      if (collector?.isOpen(place)) return true;
       const answer = await servicer.ask('underWay', place).catch(() => ({ batches: 1 }));
       return answer.batches > 0;
     },
@@ -55,9 +71,12 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   });
 
   const write = async (): Promise<void> => {
-    const open = logs.works.map(({ earning }) => earning).filter((one) => !isSettled(one));
+    const open = [...logs.works.map(({ earning }) => earning), ...(collector?.earnings ?? [])].filter(
+      (one) => !isSettled(one),
+    );
     earnings = { ...earnings, sessions: [...earnings.sessions.filter(isSettled), ...open] };
     metrics.open.set(open.length);
+    metrics.leases.set(collector?.leases ?? 0);
     await file.write(earnings);
   };
 
@@ -66,7 +85,9 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     if (isBusy || chain.params === undefined) return;
     isBusy = true;
     try {
-      await claimer.follow({ height, params: chain.params, sessionRules: (start) => chain.sessionRules(start) });
+      const moment = { height, params: chain.params, sessionRules: (start: bigint) => chain.sessionRules(start) };
+      await collector?.follow(height, termsFinder(moment));
+      await claimer.follow(moment);
     } catch (error) {
       log.warn({ error: toErrorRecord(error) }, 'failed to process claims: retrying at the next block');
     } finally {
@@ -100,6 +121,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       isStopped = true;
       cancel();
       chain.stop();
+      valkey?.close();
       await logs.sync();
       await write();
       logs.close();

@@ -9,6 +9,11 @@ export function minerMetrics(registry: Registry) {
       registers,
     }),
     open: new Gauge({ name: 'potoroo_miner_logs', help: 'Relay logs of unsettled sessions.', registers }),
+    leases: new Gauge({
+      name: 'potoroo_miner_leases',
+      help: 'Servicers for which this relayer holds the lease on Valkey, and therefore claims.',
+      registers,
+    }),
     settled: new Counter({
       name: 'potoroo_miner_upokt_total',
       help: 'uPOKT by state: claimed, paid (the share of the servicer) or lost.',

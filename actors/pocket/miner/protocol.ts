@@ -1,15 +1,7 @@
 import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
+import type { RelayLogId } from '../chain/relays/log-name.ts';
 
-/** Identifies a relay log and its claim: one servicer, application, service and session. */
-export interface RelayLogId {
-  /** Address, 20 bytes. */
-  servicer: Uint8Array;
-  /** Address, 20 bytes. */
-  application: Uint8Array;
-  service: string;
-  /** First height of the session. */
-  sessionHeight: bigint;
-}
+export type { RelayLogId };
 
 /** Served relays, in the form in which they are logged. */
 export interface ServedRelays extends RelayLogId {

@@ -1,8 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { toHex } from '../chain/encoding/hex.ts';
-import { type Earning, isSettled } from './core/earnings.ts';
-import { logName, parseLogName } from './core/log-name.ts';
+import { logName, parseLogName } from '../chain/relays/log-name.ts';
+import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import { RelayLog } from './io/relay-log.ts';
 import type { RelayLogId, ServedRelays } from './protocol.ts';
 
@@ -39,7 +38,7 @@ export class RelayLogStore {
       if (place === null) continue;
       const log = await RelayLog.reopen(join(directory, name));
       const work = newWork(place, log);
-      const before = known.find((one) => isOf(one, work.earning));
+      const before = known.find((one) => isSameSession(one, work.earning));
       // The previous run ended before it could delete this log.
       if (before !== undefined && isSettled(before)) {
         await log.remove();
@@ -55,6 +54,20 @@ export class RelayLogStore {
 
   get works(): PendingClaim[] {
     return [...this.#works.values()];
+  }
+
+  /** @param name see `logName` */
+  find(name: string): PendingClaim | undefined {
+    return this.#works.get(name);
+  }
+
+  /** Adds the records of a closed shared log, all or none. A file from before the servicer used Valkey keeps its records too. */
+  async adopt(place: RelayLogId, pages: AsyncIterable<Uint8Array[]>): Promise<void> {
+    const name = logName(place);
+    const before = this.#works.get(name);
+    const log = await RelayLog.merge(join(this.#directory, name), before?.log, pages);
+    before?.log.close();
+    this.#works.set(name, { ...newWork(place, log), isClosed: true });
   }
 
   units(place: RelayLogId): bigint {
@@ -93,17 +106,6 @@ export class RelayLogStore {
   }
 }
 
-function isOf(one: Earning, other: Earning): boolean {
-  const names = ['servicer', 'application', 'service', 'session_height'] as const;
-  return names.every((name) => one[name] === other[name]);
-}
-
 function newWork(place: RelayLogId, log: RelayLog): PendingClaim {
-  const { servicer, application, service, sessionHeight } = place;
-  const about = { servicer: toHex(servicer), application: toHex(application), service };
-  const earning: Earning = {
-    ...{ ...about, session_height: String(sessionHeight), relays: log.relays, units: String(log.units) },
-    ...{ state: 'served', upokt: '0', settle_height: null, proof_needed: false, reason: '' },
-  };
-  return { place, log, isClosed: false, late: 0, earning, claimed: 0n };
+  return { place, log, isClosed: false, late: 0, earning: newEarning(place, log), claimed: 0n };
 }

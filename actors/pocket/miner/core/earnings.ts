@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { RelayLogId } from '../../chain/relays/log-name.ts';
 
 /** The number of settled sessions that stay in the list. The totals include all of them. */
 const MAX_SETTLED = 500;
@@ -38,6 +40,20 @@ export const earningsSchema = z.object({
 export type Earnings = z.infer<typeof earningsSchema>;
 
 export const NO_EARNINGS: Earnings = { settled: { relays: 0, claimed: '0', paid: '0', lost: 0 }, sessions: [] };
+
+/** The entry of a session that has not been claimed yet. */
+export function newEarning(id: RelayLogId, { relays, units }: { relays: number; units: bigint }): Earning {
+  return {
+    ...{ servicer: toHex(id.servicer), application: toHex(id.application), service: id.service },
+    ...{ session_height: String(id.sessionHeight), relays, units: String(units) },
+    ...{ state: 'served', upokt: '0', settle_height: null, proof_needed: false, reason: '' },
+  };
+}
+
+export function isSameSession(one: Earning, other: Earning): boolean {
+  const names = ['servicer', 'application', 'service', 'session_height'] as const;
+  return names.every((name) => one[name] === other[name]);
+}
 
 export function isSettled({ state }: Earning): boolean {
   return state === 'paid' || state === 'lost';

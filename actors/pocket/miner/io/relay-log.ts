@@ -1,8 +1,10 @@
 import { closeSync, fdatasync, openSync, truncateSync, writeSync } from 'node:fs';
-import { open, unlink } from 'node:fs/promises';
+import { open, rename, rm, unlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import { decodeCountedRelay, MAX_RECORD_BYTES } from '../../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../../chain/relays/relay.ts';
 import { MINER_ERRORS } from '../errors.ts';
@@ -50,6 +52,32 @@ export class RelayLog {
     }
     truncateSync(path, found.bytes);
     return new RelayLog(path, found);
+  }
+
+  /** Atomically replaces the file at `path` with the records of `existing` and those of `pages` that it lacks. */
+  static async merge(
+    path: string,
+    existing: RelayLog | undefined,
+    pages: AsyncIterable<Uint8Array[]>,
+  ): Promise<RelayLog> {
+    const draftPath = `${path}.new`;
+    await rm(draftPath, { force: true });
+    const draft = RelayLog.create(draftPath);
+    try {
+      const known = new Set<string>();
+      for await (const records of existing?.read() ?? []) {
+        for (const record of records) known.add(toHex(sha256(record)));
+        draft.append(records, 0n);
+      }
+      const isNew = (record: Uint8Array): boolean => known.size === 0 || !known.has(toHex(sha256(record)));
+      for await (const records of pages) draft.append(records.filter(isNew), 0n);
+      await draft.sync();
+      await rename(draftPath, path);
+    } finally {
+      draft.close();
+      await rm(draftPath, { force: true });
+    }
+    return RelayLog.reopen(path);
   }
 
   get relays(): number {

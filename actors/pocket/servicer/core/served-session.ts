@@ -27,11 +27,11 @@ export class ServedSession {
   readonly logId: RelayLogId;
   /** The session is no longer served once this block is committed. */
   readonly lastHeight: bigint;
+  /** The most compute units that the application's stake pays for. */
+  readonly allowance: bigint;
   /** The number of batches in progress. */
   underWay = 0;
   readonly #signers: readonly Uint8Array[];
-  readonly #rules: RelayRules;
-  readonly #cap: bigint;
   #units: bigint;
 
   /**
@@ -45,8 +45,8 @@ export class ServedSession {
     this.logId = logId;
     this.lastHeight = sessionWindows(terms, rules.offsets).graceEnd;
     this.#signers = terms.signers;
-    this.#rules = rules;
-    this.#cap = claimCap(terms.stake, terms.services, terms.servicers.length);
+    const cap = claimCap(terms.stake, terms.services, terms.servicers.length);
+    this.allowance = findMostUnits((total) => priceOfUnits(total, rules) <= cap);
     this.#units = units;
   }
 
@@ -59,7 +59,7 @@ export class ServedSession {
   /** Deducts units from the allowance. Returns false if they exceed it, because they would not be paid. */
   spend(units: bigint): boolean {
     const spent = this.#units + units;
-    if (priceOfUnits(spent, this.#rules) > this.#cap) return false;
+    if (spent > this.allowance) return false;
     this.#units = spent;
     return true;
   }
@@ -68,6 +68,13 @@ export class ServedSession {
   refund(units: bigint): void {
     this.#units -= units;
   }
+}
+
+/** The largest number that is affordable, by bisection. It stays below 2^52, which Valkey's scripts can count exactly. */
+function findMostUnits(isAffordable: (units: bigint) => boolean): bigint {
+  let units = 0n;
+  for (let step = 2n ** 51n; step > 0n; step /= 2n) if (isAffordable(units + step)) units += step;
+  return units;
 }
 
 export function createServicerError(code: ServicerErrorCode, detail = ''): CodedError {

@@ -1,5 +1,15 @@
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import type { RelayLogId } from '../protocol.ts';
+import { fromHex, toHex } from '../encoding/hex.ts';
+
+/** Identifies a relay log and its claim: one servicer, application, service and session. */
+export interface RelayLogId {
+  /** Address, 20 bytes. */
+  servicer: Uint8Array;
+  /** Address, 20 bytes. */
+  application: Uint8Array;
+  service: string;
+  /** First height of the session. */
+  sessionHeight: bigint;
+}
 
 const NAME = /^(\d{1,20})-([0-9A-Za-z]{4})-([0-9a-f]{40})-([0-9a-f]{40})\.relays$/;
 
