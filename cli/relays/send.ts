@@ -1,14 +1,16 @@
+import { addAbortSignal, type Readable } from 'node:stream';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { findRequestProblem } from '../../actors/pocket/chain/relays/http-policy.ts';
 import { countComputeUnits } from '../../actors/pocket/chain/relays/price.ts';
-import { encodeHttpRequest, type HttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
+import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../../actors/pocket/chain/relays/relay.ts';
 import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
 import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/batch-sender.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
-import type { Session, SessionServicer } from '../../actors/pocket/node-api/session-api.ts';
+import { fetchSession, type Session, type SessionServicer } from '../../actors/pocket/node-api/session-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { BodyBuffer } from '../../runtime/http/body-buffer.ts';
 import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { parseAddressArgument } from '../client/resolve-node.ts';
@@ -87,15 +89,38 @@ function buildRequest({ method, path, data }: SendRelayOptions): HttpRequest {
 function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: SendRelayOptions): Promise<RelayOutcome> {
   return withNodeApi(url, async (api) => {
     const targets = new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate });
-    const sender = new BatchSender(gatewayConfigSchema.parse({}), systemRandom, (address, port) =>
-      targets.isAllowed(address, port),
-    );
+    const config = gatewayConfigSchema.parse({});
+    const sender = new BatchSender({
+      ...{ config, random: systemRandom, guard: (address, port) => targets.isAllowed(address, port) },
+      sessions: { current: (application, service) => fetchSession(api, application, service, 0n) },
+    });
     try {
-      return await sender.send(route, encodeHttpRequest(request), countComputeUnits(request.body));
+      const units = countComputeUnits(request.body);
+      const outcome = await sender.send(route, encodeHttpRequest(request), units, { timeoutMs: config.try_timeout_ms });
+      if (!('response' in outcome) || outcome.stream === undefined) return outcome;
+      const stream = addAbortSignal(AbortSignal.timeout(config.timeout_ms), outcome.stream);
+      return await readStream(outcome.response, stream, config.max_answer_bytes);
     } finally {
       await sender.close();
     }
   });
+}
+
+/** The command prints one result, so it waits for the end of a streamed response. */
+async function readStream(response: HttpResponse, stream: Readable, maxBytes: number): Promise<RelayOutcome> {
+  const body = new BodyBuffer();
+  let bytes = 0;
+  try {
+    for await (const chunk of stream as AsyncIterable<Buffer>) {
+      bytes += chunk.length;
+      if (bytes > maxBytes) return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
+      body.add(chunk);
+    }
+  } catch (error) {
+    const { code } = toErrorRecord(error);
+    return { reason: code === 'ABORT_ERR' ? 'HTTP_TIMEOUT' : code, mayBeDone: true };
+  }
+  return { response: { ...response, body: body.bytes() } };
 }
 
 function relayFailure({ address, service_url }: SessionServicer, reason: string): CodedError {

@@ -1,8 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import { CodedError } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
+import { sendStream } from './streamed-response.ts';
 import { UnsentResponses } from './unsent-responses.ts';
 
 /**
@@ -22,6 +24,8 @@ export interface ServerReply {
   /** Alternating names and values. The server adds `content-length`, except for an empty reply to HEAD. */
   readonly headers: string[];
   readonly body: Uint8Array;
+  /** Takes the place of the body, and is sent as it arrives. The server reads it to its end or destroys it. */
+  readonly stream?: Readable;
 }
 
 /** What a handler may need beyond the request. */
@@ -101,6 +105,7 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
       inProgress--;
       pipeline.delete(controller);
     }
+    if (answer.stream !== undefined) return sendStream(response, answer, answer.stream, timeouts.sendMs);
     if (socket.destroyed) return;
     // A server that has stopped listening is draining. The last pipelined response ends the connection.
     send(response, answer, !server.listening && pipeline.size === 0);

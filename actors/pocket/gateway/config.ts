@@ -115,13 +115,13 @@ export const gatewayConfigSchema = z.strictObject({
     .min(1_024)
     .max(256 * 2 ** 20)
     .default(64 * 2 ** 20)
-    .describe("Maximum size of a servicer's response to one batch."),
+    .describe("Maximum size of a servicer's answer to one relay, or of one WebSocket message."),
   max_buffered_bytes: z
     .int()
     .min(1_024)
     .default(256 * 2 ** 20)
     .describe(
-      'Maximum total size of the request bodies in memory; further requests are rejected. Also limits unread responses.',
+      'Maximum total size of the request bodies in memory; further requests are rejected. It separately limits the data in transit to and from servicers, and the unread responses.',
     ),
 });
 export type GatewayConfig = z.infer<typeof gatewayConfigSchema>;

@@ -28,7 +28,12 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
   const chain = new ChainView({ api, clock, log });
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
-  const sender = new BatchSender(gateway, random, (address, port) => targets.isAllowed(address, port));
+  const sender = new BatchSender({
+    config: gateway,
+    random,
+    sessions,
+    guard: (address, port) => targets.isAllowed(address, port),
+  });
   const settings = new Settings(gateway);
   const admission = new Admission(settings, new RateLimits(clock));
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });

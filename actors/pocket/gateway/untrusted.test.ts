@@ -37,6 +37,8 @@ async function stakeRogueServicer(world: RelayWorld, reply: HttpResponse | strin
   const key = testKey(9);
   const rogue = { reply, batches: 0, url: '' };
   rogue.url = await world.backend(async (request, response) => {
+    // This servicer accepts no WebSocket.
+    if (request.method !== 'POST') return void response.writeHead(404).end();
     rogue.batches++;
     const { id, relays, signer, sessionHeight } = decodeRelayBatch(await buffer(request));
     if (typeof rogue.reply === 'string') {

@@ -139,8 +139,14 @@ export const servicerConfigSchema = z.strictObject({
     .min(1_024)
     .default(256 * 2 ** 20)
     .describe(
-      'Maximum total size of the batches in memory; further batches are rejected. Also limits unread responses.',
+      'Maximum total size of the batches in memory; further batches are rejected. It separately limits the answers and stream data in memory, and the unread responses.',
     ),
+  drain_timeout_ms: z
+    .int()
+    .min(0)
+    .max(600_000)
+    .default(30_000)
+    .describe('How long a servicer that is shutting down waits for the relays and streams in progress.'),
   max_chain_age_ms: z
     .int()
     .min(1_000)

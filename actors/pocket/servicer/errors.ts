@@ -18,6 +18,7 @@ export const SERVICER_ERRORS = {
   RELAY_STORE_FULL:
     "The servicer's Valkey server is out of memory, so it served none of the relays (503). Try another servicer.",
   RELAY_SERVER_FULL: 'The servicer is overloaded (503). Try another servicer.',
+  RELAY_SERVICER_STOPPING: 'The servicer is shutting down and takes no more relays (503). Try another servicer.',
   RELAY_ROUTE_UNKNOWN: 'Unknown route (404). Send relays to POST /v1/relays.',
 } as const;
 
@@ -43,6 +44,7 @@ const STATUS: { readonly [code in ServicerErrorCode]?: number } = {
   RELAY_STORE_DOWN: 503,
   RELAY_STORE_FULL: 503,
   RELAY_SERVER_FULL: 503,
+  RELAY_SERVICER_STOPPING: 503,
   RELAY_ROUTE_UNKNOWN: 404,
 };
 

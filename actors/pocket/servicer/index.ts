@@ -1,11 +1,13 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { ByteBudget } from '../../../runtime/http/byte-budget.ts';
+import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { createRelayServer } from '../../../runtime/http/server.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { AnswerSigner } from './answer-signer.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
 import { Backends } from './io/backends.ts';
@@ -15,6 +17,8 @@ import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 import { LocalRelayStore } from './relay-store.ts';
 import { answerStatus } from './status-routes.ts';
+import { PostHandler } from './transport/post-handler.ts';
+import { SocketServer } from './transport/socket-server.ts';
 
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
@@ -34,19 +38,25 @@ async function open(
   const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, store };
   metrics.watch(status);
   const sessions = new SessionCache({ api, chain, miner, clock, maxAgeMs: servicer.max_chain_age_ms });
-  const intake = new BatchHandler({
+  const handler = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     backends: backends.byService,
-    ...{ sessions, miner, metrics, log },
+    ...{ sessions, store, metrics, log },
   });
+  const transport = {
+    ...{ handler, signer: new AnswerSigner(store, metrics), chain, metrics, log },
+    ...{ budget: new ByteBudget(servicer.max_buffered_bytes), maxBodyBytes: servicer.max_body_bytes },
+  };
+  const posts = new PostHandler(transport);
   const server = createRelayServer(
     servicer,
     {
-      answer: async (request, body) => answerStatus(request, status) ?? intake.answer(request, body),
-      refuse: (error) => intake.refuse(error),
+      answer: async (request, body, exchange) => answerStatus(request, status) ?? posts.answer(request, body, exchange),
+      refuse: (error) => posts.refuse(error),
     },
     log,
   );
+  const sockets = new SocketServer(server, transport);
   const url = await listenHttp(server, { ...servicer, address_file: addressFile, section: 'servicer' });
   chain.start();
   void stakes.start();
@@ -54,9 +64,9 @@ async function open(
   return {
     sessions,
     async stop() {
+      await Promise.all([sockets.drain(servicer.drain_timeout_ms), drainHttp(server, servicer.drain_timeout_ms)]);
       chain.stop();
       stakes.stop();
-      await closeHttp(server);
       await Promise.all([api.close(), backends.close()]);
     },
   };

@@ -70,6 +70,23 @@ export function servicerMetrics(registry: Registry) {
       labelNames: ['code'] as const,
       registers,
     }),
+    cancelled: new Counter({
+      name: 'potoroo_servicer_relays_cancelled_total',
+      help: 'Relays that their gateway cancelled before they were served, by service. They are not paid.',
+      labelNames: ['service'] as const,
+      registers,
+    }),
+    connections: new Gauge({
+      name: 'potoroo_servicer_gateway_connections',
+      help: 'Open WebSockets of gateways.',
+      registers,
+    }),
+    disconnects: new Counter({
+      name: 'potoroo_servicer_gateway_disconnects_total',
+      help: 'WebSockets of gateways that have ended, by cause: closed, invalid, timeout or failed.',
+      labelNames: ['cause'] as const,
+      registers,
+    }),
     backendFailures: new Counter({
       name: 'potoroo_servicer_backend_failures_total',
       help: 'Failed backend requests and health checks, by service and cause, such as ECONNREFUSED, HTTP_TIMEOUT or STATUS_429.',

@@ -35,6 +35,11 @@ export const ANSWER = {
   ANSWER_TOO_LARGE: 7,
   /** The method or the path is not allowed: see http-policy.ts. */
   REQUEST_FORBIDDEN: 8,
+  /** The backend answered, but the answer did not fit into the servicer's memory or into its batch. */
+  NO_ROOM: 9,
+  /** These two are never sent as answers. They distinguish the signatures within a stream: see stream-intervals.ts. */
+  STREAM_INTERVAL: 10,
+  STREAM_END: 11,
 } as const;
 
 export interface RelayBatch {

@@ -1,5 +1,5 @@
-import { verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
-import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
+import { verifyBatch } from './ed25519.ts';
+import type { SignedMessage } from './verify-format.ts';
 
 interface Waiting {
   readonly signed: SignedMessage;

@@ -1,0 +1,154 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
+import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../chain/relays/frames.ts';
+import { INVALID_ANSWER } from './failures.ts';
+import type { InboundStream } from './inbound-stream.ts';
+import { canShareBatch } from './servicer-connection.ts';
+import type { RelayFailure, RelaySocket, SocketEnd, SocketMessage } from './types.ts';
+
+/** Messages that wait for the previous batch to be acknowledged. One more closes the socket with GATEWAY_FULL. */
+const MAX_QUEUED = 4_096;
+/** Around a session change, the gateway and the servicer can briefly disagree about which session is open. */
+const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
+const SESSION_TRIES = 3;
+const SESSION_RETRY_MS = 200;
+
+interface Outgoing {
+  readonly method: string;
+  readonly body: Uint8Array;
+  readonly units: bigint;
+  resolve(failure: RelayFailure | null): void;
+}
+
+/** A WebSocket to a backend. Incoming messages are the parts of a stream, and each outgoing message is a relay. */
+export class BackendSocket implements RelaySocket {
+  readonly protocol: string;
+  readonly closed: Promise<SocketEnd>;
+  readonly #stream: InboundStream;
+  readonly #outgoing: Outgoing[] = [];
+  #listener: ((message: SocketMessage) => void) | undefined;
+  /** The parts of the message that is arriving. */
+  #parts: Uint8Array[] = [];
+  #partBytes = 0;
+  #isPaused = false;
+  #isSending = false;
+  #endReason: string | undefined;
+
+  constructor(stream: InboundStream, protocol: string) {
+    this.protocol = protocol;
+    this.#stream = stream;
+    this.closed = new Promise((resolve) => {
+      stream.connect({
+        onPart: (data, flags) => this.#onPart(data, flags),
+        onEnd: (end) => {
+          this.#endReason ??= end.reason;
+          this.#dropParts();
+          resolve(end);
+        },
+      });
+    });
+  }
+
+  send({ data, isBinary }: SocketMessage, units: bigint): Promise<RelayFailure | null> {
+    const { budget } = this.#stream.port.parts;
+    if (this.#endReason === undefined && (this.#outgoing.length >= MAX_QUEUED || !budget.take(data.length)))
+      this.#fail('GATEWAY_FULL');
+    if (this.#endReason !== undefined) return Promise.resolve({ reason: this.#endReason, mayBeDone: false });
+    return new Promise((resolve) => {
+      this.#outgoing.push({ method: isBinary ? STREAM_METHOD.BINARY : STREAM_METHOD.TEXT, body: data, units, resolve });
+      if (!this.#isSending) void this.#sendAll();
+    });
+  }
+
+  onMessage(listener: (message: SocketMessage) => void): void {
+    this.#listener = listener;
+    if (!this.#isPaused) this.#stream.resume();
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+    this.#stream.pause();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    if (this.#listener !== undefined) this.#stream.resume();
+  }
+
+  close(): void {
+    this.#stream.close();
+  }
+
+  #onPart(data: Uint8Array, flags: number): void {
+    const { budget, config } = this.#stream.port.parts;
+    const isLast = (flags & PART_FLAG.ENDS_MESSAGE) !== 0;
+    if (this.#partBytes + data.length > config.max_answer_bytes) {
+      this.#stream.close('RELAY_ANSWER_TOO_LARGE');
+    } else if (isLast) {
+      const message = this.#parts.length === 0 ? data : Buffer.concat([...this.#parts, data]);
+      this.#dropParts();
+      this.#listener!({ data: message, isBinary: (flags & PART_FLAG.BINARY) !== 0 });
+    } else if (data.length !== PART_BYTES) {
+      this.#stream.close(INVALID_ANSWER.reason);
+    } else if (budget.take(data.length, LARGE_SHARE)) {
+      this.#parts.push(data);
+      this.#partBytes += data.length;
+    } else {
+      this.#stream.close('GATEWAY_FULL');
+    }
+  }
+
+  #dropParts(): void {
+    this.#stream.port.parts.budget.release(this.#partBytes);
+    this.#parts = [];
+    this.#partBytes = 0;
+  }
+
+  /** A servicer keeps the order within a batch but not between batches, so only one batch is under way at a time. */
+  async #sendAll(): Promise<void> {
+    this.#isSending = true;
+    while (this.#outgoing.length > 0) {
+      const messages = this.#takeBatch();
+      const failures = await this.#sendBatch(messages);
+      for (const [i, { body, resolve }] of messages.entries()) {
+        this.#stream.port.parts.budget.release(body.length);
+        resolve(failures[i]!);
+      }
+      const failure = failures.find((one) => one !== null);
+      if (failure) this.#fail(failure.reason);
+    }
+    this.#isSending = false;
+  }
+
+  #takeBatch(): Outgoing[] {
+    let bytes = 0;
+    const end = this.#outgoing.findIndex(({ body }, i) => {
+      bytes += partCost(body.length);
+      return i > 0 && !canShareBatch(i + 1, bytes);
+    });
+    return this.#outgoing.splice(0, end < 0 ? this.#outgoing.length : end);
+  }
+
+  async #sendBatch(messages: readonly Outgoing[]): Promise<(RelayFailure | null)[]> {
+    try {
+      for (let tries = 1; this.#endReason === undefined; tries++) {
+        const relays = await this.#stream.sendRelays(messages);
+        const outcomes = await Promise.all(relays.map(({ outcome }) => outcome));
+        const failures = outcomes.map((outcome) => ('reason' in outcome ? outcome : null));
+        if (tries === SESSION_TRIES || !failures.every((one) => one !== null && SESSION_CODES.has(one.reason)))
+          return failures;
+        await pause(SESSION_RETRY_MS);
+      }
+    } catch (error) {
+      this.#fail(toErrorRecord(error).code);
+    }
+    return messages.map(() => ({ reason: this.#endReason!, mayBeDone: false }));
+  }
+
+  /** Sends nothing more. The messages that have arrived are still delivered. */
+  #fail(reason: string): void {
+    this.#endReason ??= reason;
+    this.#stream.abort(reason);
+  }
+}

@@ -1,0 +1,59 @@
+import type { Duplex } from 'node:stream';
+import { WebSocket } from 'ws';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CONNECT_TIMEOUT_MS } from '../../../../runtime/http/client.ts';
+import { CHANNEL_OPTIONS } from '../../../../runtime/http/frame-channel.ts';
+import { type AddressGuard, createGuardedConnector } from '../../../../runtime/http/guarded-connector.ts';
+import { MAX_ANSWER_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../chain/relays/frames.ts';
+import type { TransportParts } from './parts.ts';
+
+/** A servicer or proxy that does not answer the upgrade within this time is reached with POST. */
+const HANDSHAKE_TIMEOUT_MS = 3_000;
+
+/**
+ * Opens the WebSocket of a servicer. Returns null if the server is reachable but does not accept one.
+ * @param adopt called as soon as the socket is open, before it can emit an event
+ * @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED
+ */
+export async function dialServicer<T>(
+  url: URL,
+  { guard, config }: Pick<TransportParts, 'guard' | 'config'>,
+  adopt: (webSocket: WebSocket, socket: Duplex) => T,
+): Promise<T | null> {
+  const socket = await connect(url, guard);
+  return new Promise((resolve) => {
+    const webSocket = new WebSocket(url.origin + url.pathname.replace(/\/+$/, '') + RELAYS_PATH, SUBPROTOCOL, {
+      ...{ ...CHANNEL_OPTIONS, maxPayload: MAX_FRAME_BYTES, followRedirects: false },
+      headers: { [MAX_ANSWER_HEADER]: String(config.max_answer_bytes) },
+      // The handshake uses the connection that the guard has allowed, and opens no other.
+      createConnection: (() => socket) as never,
+    });
+    const giveUp = (): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve(null);
+    };
+    const timer = setTimeout(giveUp, HANDSHAKE_TIMEOUT_MS);
+    webSocket.on('error', giveUp);
+    webSocket.once('open', () => {
+      clearTimeout(timer);
+      resolve(adopt(webSocket.off('error', giveUp), socket));
+    });
+  });
+}
+
+function connect(url: URL, guard: AddressGuard): Promise<Duplex> {
+  const { host, protocol, port } = url;
+  const hostname = url.hostname.replace(/^\[|\]$/g, '');
+  return new Promise((resolve, reject) => {
+    createGuardedConnector(
+      url,
+      guard,
+      CONNECT_TIMEOUT_MS,
+    )({ host, hostname, protocol, port }, (error, socket) => {
+      if (error === null) return resolve(socket);
+      const { code, message } = toErrorRecord(error);
+      reject(new CodedError(code === 'HTTP_ADDRESS_BLOCKED' ? code : 'HTTP_UNREACHABLE', message, { cause: code }));
+    });
+  });
+}

@@ -1,0 +1,25 @@
+import { ANSWER } from '../../chain/relays/relay.ts';
+import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
+import type { RelayFailure } from './types.ts';
+
+/** Codes of single relays that guarantee that the backend did not execute the request. */
+const NOT_DONE: ReadonlySet<number> = new Set([
+  ...[ANSWER.REPEATED, ANSWER.UNITS_TOO_LOW, ANSWER.ALLOWANCE_SPENT, ANSWER.BUSY, ANSWER.BACKEND_DOWN],
+  ANSWER.REQUEST_FORBIDDEN,
+]);
+const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
+
+export const INVALID_ANSWER: RelayFailure = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
+
+/** @param code an answer's code other than SERVED */
+export function failureOfCode(code: number): RelayFailure {
+  return { reason: NAMES[code] ?? 'RELAY_REFUSED', mayBeDone: !NOT_DONE.has(code) };
+}
+
+/** The servicer rejected a batch. Only known codes are kept, because they become metric labels. */
+export function failureOfRefusal(text: string): RelayFailure {
+  const [code = ''] = text.split(':', 1);
+  const reason = Object.hasOwn(SERVICER_ERRORS, code) ? code : 'RELAY_REFUSED';
+  // All other errors are detected before any relay is served.
+  return { reason, mayBeDone: reason === 'RELAY_NOT_RECORDED' || reason === 'RELAY_REFUSED' };
+}

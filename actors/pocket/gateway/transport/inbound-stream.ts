@@ -1,0 +1,174 @@
+import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { verifyBatch } from '../../chain/relays/batch-signature.ts';
+import {
+  FRAME,
+  type Frame,
+  PART_BYTES,
+  partCost,
+  STREAM_METHOD,
+  STREAM_WINDOW_BYTES,
+} from '../../chain/relays/frames.ts';
+import { countComputeUnits } from '../../chain/relays/price.ts';
+import { encodeHttpRequest } from '../../chain/relays/relay.ts';
+import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
+import { INVALID_ANSWER } from './failures.ts';
+import type { BodyPort } from './parts.ts';
+import { PendingRelay } from './pending-relay.ts';
+import type { SignedRelay } from './relay-signer.ts';
+import type { Route, SocketEnd } from './types.ts';
+
+/** Credit is returned in steps of this size. */
+const CREDIT_STEP_BYTES = STREAM_WINDOW_BYTES / 4;
+/** An interval that is not sealed within this time ends the stream, so that no data stays unsigned for long. */
+const SEAL_TICKS = (6 * INTERVAL_MS) / TICK_MS;
+/** The timeout of a relay that pays for an interval or carries a message. */
+const RELAY_TIMEOUT_MS = 15_000;
+const NOTHING = new Uint8Array();
+
+export interface StreamSink {
+  /** @param flags a set of PART_FLAG */
+  onPart(data: Uint8Array, flags: number): void;
+  /** Called once, after the last part. */
+  onEnd(end: SocketEnd): void;
+}
+
+/** Receives a stream: verifies its seals, pays for its intervals, and grants credit as its reader consumes it. */
+export class InboundStream {
+  readonly port: BodyPort;
+  /** The route of the latest payment. */
+  #route: Route;
+  readonly #intervals: StreamIntervals;
+  readonly #startMs = performance.now();
+  #queue: { readonly data: Uint8Array; readonly flags: number }[] = [];
+  #queuedBytes = 0;
+  #receivedBytes = 0;
+  #consumedBytes = 0;
+  #creditedBytes = 0;
+  #unsealedTicks = 0;
+  #sink: StreamSink | undefined;
+  #isPaused = true;
+  #end: SocketEnd | undefined;
+
+  constructor({ pending, hash }: SignedRelay, port: BodyPort) {
+    this.port = port;
+    this.#route = pending.route;
+    this.#intervals = new StreamIntervals(hash);
+  }
+
+  /** Sets the reader. The stream is paused until `resume`. The reader must consume it to its end or close it. */
+  connect(sink: StreamSink): void {
+    this.#sink = sink;
+    this.#deliver();
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#deliver();
+  }
+
+  /** Ends the stream after the parts that have arrived. */
+  abort(reason: string): void {
+    this.#end ??= { reason };
+    this.port.cancel();
+    this.#deliver();
+  }
+
+  /** Ends the stream at once. */
+  close(reason = 'RELAY_CANCELLED'): void {
+    if (this.#queue.length > 0) this.#end = { reason };
+    this.#queue = [];
+    this.#release(this.#queuedBytes);
+    this.abort(reason);
+  }
+
+  onFrame({ type, value, data }: Frame): void {
+    if (type === FRAME.PART) {
+      this.#onPart(data, value);
+      return;
+    }
+    this.#unsealedTicks = 0;
+    const result = type === FRAME.SEAL ? this.#intervals.seal() : this.#intervals.end(value);
+    if (!verifyBatch('response', this.#route.servicer.public_key, [result], data)) {
+      this.close(INVALID_ANSWER.reason);
+    } else if (type === FRAME.END) {
+      this.#end = decodeStreamEnd(value);
+      this.port.finish();
+      this.#deliver();
+    }
+  }
+
+  tick(): void {
+    if (this.#intervals.isOpen && ++this.#unsealedTicks > SEAL_TICKS) this.close(INVALID_ANSWER.reason);
+  }
+
+  /** Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat. */
+  async sendRelays(requests: readonly { method: string; body: Uint8Array; units: bigint }[]): Promise<PendingRelay[]> {
+    const route = await this.port.parts.renew(this.#route);
+    this.#route = route;
+    const relays = requests.map(({ method, body, units }) => {
+      const payload = encodeHttpRequest({ method, path: `/${this.port.id}`, headers: [], body });
+      return new PendingRelay(route, payload, units, { timeoutMs: RELAY_TIMEOUT_MS });
+    });
+    this.port.send(relays);
+    return relays;
+  }
+
+  #onPart(data: Uint8Array, flags: number): void {
+    const bytes = partCost(data.length);
+    const { isOpen, isFull, count } = this.#intervals;
+    this.#receivedBytes += bytes;
+    const isWithinWindow = this.#receivedBytes <= this.#creditedBytes + STREAM_WINDOW_BYTES;
+    if (data.length > PART_BYTES || isFull || !isWithinWindow || (!isOpen && count > this.#maxPayments())) {
+      this.close(INVALID_ANSWER.reason);
+    } else if (!this.port.parts.budget.take(bytes)) {
+      this.abort('GATEWAY_FULL');
+    } else {
+      this.#intervals.addPart(flags, data);
+      // The copy does not keep the socket's whole read buffer alive.
+      this.#queue.push({ data: Buffer.from(data), flags });
+      this.#queuedBytes += bytes;
+      // The relay that opened the stream has paid for the first interval.
+      if (!isOpen && count > 0) this.#pay();
+      this.#deliver();
+    }
+  }
+
+  /** A servicer that seals intervals early would be paid more often than the stream's size and duration justify. */
+  #maxPayments(): number {
+    return this.#receivedBytes / INTERVAL_BYTES + (performance.now() - this.#startMs) / INTERVAL_MS + 1;
+  }
+
+  /** The outcome does not matter here: a servicer that lacks a payment ends the stream, and says so. */
+  #pay(): void {
+    this.sendRelays([{ method: STREAM_METHOD.PAY, body: NOTHING, units: countComputeUnits(NOTHING) }]).catch(() =>
+      this.abort('RELAY_STREAM_UNPAID'),
+    );
+  }
+
+  #deliver(): void {
+    while (this.#sink !== undefined && !this.#isPaused && this.#queue.length > 0) {
+      const { data, flags } = this.#queue.shift()!;
+      this.#release(partCost(data.length));
+      this.#sink.onPart(data, flags);
+    }
+    if (this.#end === undefined) {
+      if (this.#consumedBytes - this.#creditedBytes < CREDIT_STEP_BYTES) return;
+      this.port.credit(this.#consumedBytes - this.#creditedBytes);
+      this.#creditedBytes = this.#consumedBytes;
+    } else if (this.#queue.length === 0) {
+      const sink = this.#sink;
+      this.#sink = undefined;
+      sink?.onEnd(this.#end);
+    }
+  }
+
+  #release(bytes: number): void {
+    this.#queuedBytes -= bytes;
+    this.#consumedBytes += bytes;
+    this.port.parts.budget.release(bytes);
+  }
+}

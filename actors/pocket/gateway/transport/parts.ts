@@ -1,0 +1,31 @@
+import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
+import type { AddressGuard } from '../../../../runtime/http/guarded-connector.ts';
+import type { GatewayConfig } from '../config.ts';
+import type { PendingRelay } from './pending-relay.ts';
+import type { RelaySigner } from './relay-signer.ts';
+import type { Route } from './types.ts';
+
+/** What the connections to all servicers share. */
+export interface TransportParts {
+  readonly config: Pick<GatewayConfig, 'batch_wait_ms' | 'max_answer_bytes'>;
+  readonly guard: AddressGuard;
+  readonly signer: RelaySigner;
+  /** Counts the bytes on their way to and from servicers. */
+  readonly budget: ByteBudget;
+  /** The route to the same servicer in the current session, or the given route if it has no seat there. Never rejects. */
+  renew(route: Route): Promise<Route>;
+}
+
+/** What the receiver of a large answer or a stream can do on its connection. */
+export interface BodyPort {
+  /** The ID of the relay that is being answered. */
+  readonly id: number;
+  readonly parts: TransportParts;
+  /** Sends a batch of relays over the same connection. */
+  send(relays: readonly PendingRelay[]): void;
+  credit(bytes: number): void;
+  /** The last frame has arrived. */
+  finish(): void;
+  /** Tells the servicer to stop, unless the exchange has finished. */
+  cancel(): void;
+}

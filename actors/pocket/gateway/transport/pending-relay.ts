@@ -1,0 +1,70 @@
+import type { InboundStream } from './inbound-stream.ts';
+import type { RelayFailure, Route, SendOptions } from './types.ts';
+
+/** A served relay whose signature has been verified. */
+export interface Delivery {
+  readonly payload: Uint8Array;
+  readonly record: Uint8Array | undefined;
+  readonly stream?: InboundStream | undefined;
+}
+
+/** A relay from its submission until its outcome. It has its own deadline, whatever travels with it. */
+export class PendingRelay {
+  readonly route: Route;
+  /** An encoded HttpRequest. */
+  readonly payload: Uint8Array;
+  readonly units: bigint;
+  readonly wantsRecord: boolean;
+  /** Never rejects. */
+  readonly outcome: Promise<Delivery | RelayFailure>;
+  /** True once the servicer may have received the whole relay. */
+  isSent = false;
+  /** Set by the transport, to stop the work on a relay that has timed out or is cancelled. */
+  onAbandon: (() => void) | undefined;
+  readonly #signal: AbortSignal | undefined;
+  readonly #timer: NodeJS.Timeout;
+  #resolve: ((outcome: Delivery | RelayFailure) => void) | undefined;
+
+  constructor(
+    route: Route,
+    payload: Uint8Array,
+    units: bigint,
+    { timeoutMs, signal, wantsRecord = false }: SendOptions,
+  ) {
+    this.route = route;
+    this.payload = payload;
+    this.units = units;
+    this.wantsRecord = wantsRecord;
+    this.outcome = new Promise((resolve) => {
+      this.#resolve = resolve;
+    });
+    this.#signal = signal;
+    this.#timer = setTimeout(() => this.abandon('HTTP_TIMEOUT'), Math.ceil(timeoutMs));
+    if (signal?.aborted) this.handleEvent();
+    else signal?.addEventListener('abort', this);
+  }
+
+  get isSettled(): boolean {
+    return this.#resolve === undefined;
+  }
+
+  /** Receives the abort event. */
+  handleEvent(): void {
+    this.abandon('RELAY_CANCELLED');
+  }
+
+  /** Only the first outcome counts. */
+  settle(outcome: Delivery | RelayFailure): void {
+    this.#resolve?.(outcome);
+    this.#resolve = undefined;
+    clearTimeout(this.#timer);
+    this.#signal?.removeEventListener('abort', this);
+  }
+
+  /** Fails the relay, and stops the work on it. */
+  abandon(reason: string): void {
+    if (this.isSettled) return;
+    this.settle({ reason, mayBeDone: this.isSent });
+    this.onAbandon?.();
+  }
+}

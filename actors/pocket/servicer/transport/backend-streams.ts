@@ -1,0 +1,86 @@
+import { finished, type Readable } from 'node:stream';
+import type { WebSocket } from 'ws';
+import { PART_FLAG, STREAM_METHOD } from '../../chain/relays/frames.ts';
+import { ANSWER, encodeHttpResponse } from '../../chain/relays/relay.ts';
+import type { AcceptedRelay } from '../batch-handler.ts';
+import type { Backend } from '../io/backend.ts';
+import type { OutboundStream, StreamInput } from './outbound-stream.ts';
+
+/** The time that a backend has to read a message. */
+const SEND_TIMEOUT_MS = 10_000;
+/** The time that a backend has to complete the closing handshake. */
+const CLOSE_TIMEOUT_MS = 1_000;
+/** WebSocket close codes: a normal closure, and a connection that ended without a close frame. */
+const NORMAL_CLOSURE = 1_000;
+const ABNORMAL_CLOSURE = 1_006;
+
+/** Feeds a stream with the body of a backend's response. */
+export function pipeBody(body: Readable, stream: OutboundStream): StreamInput {
+  body.pause().on('data', (chunk: Buffer) => stream.push(chunk, 0));
+  finished(body, (error) => stream.end({ reason: error ? 'RELAY_BACKEND_BROKEN' : 'RELAY_BACKEND_CLOSED' }));
+  return body;
+}
+
+/** Feeds a stream with the messages of a backend's WebSocket, and forwards the messages of the gateway. */
+export class BackendSocket implements StreamInput {
+  readonly stream: OutboundStream;
+  readonly #webSocket: WebSocket;
+  readonly #backend: Backend;
+
+  constructor(webSocket: WebSocket, backend: Backend, stream: OutboundStream) {
+    this.stream = stream;
+    this.#webSocket = webSocket;
+    this.#backend = backend;
+    webSocket.on('message', (data: Buffer, isBinary) => {
+      stream.push(backend.redact(data), PART_FLAG.ENDS_MESSAGE | (isBinary ? PART_FLAG.BINARY : 0));
+    });
+    webSocket.once('close', (closeCode) => {
+      const isBroken = closeCode === ABNORMAL_CLOSURE;
+      stream.end(isBroken ? { reason: 'RELAY_BACKEND_BROKEN' } : { reason: 'RELAY_BACKEND_CLOSED', closeCode });
+    });
+  }
+
+  /** The payload of the answer that opens the socket. */
+  get head(): Uint8Array {
+    const { protocol } = this.#webSocket;
+    const headers = protocol === '' ? [] : [{ name: 'sec-websocket-protocol', value: protocol }];
+    return encodeHttpResponse({ status: 200, headers, body: new Uint8Array() });
+  }
+
+  /** Returns the relay's answer code. A message that is rejected ends the socket, so that no later one overtakes it. */
+  forward({ request, admission }: AcceptedRelay): number | Promise<number> {
+    const code = admission === ANSWER.SERVED ? this.#check(request.body) : admission;
+    if (code !== ANSWER.SERVED) {
+      this.stream.end({ reason: 'RELAY_REFUSED' });
+      return code;
+    }
+    this.stream.keepAlive();
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.#webSocket.terminate(), SEND_TIMEOUT_MS);
+      this.#webSocket.send(request.body, { binary: request.method === STREAM_METHOD.BINARY }, (error) => {
+        clearTimeout(timer);
+        resolve(error ? ANSWER.BACKEND_TIMEOUT : ANSWER.SERVED);
+      });
+    });
+  }
+
+  pause(): void {
+    this.#webSocket.pause();
+  }
+
+  resume(): void {
+    this.#webSocket.resume();
+  }
+
+  destroy(): void {
+    // A paused socket would not read the backend's close frame.
+    this.#webSocket.resume();
+    this.#webSocket.close(NORMAL_CLOSURE);
+    setTimeout(() => this.#webSocket.terminate(), CLOSE_TIMEOUT_MS).unref();
+  }
+
+  #check(message: Uint8Array): number {
+    if (this.stream.isEnding) return ANSWER.BACKEND_DOWN;
+    return this.#backend.canSend(message) ? ANSWER.SERVED : ANSWER.REQUEST_FORBIDDEN;
+  }
+}

@@ -1,0 +1,73 @@
+import type { IncomingMessage, Server } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { WebSocketServer } from 'ws';
+import { CHANNEL_OPTIONS } from '../../../../runtime/http/frame-channel.ts';
+import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/http/upgrades.ts';
+import { MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../chain/relays/frames.ts';
+import { readAnswerLimit } from './answer-limit.ts';
+import { GatewayConnection } from './gateway-connection.ts';
+import type { TransportParts } from './parts.ts';
+
+/** Connections that have not sent a valid batch yet. Beyond this, upgrades are refused, and gateways use POST. */
+const MAX_UNAUTHENTICATED = 256;
+
+/** Accepts the WebSockets of gateways on /v1/relays. */
+export class SocketServer {
+  readonly #parts: TransportParts;
+  readonly #connections = new Set<GatewayConnection>();
+  readonly #unauthenticated = new Set<GatewayConnection>();
+  readonly #server = new WebSocketServer({
+    ...{ ...CHANNEL_OPTIONS, noServer: true, clientTracking: false, maxPayload: MAX_FRAME_BYTES },
+    handleProtocols: () => SUBPROTOCOL,
+  });
+  #isDraining = false;
+
+  constructor(server: Server, parts: TransportParts) {
+    this.#parts = parts;
+    onUpgrade(
+      server,
+      (request) => request.url === RELAYS_PATH && isWebSocketHandshake(request),
+      (request, socket, head) => this.#upgrade(request, socket, head),
+    );
+  }
+
+  #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const refusal = this.#findRefusal(request);
+    if (refusal !== null) {
+      socket.end(`HTTP/1.1 ${refusal}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy());
+      return;
+    }
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => {
+      const connection: GatewayConnection = new GatewayConnection(this.#parts, {
+        ...{ webSocket, socket, maxAnswerBytes: readAnswerLimit(request) },
+        onAuthenticated: () => this.#unauthenticated.delete(connection),
+      });
+      this.#connections.add(connection);
+      this.#unauthenticated.add(connection);
+      this.#parts.metrics.connections.inc();
+      void connection.closed.then(() => {
+        this.#connections.delete(connection);
+        this.#unauthenticated.delete(connection);
+        this.#parts.metrics.connections.dec();
+      });
+    });
+  }
+
+  /** Takes no more relays, and lets those in progress finish for up to `timeoutMs`. */
+  async drain(timeoutMs: number): Promise<void> {
+    this.#isDraining = true;
+    const connections = [...this.#connections];
+    const timer = setTimeout(() => {
+      for (const connection of connections) connection.terminate();
+    }, timeoutMs);
+    for (const connection of connections) connection.goAway();
+    await Promise.all(connections.map(({ closed }) => closed));
+    clearTimeout(timer);
+  }
+
+  #findRefusal({ headers }: IncomingMessage): string | null {
+    const offered = headers['sec-websocket-protocol']?.split(',') ?? [];
+    if (!offered.some((name) => name.trim() === SUBPROTOCOL)) return '400 Bad Request';
+    return this.#isDraining || this.#unauthenticated.size >= MAX_UNAUTHENTICATED ? '503 Service Unavailable' : null;
+  }
+}
