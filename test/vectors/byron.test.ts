@@ -15,6 +15,7 @@ import { replay } from '../../actors/byron/ledger/core/replay.ts';
 import { applyTransaction } from '../../actors/byron/ledger/core/transactions.ts';
 import { initialUpdateState, registerProposal, registerVote } from '../../actors/byron/ledger/core/updates.ts';
 import { UtxoDiff } from '../../actors/byron/ledger/core/utxo.ts';
+import { encodeUpdateState } from '../../actors/byron/storage/core/update-state.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
 
@@ -108,4 +109,17 @@ test('the mainnet proposals are valid in sequence, and four votes confirm each',
   }
   assert.equal(parameters.maxTxSize, 8192n);
   assert.equal(parameters.maxBlockSize, 32_768n);
+});
+
+test('the update state is encoded as by the Haskell node', options, () => {
+  const changes = {
+    slotDuration: 7_000n,
+    mpcThd: 10_000_000_000_000n,
+    maxTxSize: 8_192n,
+    heavyDelThd: 5_000_000_000_000n,
+    updateImplicit: 10n,
+  };
+  const updates = initialUpdateState({ ...genesisOf('mainnet').parameters, ...changes });
+  const golden = bytesOf('golden/consensus/byron/QueryVersion3/ByronNodeToClientVersion1/Result.cbor');
+  assert.equal(toHex(encodeUpdateState(updates, 0n)), toHex(golden));
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -20,4 +20,14 @@ test('an existing network rejects options that differ from those it was created 
     await assert.rejects(prepareNetwork(layout, { ...plan, ...change }), { code: 'LOCALNET_MISMATCH', message });
   }
   assert.equal((await prepareNetwork(layout, plan)).nodes.length, 2);
+});
+
+test('a new network does not replace a directory that holds a database', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-prepare-'));
+  context.after(() => rmSync(directory, { recursive: true, force: true }));
+  const layout = localnetLayout(directory);
+  mkdirSync(join(layout.home(2), 'db'), { recursive: true });
+  const plan = { nodes: 2, k: 10, slotMs: 500, isLine: false };
+  await assert.rejects(prepareNetwork(layout, plan), { code: 'LOCALNET_MISMATCH', message: /already holds db/ });
+  assert.deepEqual(readdirSync(directory, { recursive: true }), ['node-2', 'node-2/db']);
 });

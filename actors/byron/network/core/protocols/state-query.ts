@@ -4,7 +4,7 @@ import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { encodePoint, readPoint } from './point.ts';
 
 /** The state to acquire: at a point, at the tip, or at the immutable tip. */
-export type Target = { readonly at: 'point'; readonly point: Point } | { readonly at: 'tip' | 'immutable' };
+type Target = { readonly at: 'point'; readonly point: Point } | { readonly at: 'tip' | 'immutable' };
 
 export type StateQueryMessage =
   | { readonly type: 'acquire' | 'reacquire'; readonly target: Target }
