@@ -168,6 +168,11 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_controller: unknown, error: Error): void {
+    // These end with their head. undici reports a `content-length` on them as a mismatch, although a 304 may have one.
+    if (this.#status === 204 || this.#status === 304) {
+      this.onResponseEnd();
+      return;
+    }
     const { code, message } = toErrorRecord(error);
     const known = this.#controller === undefined ? 'HTTP_UNREACHABLE' : 'HTTP_BROKEN';
     if (code === 'HTTP_ADDRESS_BLOCKED') this.#fail(new CodedError(code, message));

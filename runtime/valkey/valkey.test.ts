@@ -84,3 +84,16 @@ test('TLS and a password come from the URL, and a failure is logged with its cau
     assert.doesNotMatch(JSON.stringify(lines), /-word/);
   }
 });
+
+test('a cluster is found through any listed node that is up, and holds keys on all of them', {
+  skip: NO_VALKEY,
+}, async (t) => {
+  const servers = await ValkeyServer.startCluster();
+  t.after(() => Promise.all(servers.map((server) => server.stop())));
+  const stopped = await ValkeyServer.start();
+  await stopped.stop();
+  const { take } = await open(t, `${stopped.url},127.0.0.1:${servers[1]!.port}`);
+  const names = Array.from({ length: 20 }, (_, i) => `key-${i}`);
+  for (const name of names) assert.deepEqual([await take(5, name), (await take(1, name)) > 0], [0, true]);
+  for (const server of servers) assert.ok(Number(await server.command('dbsize')) > 0);
+});

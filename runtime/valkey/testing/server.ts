@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { Redis } from 'iovalkey';
+import { until } from '../../../test/support/command.ts';
 
 const PROGRAM = ['valkey-server', 'redis-server']
   .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, name)))
@@ -30,6 +31,27 @@ export class ValkeyServer {
     const server = new ValkeyServer(await findFreePort(), options);
     await server.restart();
     return server;
+  }
+
+  /** Three primaries that share the slots. */
+  static async startCluster(): Promise<ValkeyServer[]> {
+    const servers: ValkeyServer[] = [];
+    let seed: number[] | undefined;
+    for (const slots of [
+      [0, 5_460],
+      [5_461, 10_922],
+      [10_923, 16_383],
+    ]) {
+      const busPort = await findFreePort();
+      const server = await ValkeyServer.start('--cluster-enabled', 'yes', '--cluster-port', String(busPort));
+      servers.push(server);
+      await server.command('cluster', 'addslotsrange', ...slots);
+      if (seed !== undefined) await server.command('cluster', 'meet', '127.0.0.1', ...seed);
+      seed ??= [server.port, busPort];
+    }
+    for (const server of servers)
+      await until('the cluster', async () => /cluster_state:ok/.test(String(await server.command('cluster', 'info'))));
+    return servers;
   }
 
   get url(): string {

@@ -4,8 +4,9 @@ import type { BackendConfig } from '../config.ts';
 import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
 import type { BackendClient, BackendRequest } from './backend-client.ts';
 
-/** Cheap reads take milliseconds. After this long, one of them is holding up the others, so all are sent again singly. */
-const JOINED_TIMEOUT_MS = 500;
+/** Cheap reads take milliseconds. After this part of `timeout_ms`, one is holding up the others, so all are sent again singly. */
+const JOINED_TIMEOUT_PART = 1 / 20;
+const MIN_JOINED_TIMEOUT_MS = 250;
 /** The same applies to a joined response of this size. */
 const MAX_JOINED_BYTES = 2 ** 20;
 /** Joining pauses this long after a joined call fails, because each failure doubles the backend's work. */
@@ -74,10 +75,11 @@ export class CallJoiner {
 
   async #send(request: BackendRequest, calls: readonly JoinableCall[]): Promise<(HttpCallResult | null)[]> {
     const { client, config, joined } = this.#options;
+    const patienceMs = Math.max(MIN_JOINED_TIMEOUT_MS, config.timeout_ms * JOINED_TIMEOUT_PART);
     const { status, headers, body } = await client.send(
       { ...request, body: joinCalls(calls) },
       {
-        timeoutMs: Math.min(JOINED_TIMEOUT_MS, config.timeout_ms / 4),
+        timeoutMs: Math.min(patienceMs, config.timeout_ms / 2),
         maxBytes: Math.min(MAX_JOINED_BYTES, config.max_answer_bytes),
       },
     );

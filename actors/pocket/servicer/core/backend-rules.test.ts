@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { BackendHealth } from './backend-health.ts';
+import { joinCalls, splitResponses, toJoinableCall } from './joined-calls.ts';
+import { MethodFilter } from './method-filter.ts';
+
+const canCall = (filter: MethodFilter, body: string | Buffer, path = '/'): boolean =>
+  filter.canCall({ path, headers: [], body: Buffer.from(body) });
+
+test('a denied method is found however the request spells it', () => {
+  const filter = new MethodFilter([], ['admin_*', 'dial_peers']);
+  for (const body of [
+    '{"method":"ADMIN_peers"}',
+    '[{"method":"eth_call"},{"method":"admin_peers"}]',
+    '{"method":"admin_peers","method":"eth_call"}',
+    '{"method":"eth_call","METHOD":"admin_peers"}',
+    '{"m\\u0065thod":"\\u0061dmin_peers"}',
+    '{"method":["admin_peers"]}',
+    '{"method":"eth_call"}{"method":"admin_peers"}',
+    '\ufeff{"method":"admin_peers"}',
+    Buffer.from('{"method":"admin_peers"}', 'utf16le'),
+  ])
+    assert.equal(canCall(filter, body), false, String(body));
+  for (const path of ['/dial_peers', '/dial%5Fpeers/x', '/?Method=admin_peers'])
+    assert.equal(canCall(filter, '', path), false, path);
+  assert.ok(canCall(filter, '{"params":[{"method":"admin_peers"}],"method":"eth_call"}', '/rpc'));
+  assert.ok(canCall(filter, '{"prompt":"not JSON-RPC"}'));
+});
+
+test('an allow list admits nothing else, and the deny list takes precedence', () => {
+  const filter = new MethodFilter(['eth_*', 'a.b'], ['eth_sign']);
+  const methods = ['eth_call', 'a.b', 'aXb', 'eth_sign', 'xeth_call'];
+  assert.deepEqual(
+    methods.filter((method) => canCall(filter, JSON.stringify({ method }))),
+    ['eth_call', 'a.b'],
+  );
+  assert.equal(canCall(filter, '{"prompt":"not JSON-RPC"}'), false);
+  assert.equal(canCall(filter, '{"method":"eth_call"}', '/unsafe_flush'), false);
+});
+
+test('only an unambiguous single call of a listed read can be joined', () => {
+  for (const members of [
+    '"id":1,"method":"eth_sendRawTransaction"',
+    '"id":1,"method":"debug_traceTransaction"',
+    '"id":1,"method":"eth_sendRawTransaction","method":"eth_chainId"',
+    '"id":1,"method":"eth_chainId","Method":"eth_sendRawTransaction"',
+    '"method":"eth_chainId"',
+    '"id":{},"method":"eth_chainId"',
+    '"id":1,"method":"eth_chainId"},{"id":2',
+  ])
+    assert.equal(toJoinableCall(Buffer.from(`{"jsonrpc":"2.0",${members}}`)), null, members);
+});
+
+test('splitting a joined response restores the ids and keeps all other bytes', () => {
+  const entry = fc.tuple(
+    fc.oneof(fc.nat(), fc.stringMatching(/^\w{0,8}$/)),
+    fc.jsonValue({ stringUnit: fc.constantFrom(...'"\\{}[],: é😀') }),
+  );
+  fc.assert(
+    fc.property(fc.array(entry, { minLength: 1 }), fc.nat(2), (entries, indent) => {
+      const format = (json: object): string => JSON.stringify(json, null, indent);
+      const calls = entries.map(
+        ([id]) => toJoinableCall(Buffer.from(format({ jsonrpc: '2.0', method: 'eth_chainId', id })))!,
+      );
+      const sent = JSON.parse(Buffer.from(joinCalls(calls)).toString()) as { id: number }[];
+      const responses = sent.map(({ id }, i) => format({ result: entries[i]![1], id })).reverse();
+      const split = splitResponses(calls, Buffer.from(`[${responses.join(',\n')}]`));
+      assert.deepEqual(
+        split?.map(String),
+        entries.map(([id, result]) => format({ result, id })),
+      );
+    }),
+  );
+});
+
+test('a backend that flaps is logged once a minute, and single failures do not mark it as failing', () => {
+  const health = new BackendHealth();
+  const flap = (nowMs: number): boolean[] => [health.fail('STATUS_429', false, nowMs), health.succeed()];
+  assert.deepEqual([flap(0), flap(1_000), flap(61_000)].flat(), [true, true, false, false, true, true]);
+  const states = Array.from({ length: 5 }, () => {
+    health.fail('HTTP_TIMEOUT', false, 70_000);
+    return health.state;
+  });
+  assert.deepEqual(states, ['up', 'up', 'up', 'up', 'failing']);
+  health.connect(71_000);
+  assert.equal(health.state, 'failing');
+  health.connect(100_000);
+  assert.equal(health.state, 'up');
+});
