@@ -6,7 +6,15 @@ import { addToJournal, removeFromJournal } from './handlers/journal.ts';
 import { prove } from './handlers/prove.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
-import { getParams, getRelayState, getSession, getValidators, listSessions, readState } from './handlers/state.ts';
+import {
+  getFishermanSessions,
+  getParams,
+  getRelayState,
+  getSession,
+  getValidators,
+  listSessions,
+  readState,
+} from './handlers/state.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -34,6 +42,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         relays: (body) => getRelayState(store, body),
         sessions: () => listSessions(store),
         session: (body) => getSession(store, body),
+        fishermanSessions: (body) => getFishermanSessions(store, body),
         read: (body, envelope) => readState(store, body, envelope),
         stage: (body, envelope) => stageBlock(store, body, envelope),
         commit: (body, envelope) => committer.commit(store, body, envelope),

@@ -4,6 +4,9 @@ import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
 import type { RecordTree } from '../chain/state/records.ts';
+import type { Report, ReportId } from '../chain/state/report.ts';
+import type { ReportCards } from '../chain/state/report-cards.ts';
+import type { Service, ServiceSettings } from '../chain/state/service.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 
@@ -70,10 +73,13 @@ export interface RelayRequest {
   pausedSince: { type: number; height: bigint }[];
   actors: ActorKey[];
   claims: ClaimId[];
+  reports: ReportId[];
+  /** The IDs of the services that the block adds or changes. */
+  services: string[];
 }
 
 export interface RelayStateReply {
-  /** The requested actors, plus those that finish unstaking, have been paused too long, or have claims due. */
+  /** The requested actors, plus those that finish unstaking, have been paused too long, or have claims or reports due. */
   actors: Actor[];
   /** The number of actors of each type. */
   staked: { type: number; count: number }[];
@@ -85,6 +91,28 @@ export interface RelayStateReply {
   beacon: Uint8Array;
   /** For each requested claim, the number of servicers in its session; 0 if its servicer is not one of them. */
   seats: number[];
+  /** The requested reports that exist, plus all that are due. */
+  reports: Report[];
+  /** For each requested report, true if both its fisherman and its servicer are in its session. */
+  reportSeats: boolean[];
+  /** The requested services and those of the claims. If the block starts a session, also those that it must retarget. */
+  services: Service[];
+  /** The number of services in the state. */
+  serviceCount: number;
+  /** The requested service IDs that a servicer is staked for. */
+  served: string[];
+  /** The report cards of the servicers in `actors`. */
+  cards: ReportCards[];
+}
+
+/** The sessions, among those that contain a height, that a fisherman is assigned to. */
+export interface FishermanSessions {
+  /** The height of their first block. */
+  height: bigint;
+  blocks: bigint;
+  total: number;
+  /** The requested page, by application and service. */
+  sessions: { application: Uint8Array; service: string }[];
 }
 
 export interface SessionRequest {
@@ -107,6 +135,8 @@ export interface Session {
   application: Actor;
   servicers: Actor[];
   fishermen: Actor[];
+  /** The prices and the difficulty of the service in this session. */
+  settings: ServiceSettings;
   /** As in SessionStart. */
   params: SessionParam[];
 }
@@ -217,8 +247,21 @@ export const persistenceProtocol = defineProtocol('persistence', {
     relays: question<RelayRequest & { at: Uint8Array | null }, RelayStateReply>(
       'consensus',
       10_000,
-      ['at', 'height', 'pausedSince', 'actors', 'claims'],
-      ['actors', 'staked', 'sessions', 'claims', 'seats', 'beacon'],
+      ['at', 'height', 'pausedSince', 'actors', 'claims', 'reports', 'services'],
+      [
+        'actors',
+        'staked',
+        'sessions',
+        'claims',
+        'seats',
+        'beacon',
+        'reports',
+        'reportSeats',
+        'services',
+        'serviceCount',
+        'served',
+        'cards',
+      ],
     ),
     /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
     sessions: question<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
@@ -227,8 +270,16 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'sync',
       5_000,
       ['application', 'service', 'height'],
-      ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen', 'params'],
+      ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen', 'settings', 'params'],
     ),
+    /**
+     * `height` is any height in the sessions; 0 for the next block.
+     * @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN
+     */
+    fishermanSessions: question<
+      { fisherman: Uint8Array; height: bigint; offset: number; limit: number },
+      FishermanSessions
+    >('sync', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
     /**
      * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is empty (this node
      * proposes), the state hashes are filled in. Otherwise they are verified.

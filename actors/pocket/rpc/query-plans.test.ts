@@ -54,6 +54,21 @@ before(async () => {
     analyze`);
   releasedClaims = await claimsDigest();
   for (const step of MIGRATIONS.slice(RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
+  // 100 services and 100 servicers' cards with 50 versions each, and 2,000 open reports among 6,000.
+  const prices = `'compute_units', 1, 'methods', '[]'::json, 'target', '', 'probability', 1`;
+  await sql.unsafe(`
+    insert into state_value select 'service', ${hash('n')}, version, '', json_build_object('id', lpad(n::text, 4, '0'),
+      'name', 'x', 'owner', '', ${prices}, 'average_relays', '0', 'paid', version::text, 'terms', '[]'::json), ${2n ** 63n - 1n}
+      from generate_series(1, 100) n, generate_series(1, 50) version;
+    insert into state_value select 'card', ${address('n')}, version, '', json_build_object('servicer', encode(${address('n')}, 'hex'),
+      'cards', '[{"service":"0001","reports":1,"samples":1,"correct":1,"score_ppm":1,"pay_ppm":0}]'::json), ${2n ** 63n - 1n}
+      from generate_series(1, 100) n, generate_series(1, 50) version;
+    insert into state_value select 'report', ${hash('n')}, 1, '', json_build_object(
+      'fisherman', encode(${address('n % 100')}, 'hex'), 'servicer', encode(${address('n % 200')}, 'hex'), 'application', '',
+      'service', '0001', 'session_height', n, 'samples', 1, 'answered', 1, 'correct', 1, 'latency_p50_ms', 1,
+      'latency_p90_ms', 1, 'root', '', 'proved', false), case when n <= 2000 then ${BLOCKS} + 1 else 50 end
+      from generate_series(1, 6000) n;
+    analyze state_value`);
   node = await startNode(healthyPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
 });
 after(async () => {
@@ -99,6 +114,15 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['apps', { sort: 'asc' }, counting(1_100)],
   ['servicers', {}, counting(19_100)],
   ['supported_chains', {}, 2 * counting(19_000)],
+  ['gateway', { address: NOBODY }, LOOKUP],
+  ['gateways', {}, LOOKUP],
+  ['service', { id: '0007' }, LOOKUP],
+  ['services', {}, 2 * counting(120)],
+  ['report_cards', { servicer: addressOf(7) }, LOOKUP],
+  ['report_cards', {}, 2 * counting(120)],
+  ['reports', { servicer: addressOf(7) }, 2 * counting(10)],
+  ['reports', { fisherman: addressOf(7) }, 2 * counting(20)],
+  ['reports', {}, 1.5 * counting(2_000)],
   ['claims', { servicer: NOBODY }, LOOKUP],
   ['claims', { servicer: addressOf(1_002) }, 2 * counting(12)],
   ['claims', { servicer: addressOf(1_002), application: addressOf(6) }, 2 * counting(12)],
@@ -111,7 +135,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
 async function pagesTouched(route: string, body: object | null): Promise<number> {
   await sql`select pg_stat_statements_reset()`;
   const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
-  assert.equal(answer.status, route === 'fisherman' ? 404 : 200, `${route}: ${answer.text}`);
+  assert.equal(answer.status, route === 'fisherman' || route === 'gateway' ? 404 : 200, `${route}: ${answer.text}`);
   const [row] = await sql`
     select sum(shared_blks_hit + shared_blks_read)::int as pages from pg_stat_statements where query not like '%pg_stat_statements%'`;
   return row!.pages;

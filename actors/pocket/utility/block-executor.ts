@@ -11,7 +11,6 @@ import {
 import { toHex } from '../chain/encoding/hex.ts';
 import { findHaltReason } from '../chain/governance/halt.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
-import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
@@ -32,8 +31,8 @@ import {
 } from './core/header.ts';
 import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } from './core/ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
-import { RelayOverlay } from './core/relays/relay-overlay.ts';
-import { relayRequest, relayView } from './core/relays/relay-view.ts';
+import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
+import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt, rulesAt } from './core/rules.ts';
 import { dueActors } from './core/staking.ts';
 import { type StateView, stateView, touchedKeys } from './core/state-view.ts';
@@ -208,6 +207,7 @@ export class BlockExecutor {
       transactions: this.#room.transactions(this.#context.config.utility.max_proposed_transactions),
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
       proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
+      reports: Math.max(0, ...sessions.map(({ reportsPerBlock }) => reportsPerBlock)),
     };
   }
 
@@ -244,30 +244,23 @@ export class BlockExecutor {
     const [read, validators, relays] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
-      withRelays ? this.#readRelays(at, relayRequest(transactions, rules, height), trace) : null,
+      withRelays ? this.#readRelays(at, relayRequest(transactions, rules, height), rules, trace) : null,
     ]);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
-    const outputs = [...dueActors(validators.actors, height), ...(relays?.paid ?? [])].map(({ output }) => output);
+    const outputs = [
+      ...dueActors(validators.actors, height).map(({ output }) => output),
+      ...(relays === null ? [] : relayPayees(relays, height)),
+    ];
     const paidOut = { at, accounts: outputs, pools: [], replayKeys: new Uint8Array() };
     const due = outputs.length > 0 ? await persistence.ask('read', paidOut, { trace }) : { accounts: [] };
-    const view = stateView(
-      { ...read, accounts: [...read.accounts, ...due.accounts] },
-      validators,
-      relays?.view ?? null,
-    );
+    const view = stateView({ ...read, accounts: [...read.accounts, ...due.accounts] }, validators, relays);
     return { parent: { ...read, validators: view.validators }, view };
   }
 
-  /** @returns the view, and the actors that may be paid: those that finish unstaking, and servicers with due claims */
-  async #readRelays(at: Uint8Array, request: RelayRequest, trace: string) {
-    const { height } = request;
+  async #readRelays(at: Uint8Array, request: RelayRequest, rules: LedgerRules, trace: string): Promise<RelayView> {
     const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
     this.#sessions = answer.sessions;
-    const earning = new Set(
-      answer.claims.filter(({ settleHeight }) => settleHeight <= height).map(({ servicer }) => toHex(servicer)),
-    );
-    const earners = answer.actors.filter(({ type, address }) => type === ACTOR_SERVICER && earning.has(toHex(address)));
-    return { view: relayView(request, answer), paid: [...dueActors(answer.actors, height), ...earners] };
+    return relayView(request, answer, rules);
   }
 
   async #stage(

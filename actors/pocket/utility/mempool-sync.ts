@@ -25,13 +25,14 @@ type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 const RECONCILE_PAGE = 1_000;
 /** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
-/** Finds one transaction that is worth an early block. Claims and proofs are not: their windows are counted in blocks. */
+/** Finds one transaction that is worth an early block. Claims, reports and proofs are not: their windows are counted in blocks. */
 const ONE_URGENT: BlockLimits = {
   bytes: Number.POSITIVE_INFINITY,
   overheadBytes: 0,
   transactions: 1,
   claims: 0,
   proofs: 0,
+  reports: 0,
 };
 
 /** Keeps the mempool in step with the chain. */

@@ -51,5 +51,5 @@ async function readRelays(
 ): Promise<RelayOverlay> {
   const request = relayRequest(claims, rules, nextHeight);
   const answer = await persistence.ask('relays', { at: null, ...request });
-  return new RelayOverlay(relayView(request, answer), rules.relays!, nextHeight);
+  return new RelayOverlay(relayView(request, answer, rules), rules.relays!, nextHeight);
 }

@@ -264,10 +264,11 @@ test('a block is invalid only if it would store a NUL character', () => {
   const genesis = genesisOf(PLAIN);
   const rules = ledgerRules(parseGenesis(genesis));
   const relays = {
-    actors: new Map(),
+    actors: new Map([1, 2].map((type) => [type, new Map()])),
     staked: new Map(),
     sessions: [],
-    claims: new Map(),
+    ...{ claims: [], reports: [], services: [], cards: [], serviceCount: 0 },
+    ...{ served: new Set<string>(), reportSeats: new Set<string>() },
     seats: new Map(),
     beacon: new Uint8Array(32),
   };

@@ -9,8 +9,8 @@ import type { Actor } from '../chain/state/actor.ts';
 import { type Evidence, verifyEvidence } from '../chain/transactions/evidence.ts';
 import { signedPart } from '../chain/transactions/transaction.ts';
 import { getEvidence, type PreparedTransaction } from './core/prepared-transaction.ts';
-import { preverifyRecord } from './core/relays/claims.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
+import { preverifyRecord } from './core/relays/submissions.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
 /**

@@ -1,4 +1,6 @@
 import { minAmount } from '../encoding/amounts.ts';
+import type { RevenueShare } from '../state/actor-options.ts';
+import { FULL_SCORE, payFactor, type ReportCard } from '../state/report-cards.ts';
 import { BASE_TARGET, claimedAmount } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
 
@@ -50,4 +52,19 @@ export function missingProofFine(
   { proofThreshold, missingProofPenalty }: Pick<RelayRules, 'proofThreshold' | 'missingProofPenalty'>,
 ): bigint {
   return (minAmount(amount, proofThreshold) * missingProofPenalty) / proofThreshold;
+}
+
+/**
+ * Divides a servicer's share of a claim. The report card applies first, then the revenue shares.
+ * @returns the recipients, with the output address last. What they do not receive is burned.
+ */
+export function splitEarnings(
+  earned: bigint,
+  card: ReportCard | undefined,
+  shares: readonly RevenueShare[],
+  output: Uint8Array,
+): { address: Uint8Array; amount: bigint }[] {
+  const kept = (earned * payFactor(card)) / FULL_SCORE;
+  const shared = shares.map(({ address, basisPoints }) => ({ address, amount: (kept * BigInt(basisPoints)) / WHOLE }));
+  return [...shared, { address: output, amount: shared.reduce((left, { amount }) => left - amount, kept) }];
 }

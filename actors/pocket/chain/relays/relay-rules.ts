@@ -28,6 +28,8 @@ export interface RelayRules {
   readonly missingProofPenalty: bigint;
   readonly claimsPerBlock: number;
   readonly proofsPerBlock: number;
+  /** The most reports in a block, and the most proofs of reports. 0 before fishermen can report. */
+  readonly reportsPerBlock: number;
   /** The most gateways that one application can delegate to. */
   readonly maxGateways: number;
 }
@@ -107,6 +109,7 @@ export function readRelayRules(params: Params, from: bigint): RelayRules {
     missingProofPenalty: whole('proof_missing_penalty', 0n, LARGEST),
     claimsPerBlock: Number(whole('claims_per_block', 1n, 10_000n)),
     proofsPerBlock: Number(whole('proofs_per_block', 1n, 10_000n)),
+    reportsPerBlock: params.has('reports_per_block') ? Number(whole('reports_per_block', 1n, 10_000n)) : 0,
     maxGateways: Number(whole('app_max_gateways', 0n, 1_000n)),
   };
 }

@@ -3,6 +3,7 @@ import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { hasRule } from '../governance/versions.ts';
+import { type Actor, termAt } from '../state/actor.ts';
 import type { SessionStart } from '../state/session-start.ts';
 import type { RelayRules } from './relay-rules.ts';
 import { sessionParams } from './session-rules.ts';
@@ -45,7 +46,12 @@ export function sessionId(
   return sha3_256(sessionPreimage(height, seed, service, publicKey, zone));
 }
 
-/** Height (little-endian), seed, service and key (as hex in ASCII), as in the earlier implementation. */
+/** The ID of an application's session. It covers the zone that the application had when the session began. */
+export function applicationSessionId(start: SessionStart, service: string, application: Actor): Uint8Array {
+  return sessionId(start, service, application.publicKey, termAt(application, start.height).geoZone);
+}
+
+/** Height (little-endian), seed, zone, service and key (as hex in ASCII), as in the earlier implementation. */
 export function sessionPreimage(
   height: bigint,
   seed: Uint8Array,

@@ -7,7 +7,7 @@ export const GEO_ZONE_FIX = 'a geo zone is up to 16 lower-case letters, digits o
 /** Each share is one more account that a settlement reads and writes. */
 const MAX_REVENUE_SHARES = 8;
 /** 100 %. */
-export const ALL_BASIS_POINTS = 10_000;
+const ALL_BASIS_POINTS = 10_000;
 
 /** A part of a servicer's pay that goes to another address. */
 export interface RevenueShare {

@@ -26,6 +26,12 @@ export const POOL_SERVICER_STAKE = poolAddress('ServicerStakePool');
 /** What the validators have staked. */
 export const POOL_VALIDATOR_STAKE = poolAddress('ValidatorStakePool');
 
+/** What the fishermen have staked. */
+export const POOL_FISHERMAN_STAKE = poolAddress('FishermanStakePool');
+
+/** What the gateways have staked. */
+export const POOL_GATEWAY_STAKE = poolAddress('GatewayStakePool');
+
 /** The proposers' share of relay payments. Each block pays a part of it to its proposer. */
 export const POOL_PROPOSER_REWARD = poolAddress('ProposerReward');
 
@@ -36,13 +42,16 @@ export const POOLS: readonly Pool[] = [
   { name: 'AppStakePool', address: POOL_APP_STAKE },
   { name: 'ValidatorStakePool', address: POOL_VALIDATOR_STAKE },
   { name: 'ServicerStakePool', address: POOL_SERVICER_STAKE },
-  { name: 'FishermanStakePool', address: poolAddress('FishermanStakePool') },
+  { name: 'FishermanStakePool', address: POOL_FISHERMAN_STAKE },
 ];
 
 /** The pools of a network with relays. */
 export const RELAY_POOLS: readonly Pool[] = [...POOLS, { name: 'ProposerReward', address: POOL_PROPOSER_REWARD }];
 
+/** The pools of a network with staked gateways. */
+export const ALL_POOLS: readonly Pool[] = [...RELAY_POOLS, { name: 'GatewayStakePool', address: POOL_GATEWAY_STAKE }];
+
 /** True for the hex address of any pool. */
 export function isPoolAddress(hex: string): boolean {
-  return RELAY_POOLS.some(({ address }) => toHex(address) === hex);
+  return ALL_POOLS.some(({ address }) => toHex(address) === hex);
 }

@@ -7,7 +7,7 @@ import { SERVICE_ID } from './service.ts';
 
 /** A card covers this many of the latest settled reports. */
 const CARD_REPORTS = 24;
-/** The most services that a servicer can be staked for. Beyond it, the card that was changed least recently is dropped. */
+/** Bounds the value of a servicer that keeps changing its services. The card that changed least recently is dropped. */
 const MAX_CARDS = 1_000;
 
 /** Scores and pay factors are in parts per million. */

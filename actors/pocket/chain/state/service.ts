@@ -2,9 +2,10 @@ import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import { equalBytes } from '../encoding/hex.ts';
 import { HASH_BYTES, MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { hasControlCharacter } from '../encoding/text.ts';
-import { ServiceSchema, type ServiceTerm as WireTerm } from '../gen/state_pb.ts';
+import { ServiceSchema, ServiceTermSchema, type ServiceTerm as WireTerm } from '../gen/state_pb.ts';
 import { copyPrices, DEFAULT_PRICES, findPricesProblem, type Prices } from '../relays/price.ts';
 
 export const SERVICE_ID = /^[0-9A-Za-z]{4}$/;
@@ -56,6 +57,11 @@ export function defaultService(id: string): Service {
 /** The service's settings at the start of a session. @param session the session's start height */
 export function settingsAt(service: Service, session: bigint): ServiceSettings {
   return service.terms.find(({ until }) => until >= session) ?? service.now;
+}
+
+export function isSameSettings(a: ServiceSettings, b: ServiceSettings): boolean {
+  const encode = (settings: ServiceSettings): Uint8Array => encodeCanonical(ServiceTermSchema, writeSettings(settings));
+  return equalBytes(encode(a), encode(b));
 }
 
 /** True if the first block of the next session must update the service. All others are left alone. */

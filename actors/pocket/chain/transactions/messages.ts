@@ -157,6 +157,7 @@ export function feeParam(message: Message): string | null {
     'utility.MessagePause': 'pause',
     'utility.MessageUnpause': 'unpause',
   } as const;
-  if (!('actorType' in message)) return `message_${message.type.slice('utility.Message'.length).toLowerCase()}_fee`;
+  if (!('actorType' in message))
+    return `message${message.type.slice('utility.Message'.length).replace(/[A-Z]/g, '_$&').toLowerCase()}_fee`;
   return `message_${verbs[message.type]}_${ACTOR_PARAM_NAMES[message.actorType]}_fee`;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { BLOCK_VERSION } from '../../chain/blocks/block.ts';
 import { testValidators } from '../../chain/testing/fixtures.ts';
+import { emptyRecordMaps } from './relays/layer.ts';
 import { type StagedBlock, StagingTree } from './staging.ts';
 import { StateTries } from './tries.ts';
 import { Validators } from './validators.ts';
@@ -43,7 +44,7 @@ function block(number: number, parent: number, amount?: bigint): StagedBlock {
     tries: StateTries.empty(),
     validators,
     voters: validators.active,
-    relays: { actors: new Map(), sessions: new Map(), claims: new Map() },
+    relays: { actors: new Map(), sessions: new Map(), records: emptyRecordMaps() },
     values: [],
   };
 }

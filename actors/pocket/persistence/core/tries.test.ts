@@ -3,6 +3,7 @@ import { it } from 'node:test';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { stateHashOf } from '../../chain/state/state-root.ts';
+import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 import { StateTries, TREE_NAMES } from './tries.ts';
 
 const entry = { key: Buffer.from('foo'), value: Buffer.from('bar') };
@@ -10,7 +11,7 @@ const entry = { key: Buffer.from('foo'), value: Buffer.from('bar') };
 it('matches the state hashes of the earlier implementation (spec 4.3)', () => {
   const empty = StateTries.empty();
   assert.equal(toHex(empty.stateHash), '302f2956c084cc3e0e760cf1b8c2da5de79c45fa542f68a660a5fc494b486972');
-  const former = TREE_NAMES.filter((name) => name !== 'claim' && name !== 'session');
+  const former = TREE_NAMES.filter((name) => !OPTIONAL_TREES.has(name));
   const all = empty.update(Object.fromEntries(former.map((name) => [name, [entry]])));
   assert.equal(toHex(all.stateHash), '7d5712ea1507915c40e295845fa58773baa405b24b87e9d99761125d826ff915');
 });

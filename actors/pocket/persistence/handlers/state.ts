@@ -6,7 +6,7 @@ import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { readRelayRules } from '../../chain/relays/relay-rules.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../chain/state/actor.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../chain/state/actor.ts';
 import type { BalanceCache } from '../core/balance-cache.ts';
 import { actorTree } from '../core/entries.ts';
 import { getTipId } from '../io/database-monitor.ts';
@@ -15,7 +15,7 @@ import type { AccountRow } from '../protocol.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 /** The actor types that `relays` counts. */
-const RELAY_ACTOR_TYPES = [ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN];
+const RELAY_ACTOR_TYPES = [ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN, ACTOR_GATEWAY];
 
 export function getValidators({ chain }: Store, { at }: Request<'validators'>): Reply<'validators'> {
   const { validators, voters } = chain.state.view(at);
@@ -42,6 +42,11 @@ export function getSession(store: Store, request: Request<'session'>): Reply<'se
 export function listSessions(store: Store): Reply<'sessions'> {
   const { view, rules, tip } = relaysAtTip(store);
   return { height: tip.height, sessions: view.sessionsWithNext(rules, tip) };
+}
+
+export function getFishermanSessions(store: Store, request: Request<'fishermanSessions'>): Reply<'fishermanSessions'> {
+  const { view, rules, tip } = relaysAtTip(store);
+  return view.fishermanSessions(request, rules, tip);
 }
 
 /** The committed relay state, with the rules of the next block. */

@@ -18,7 +18,7 @@ export class RelaySource {
   }
 
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {
-    const staked = [1, 2, 3].map((type) => ({ type, count: this.#count(type) }));
+    const staked = [1, 2, 3, 5].map((type) => ({ type, count: this.#count(type) }));
     return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, beacon };
   }
 

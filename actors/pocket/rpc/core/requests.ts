@@ -108,9 +108,9 @@ export const sessionRequest = z.strictObject({
   app_address: hexField(20, 'Address of the application.'),
   chain: service,
   geozone: z
-    .literal('', 'must be empty: geozones are not supported')
+    .literal('', "must be empty: a session uses the geo zone of the application's stake")
     .default('')
-    .describe('Always empty in this version.'),
+    .describe("Must be empty: a session uses the geo zone of the application's stake."),
   session_height: height.describe('Any height within the session. 0 means the session of the next block.'),
 });
 const sessionHeight = z
@@ -153,6 +153,18 @@ export const claimsRequest = z
     error: 'set either servicer or servicers, not both',
     path: ['servicers'],
   });
+export const serviceRequest = z.strictObject({ id: service, height });
+export const servicesRequest = z.strictObject({ height, page, per_page: perPage });
+export const reportHeightRequest = claimHeightRequest.extend({ fisherman: hexField(20, 'Fisherman address.') });
+export const servicerHeightRequest = z.strictObject({ servicer: hexField(20, 'Servicer address.'), height });
+export const reportCardsRequest = servicesRequest.extend({ servicer: hexField(20, 'Only this servicer.').optional() });
+export const reportsRequest = reportCardsRequest.extend({ fisherman: hexField(20, 'Only this fisherman.').optional() });
+export const fishermanSessionsRequest = z.strictObject({
+  address: hexField(20, 'Address of the fisherman.'),
+  session_height: sessionRequest.shape.session_height,
+  page,
+  per_page: perPage,
+});
 export const pageRequest = z.strictObject({
   page,
   per_page: perPage,

@@ -5,6 +5,7 @@ import {
   pricesSchema,
   reportIdSchema,
   revenueSharesSchema,
+  serviceSettingsSchema,
 } from '../../chain/state/record-schema.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
@@ -15,7 +16,7 @@ export const integer = (what: string) =>
 
 export const hex = (what: string) => z.string().describe(`${what} Hex.`);
 const amount = z.string().describe('uPOKT, base 10.');
-const paged = {
+export const paged = {
   page: z.int().describe('The requested page.'),
   total_pages: z.int().describe('Number of pages.'),
 };
@@ -360,12 +361,13 @@ export const sessionResponse = z
     session_height: integer('First block.'),
     num_session_blocks: integer('Session length in blocks.'),
     chain: z.string().describe('Relay chain.'),
-    geozone: z.string().describe('Always empty in this version.'),
+    geozone: z.string().describe('Geo zone of the application, or empty.'),
+    service: serviceSettingsSchema.describe('Prices and difficulty in this session. Extension of V1.'),
     application: actor,
     servicers: z.array(actor).describe('Servicers assigned to the application.'),
     fishermen: z.array(actor),
   })
-  .describe('A session. Chains, stakes and gateways are as of its first block.');
+  .describe('A session. Chains, stakes, gateways and zones are as of its first block.');
 
 const claim = z.strictObject({
   servicer: hex('Servicer address.'),

@@ -23,6 +23,7 @@ import { registerPageRoutes } from './routes/page-routes.ts';
 import { registerProofRoutes } from './routes/proof-routes.ts';
 import { registerQueryRoutes } from './routes/query-routes.ts';
 import { registerRelayRoutes } from './routes/relay-routes.ts';
+import { registerServiceRoutes } from './routes/service-routes.ts';
 import { createServer, type ServerParts } from './server.ts';
 
 /** The dependencies of the routes. */
@@ -73,6 +74,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerActorRoutes(app, read);
   registerRelayRoutes(app, read, persistence);
   registerGovernanceRoutes(app, parts.database, read, persistence);
+  registerServiceRoutes(app, read, persistence);
   registerProofRoutes(app, persistence, config.max_concurrent_proofs);
   return { app, hub };
 }

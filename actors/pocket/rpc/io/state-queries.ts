@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { actorOptionsJson, parseActorOptionsJson } from '../../chain/state/actor-options.ts';
 import type { ValidatorStake } from '../core/live/events.ts';
 import type { Fees } from '../core/render.ts';
 import type { ActorResponse } from '../core/responses.ts';
@@ -12,10 +13,11 @@ export interface PoolRecord {
 }
 
 /** A staked actor as read from the database. Lists are JSON. */
-interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways'> {
+interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways' | 'revenue_shares'> {
   chains: string;
   output_address: string;
   gateways: string;
+  revenue_shares: string;
 }
 
 /** The SQL for the state at a height: accounts, staked actors and parameters. */
@@ -142,10 +144,11 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
 function actorColumns(sql: Sql) {
   return sql`address, actor_type, public_key, to_json(chains)::text as chains, service_url,
     staked_amount::text as staked_amount, paused_height, unstaking_height, output_address, missed_blocks,
-    punished_height, to_json(gateways)::text as gateways`;
+    punished_height, to_json(gateways)::text as gateways, geo_zone, revenue_shares::text as revenue_shares`;
 }
 
-function actorAnswer({ chains, output_address, gateways, ...row }: ActorRow): ActorResponse {
-  const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address };
+function actorAnswer({ chains, output_address, gateways, geo_zone, revenue_shares, ...row }: ActorRow): ActorResponse {
+  const options = actorOptionsJson(parseActorOptionsJson({ geo_zone, revenue_shares: JSON.parse(revenue_shares) }));
+  const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address, ...options };
   return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;
 }

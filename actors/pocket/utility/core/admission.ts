@@ -4,8 +4,8 @@ import { costOf } from './ledger.ts';
 import type { Mempool } from './mempool.ts';
 import type { PreparedTransaction } from './prepared-transaction.ts';
 import type { RecentBlocks } from './recent-blocks.ts';
-import { validateClaimOrProof } from './relays/claims.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
+import { validateSubmission } from './relays/submissions.ts';
 import type { LedgerRules } from './rules.ts';
 import { requireOpenSlot } from './slots.ts';
 import type { StateView } from './state-view.ts';
@@ -57,7 +57,7 @@ export function admit(
   }
   checkDuplicate(mempool, prepared);
   // A journaled claim was in its window when it was accepted, and its last valid height expires it.
-  if (prepared.claim !== null && !journaled) validateClaimOrProof(tip.relays!, prepared, tip.height + 1n);
+  if (prepared.claim !== null && !journaled) validateSubmission(tip.relays!, prepared, tip.height + 1n);
   requireOpenSlot(prepared, tip);
   const cost = costOf(prepared, rules);
   const balance = recent.balanceSince(tip.height, prepared.sender) ?? tip.accounts.get(prepared.sender) ?? 0n;

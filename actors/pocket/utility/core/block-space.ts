@@ -8,7 +8,18 @@ export interface BlockLimits {
   readonly transactions: number;
   readonly claims: number;
   readonly proofs: number;
+  /** Reports and their proofs each have this limit. */
+  readonly reports: number;
 }
+
+/** The messages that have their own room in a block. */
+const QUOTAS = {
+  'utility.MessageClaim': 'claims',
+  'utility.MessageProof': 'proofs',
+  'utility.MessageReport': 'reports',
+  'utility.MessageReportProof': 'reportProofs',
+} as const;
+export type Quota = (typeof QUOTAS)[keyof typeof QUOTAS];
 
 /** `skip`: the transaction does not fit, but later ones may. `full`: the block ends here, so nothing overtakes it. */
 type Fit = 'fits' | 'skip' | 'full';
@@ -16,7 +27,7 @@ type Fit = 'fits' | 'skip' | 'full';
 /** The space left in a proposal. Only a transaction that is taken counts against the limits. */
 export class BlockSpace {
   readonly #limits: BlockLimits;
-  readonly #used = { bytes: 0, transactions: 0, claims: 0, proofs: 0 };
+  readonly #used = { bytes: 0, transactions: 0, claims: 0, proofs: 0, reports: 0, reportProofs: 0 };
 
   constructor(limits: BlockLimits) {
     this.#limits = limits;
@@ -26,7 +37,7 @@ export class BlockSpace {
     const [limits, used] = [this.#limits, this.#used];
     if (used.transactions >= limits.transactions) return 'full';
     const quota = quotaOf(prepared);
-    if (quota !== null && used[quota] >= limits[quota]) return 'skip';
+    if (quota !== null && used[quota] >= limits[quota === 'reportProofs' ? 'reports' : quota]) return 'skip';
     const bytes = prepared.bytes.length + limits.overheadBytes;
     // Too large even for an empty block: waiting for it would hold up the queue until it expires.
     if (bytes > limits.bytes) return 'skip';
@@ -43,17 +54,17 @@ export class BlockSpace {
 
 /** The limits of `blocks` blocks together. */
 export function scaleLimits(limits: BlockLimits, blocks: number): BlockLimits {
-  const { bytes, overheadBytes, transactions, claims, proofs } = limits;
+  const { bytes, overheadBytes, transactions, claims, proofs, reports } = limits;
   return {
     bytes: bytes * blocks,
     overheadBytes,
     transactions: transactions * blocks,
     claims: claims * blocks,
     proofs: proofs * blocks,
+    reports: reports * blocks,
   };
 }
 
-function quotaOf({ claim, transaction }: PreparedTransaction): 'claims' | 'proofs' | null {
-  if (claim === null) return null;
-  return transaction.message.type === 'utility.MessageClaim' ? 'claims' : 'proofs';
+export function quotaOf({ claim, transaction }: PreparedTransaction): Quota | null {
+  return claim === null ? null : QUOTAS[transaction.message.type as keyof typeof QUOTAS];
 }

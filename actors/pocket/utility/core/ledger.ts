@@ -5,8 +5,8 @@ import { isStorableText } from '../../chain/encoding/text.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import { isClaimOrProof, type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
-import type { ServiceMessage } from '../../chain/transactions/service-messages.ts';
+import type { Report } from '../../chain/state/report.ts';
+import { type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { Balances } from './balances.ts';
@@ -14,10 +14,12 @@ import { type BlockLimits, BlockSpace } from './block-space.ts';
 import type { BlockState } from './block-state.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { checkStatelessRules, getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
-import { applyClaimOrProof, validateClaimOrProof } from './relays/claims.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
-import { rewardProposer, settleClaims } from './relays/settlement.ts';
+import { setRevenueShares } from './relays/revenue-shares.ts';
+import { putService, retargetServices } from './relays/services.ts';
+import { rewardProposer, settleDue } from './relays/settlement.ts';
+import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { RESULT_OK, toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slashDoubleSign } from './slashing.ts';
@@ -50,8 +52,8 @@ class BlockLedger {
   readonly #verified: StateView['validators'];
   /** The replay window, plus this block's transactions so far. */
   readonly #replayed: Set<string>;
-  /** The claim that results from the last admitted transaction. */
-  #judged: Claim | null = null;
+  /** The claim or report that results from the last admitted transaction. */
+  #judged: Claim | Report | null = null;
 
   constructor(view: StateView, rules: LedgerRules, { height, parentSigners }: BlockTerms) {
     const relays = relaysAt(rules, height);
@@ -66,6 +68,7 @@ class BlockLedger {
     };
     this.#verified = view.validators;
     this.#replayed = new Set(view.replayed);
+    if (this.#state.relays?.startsSession) retargetServices(this.#state.relays);
     if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
   }
 
@@ -100,7 +103,7 @@ class BlockLedger {
         needed: fee,
       });
     }
-    this.#judged = prepared.claim === null ? null : validateClaimOrProof(relays!, prepared, height);
+    this.#judged = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
   }
 
   /** Applies an admitted transaction. The fee is charged first and is kept even if the message fails. */
@@ -112,7 +115,7 @@ class BlockLedger {
       this.#state.accounts.add(prepared.sender, -fee);
       this.#state.pools.add(FEES, fee);
     }
-    const { code, message: error } = this.#attempt(message);
+    const { code, message: error } = this.#attempt(prepared);
     return {
       hash: prepared.hash,
       replayKey: prepared.replayKey,
@@ -125,10 +128,11 @@ class BlockLedger {
     };
   }
 
-  #attempt(message: Message): { code: number; message: string } {
+  #attempt(prepared: PreparedTransaction): { code: number; message: string } {
+    const { message } = prepared.transaction;
     try {
-      if (isClaimOrProof(message)) {
-        applyClaimOrProof(this.#state, message, this.#judged!);
+      if (prepared.claim !== null) {
+        applySubmission(this.#state, prepared, this.#judged!);
         return { code: RESULT_OK, message: '' };
       }
       const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
@@ -140,7 +144,7 @@ class BlockLedger {
   }
 
   /**
-   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due claims, pays out due
+   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims, pays out due
    * stakes, and unstakes actors that have been paused too long.
    */
   end(proposer: Uint8Array): ChangeSet {
@@ -152,7 +156,7 @@ class BlockLedger {
     accounts.add(toHex(proposer), reward);
     if (relays !== null) {
       rewardProposer(this.#state, relays, toHex(proposer));
-      settleClaims(this.#state, relays);
+      settleDue(this.#state, relays);
     }
     payOutStakes(this.#state);
     unstakeLongPaused(this.#state);
@@ -172,7 +176,7 @@ class BlockLedger {
  * The message handlers. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId | ServiceMessage>['type']]: (
+  readonly [T in Exclude<Message, ClaimId>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;
@@ -185,6 +189,8 @@ const HANDLERS: {
   'utility.MessageUnpause': unpause,
   'utility.MessageDelegate': delegate,
   'utility.MessageUndelegate': undelegate,
+  'utility.MessageService': putService,
+  'utility.MessageRevenueShare': setRevenueShares,
   'utility.MessageDoubleSign': slashDoubleSign,
 };
 

@@ -3,10 +3,13 @@ import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { addressHex, addressOf } from '../../chain/encoding/address.ts';
 import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
 import { claimKey } from '../../chain/state/claim.ts';
+import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import {
   isClaimOrProof,
+  isReportOrProof,
   type Message,
   type MessageEditStake,
   type MessageStake,
@@ -34,7 +37,7 @@ export interface PreparedTransaction {
   readonly isPayersKey: boolean;
   /** The mempool's accounting key: the payer's hex address or, for evidence, the offender and height. */
   readonly sender: string;
-  /** Hex key of the claim that it makes or proves. */
+  /** Hex key of the claim or report that it makes or proves. */
   readonly claim: string | null;
   /** The cached result of verifying its signature or its evidence. Null until it is verified. */
   isValid: boolean | null;
@@ -55,7 +58,7 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     payer,
     isPayersKey: payer === null || equalBytes(addressOf(transaction.publicKey), payer),
     sender: senderOf(transaction.message),
-    claim: isClaimOrProof(transaction.message) ? toHex(claimKey(transaction.message)) : null,
+    claim: submissionKeyOf(transaction.message),
     isValid: null,
   };
 }
@@ -74,6 +77,11 @@ export function payersOf(transactions: readonly PreparedTransaction[]): Map<stri
 
 export function replayKeysOf(transactions: readonly PreparedTransaction[]): HashList {
   return joinHashes(transactions.map(({ replayKey }) => replayKey));
+}
+
+function submissionKeyOf(message: Message): string | null {
+  if (isClaimOrProof(message)) return toHex(claimKey(message));
+  return isReportOrProof(message) ? toHex(reportKey(message)) : null;
 }
 
 function senderOf(message: Message): string {
@@ -98,13 +106,20 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
 }
 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
-  if ('geoZone' in message || 'vrfProof' in message) throw notEnabled(message);
+  if ('geoZone' in message) requireRule(rules, 'geoZones', 'A geo zone');
+  if ('vrfProof' in message) requireRule(rules, 'relayMining', 'A VRF proof');
   switch (message.type) {
     case 'utility.MessageService':
+      requireRule(rules, 'services', 'Adding a service');
+      return;
     case 'utility.MessageRevenueShare':
+      requireRule(rules, 'revenueShare', 'A revenue share');
+      for (const { address } of message.shares) requireNoPool(address, rules, height);
+      return;
     case 'utility.MessageReport':
     case 'utility.MessageReportProof':
-      throw notEnabled(message);
+      requireRule(rules, 'reports', 'A report');
+      return;
     case 'utility.MessageSend':
       requireNoPool(message.to, rules, height);
       return;
@@ -135,8 +150,11 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
   }
 }
 
-function notEnabled({ type }: Message): CodedError {
-  return new CodedError('TX_UNKNOWN_MESSAGE', 'The message needs protocol version 2.', { type });
+/** @throws CodedError TX_UNKNOWN_MESSAGE */
+function requireRule({ version }: LedgerRules, rule: ProtocolRule, what: string): void {
+  if (hasRule(version, rule)) return;
+  const text = `${what} needs protocol version ${RULES_SINCE[rule]}. This network is at version ${version}.`;
+  throw new CodedError('TX_UNKNOWN_MESSAGE', text, { version });
 }
 
 function checkStakeTerms(

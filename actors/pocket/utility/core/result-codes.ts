@@ -72,6 +72,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   FISHERMAN_NOT_LISTED: 272,
   REPORT_EXISTS: 273,
   REPORT_UNKNOWN: 274,
+  SERVICES_FULL: 275,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

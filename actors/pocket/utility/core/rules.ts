@@ -1,15 +1,26 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
+import { minAmount } from '../../chain/encoding/amounts.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
+import { integerParam } from '../../chain/governance/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_TYPE_NAMES,
+  ACTOR_VALIDATOR,
+} from '../../chain/state/actor.ts';
 import { type Genesis, maxValidators } from '../../chain/state/genesis.ts';
 import {
   POOL_APP_STAKE,
+  POOL_FISHERMAN_STAKE,
+  POOL_GATEWAY_STAKE,
   POOL_PROPOSER_REWARD,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
@@ -29,7 +40,7 @@ export const MAX_BLOCK_TRANSACTIONS = 10_000;
 const MAX_STAKED_VALIDATORS = 2 * MAX_VALIDATORS;
 
 /**
- * The most staked applications, and the most servicers. Persistence keeps them in memory. At the default minimum stake,
+ * The most staked actors of each other type. Persistence keeps them in memory. At the default minimum stake,
  * that many hold a billion POKT.
  */
 const MAX_STAKED_ACTORS = 65_536;
@@ -50,7 +61,7 @@ export interface StakingRules {
   readonly maxActors: number;
 }
 
-/** The actor types that can be staked, with their names in parameters. Fishermen are not implemented. */
+/** The actor types that can be staked, with their names in parameters. */
 const VALIDATORS = {
   type: ACTOR_VALIDATOR,
   name: 'validator',
@@ -62,6 +73,11 @@ const STAKED_TYPES = [
   VALIDATORS,
   { type: ACTOR_APP, name: 'app', pool: POOL_APP_STAKE, maxActors: MAX_STAKED_ACTORS },
   { type: ACTOR_SERVICER, name: 'servicer', pool: POOL_SERVICER_STAKE, maxActors: MAX_STAKED_ACTORS },
+] as const;
+/** The types that a protocol rule adds. */
+const LATER_TYPES = [
+  { type: ACTOR_FISHERMAN, name: 'fisherman', pool: POOL_FISHERMAN_STAKE, rule: 'reports' },
+  { type: ACTOR_GATEWAY, name: 'gateway', pool: POOL_GATEWAY_STAKE, rule: 'stakedGateways' },
 ] as const;
 
 /** The rules of one block. They are the same on all nodes of a network. */
@@ -139,7 +155,12 @@ function governedRules(params: Params, relays: RelayRules | null) {
     params,
     fees: fees(params),
     proposerPercentage: whole(params, 'proposer_percentage_of_fees', { max: 100n }),
-    staking: new Map(stakedTypes.map((row) => [row.type, stakingRulesOf(params, row, maxEvidenceAge)])),
+    staking: new Map([
+      ...stakedTypes.map((row) => [row.type, stakingRulesOf(params, row, maxEvidenceAge)] as const),
+      ...LATER_TYPES.filter(({ rule }) => hasRule(protocolVersion(params), rule)).map(
+        (row) => [row.type, laterStakingRulesOf(params, row)] as const,
+      ),
+    ]),
     maximumMissedBlocks: whole(params, 'validator_maximum_missed_blocks', { min: 1n }),
     missedBlocksBurnPercentage: whole(params, 'missed_blocks_burn_percentage', { max: 100n }),
     doubleSignBurnPercentage: whole(params, 'double_sign_burn_percentage', { max: 100n }),
@@ -156,6 +177,7 @@ export function relaysAt({ relays }: LedgerRules, height: bigint): RelayRules | 
 /** True for a pool address at this height. Pools have no keys. */
 export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array): boolean {
   if (rules.poolAddresses.has(addressHex(address))) return true;
+  if (hasRule(rules.version, 'stakedGateways') && equalBytes(address, POOL_GATEWAY_STAKE)) return true;
   return relaysAt(rules, height) !== null && equalBytes(address, POOL_PROPOSER_REWARD);
 }
 
@@ -163,9 +185,9 @@ export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array):
 export function stakeableAt(rules: LedgerRules, height: bigint, actorType: number): StakingRules {
   const found = rules.staking.get(actorType);
   if (found !== undefined && (actorType === ACTOR_VALIDATOR || relaysAt(rules, height) !== null)) return found;
-  const types =
-    relaysAt(rules, height) === null ? 'validators (4)' : 'applications (1), servicers (2) and validators (4)';
-  throw new CodedError('TX_ACTOR_TYPE', `Only ${types} can be staked here.`, { actor_type: actorType });
+  const needs = LATER_TYPES.some(({ type }) => type === actorType) ? 'protocol version 2' : 'relays';
+  const text = `Staking as ${ACTOR_TYPE_NAMES[actorType]} (${actorType}) needs ${needs}, which this network does not have yet.`;
+  throw new CodedError('TX_ACTOR_TYPE', text, { actor_type: actorType });
 }
 
 /** The staking rules of a type that the caller has already checked. */
@@ -198,6 +220,20 @@ function stakingRulesOf(
     maxPauseBlocks: whole(params, `${name}_max_pause_blocks`),
     maxChains: type === ACTOR_VALIDATOR ? 0 : Number(whole(params, `${name}_max_chains`, { max: 1_000n })),
     maxActors,
+  };
+}
+
+/** An older genesis file may hold any number for these unused parameters. They are clamped, so that the upgrade cannot fail. */
+function laterStakingRulesOf(params: Params, { name, pool }: (typeof LATER_TYPES)[number]): StakingRules {
+  const blocks = (suffix: string): bigint => minAmount(integerParam(params, `${name}_${suffix}`), LARGEST);
+  return {
+    pool: toHex(pool),
+    minimumStake: integerParam(params, `${name}_minimum_stake`),
+    unstakingBlocks: blocks('unstaking_blocks'),
+    minimumPauseBlocks: blocks('minimum_pause_blocks'),
+    maxPauseBlocks: blocks('max_pause_blocks'),
+    maxChains: Number(minAmount(integerParam(params, `${name}_max_chains`), 1_000n)),
+    maxActors: MAX_STAKED_ACTORS,
   };
 }
 

@@ -1,13 +1,15 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { isReportOrProof } from '../../chain/transactions/messages.ts';
 import { getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import { requireSlashable } from './slashing.ts';
 import type { StateView } from './state-view.ts';
 
 /**
- * Claims, proofs and evidence compete for slots: the chain accepts one claim and one proof per seat in a session, and punishes a
- * validator once for all heights up to an offence. Once a slot is filled, other transactions for it can never be included.
+ * Claims, reports, proofs and evidence compete for slots. The chain accepts one claim per seat in a session, one report per
+ * fisherman and seat, and one proof of each. It punishes a validator once for all heights up to an offence. Once a slot is
+ * filled, other transactions for it can never be included.
  */
 
 /** The slots that a block fills. */
@@ -23,12 +25,12 @@ interface SlotView extends Pick<StateView, 'validators'> {
   readonly relays: RelayOverlay | null;
 }
 
-/** True for a claim, a proof or evidence. */
+/** True for a claim, a report, a proof or evidence. */
 export function hasSlot(prepared: PreparedTransaction): boolean {
   return prepared.claim !== null || getEvidence(prepared) !== null;
 }
 
-/** Identifies the slot of a claim or a proof. */
+/** Identifies the slot of a claim, a report or a proof. */
 export function claimSlotOf({ claim, transaction }: PreparedTransaction): string {
   return `${transaction.message.type} ${claim}`;
 }
@@ -42,17 +44,22 @@ export function slotsFilledBy(transactions: readonly PreparedTransaction[]): Fil
   };
 }
 
-/** @throws CodedError CLAIM_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED */
+/** @throws CodedError CLAIM_EXISTS, REPORT_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED */
 export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView): void {
   const evidence = getEvidence(prepared);
   if (evidence !== null) requireSlashable(view.validators.get(toHex(evidence.address)), evidence);
   const key = prepared.claim;
-  const claim = key === null ? undefined : view.relays!.claim(key);
-  if (claim === undefined) return;
-  if (prepared.transaction.message.type === 'utility.MessageClaim') {
+  if (key === null) return;
+  const { message } = prepared.transaction;
+  const submitted = view.relays![isReportOrProof(message) ? 'reports' : 'claims'].get(key);
+  if (submitted === undefined) return;
+  if (message.type === 'utility.MessageClaim') {
     throw new CodedError('CLAIM_EXISTS', 'The servicer has already submitted its claim for this session.', { key });
   }
-  if (claim.proved) throw new CodedError('PROOF_NOT_NEEDED', 'The claim is already proved.', { key });
+  if (message.type === 'utility.MessageReport') {
+    throw new CodedError('REPORT_EXISTS', 'The fisherman has already reported on this servicer and session.', { key });
+  }
+  if (submitted.proved) throw new CodedError('PROOF_NOT_NEEDED', 'The claim or report is already proved.', { key });
 }
 
 /** True if the transaction can never be included because its slot is filled or gone. */

@@ -1,7 +1,18 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { ACTOR_TYPE_NAMES, ACTOR_VALIDATOR, type Actor, NEW_ACTOR, NO_HEIGHT } from '../../chain/state/actor.ts';
+import { listsAddress } from '../../chain/governance/param-value.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
+import {
+  ACTOR_FISHERMAN,
+  ACTOR_SERVICER,
+  ACTOR_TYPE_NAMES,
+  ACTOR_VALIDATOR,
+  type Actor,
+  NEW_ACTOR,
+  NO_HEIGHT,
+} from '../../chain/state/actor.ts';
+import { actorOptions } from '../../chain/state/actor-options.ts';
 import type {
   MessageEditStake,
   MessagePause,
@@ -12,14 +23,14 @@ import type {
 import type { ActorKey } from '../../persistence/protocol.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
-import { type StakingRules, stakingRules } from './rules.ts';
+import { stakingRules } from './rules.ts';
 
 /**
  * The handlers of staking messages. Each does all its checks before it writes. An error becomes the transaction's
  * result, and the fee is kept.
  */
 
-/** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL */
+/** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
   const book = actorsOfType(state, message.actorType);
@@ -27,6 +38,13 @@ export function stake(state: BlockState, message: MessageStake): void {
   const actor = { type: message.actorType, address };
   if (book.get(toHex(address)) !== undefined) {
     throw refuse('ACTOR_EXISTS', actor, 'is already staked. Edit the stake, or wait until it is paid out');
+  }
+  if (actor.type === ACTOR_FISHERMAN && !listsAddress(state.rules.params, 'fisherman_allow_list', address)) {
+    throw refuse(
+      'FISHERMAN_NOT_LISTED',
+      actor,
+      'is not in fisherman_allow_list. Ask the owner of that parameter to add it',
+    );
   }
   if (message.amount < rules.minimumStake) {
     throw refuse('STAKE_BELOW_MINIMUM', actor, `must stake at least ${rules.minimumStake} uPOKT`);
@@ -38,9 +56,18 @@ export function stake(state: BlockState, message: MessageStake): void {
       `cannot stake: the limit of ${rules.maxActors} actors is reached. Retry after one has unstaked`,
     );
   }
-  pay(state, rules, message.signer, message.amount);
-  const { publicKey, chains, serviceUrl, amount, output } = message;
-  book.put({ ...NEW_ACTOR, ...actor, publicKey, chains, serviceUrl, stakedAmount: amount, output });
+  payIntoPool(state, rules.pool, message.signer, message.amount);
+  const { publicKey, chains, serviceUrl, amount, output, geoZone } = message;
+  book.put({
+    ...NEW_ACTOR,
+    ...actor,
+    publicKey,
+    chains,
+    serviceUrl,
+    stakedAmount: amount,
+    output,
+    ...actorOptions({ geoZone }),
+  });
 }
 
 /** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
@@ -50,9 +77,15 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
-  pay(state, stakingRules(state.rules, actor.type), message.signer, message.amount - actor.stakedAmount);
-  const { chains, serviceUrl, amount } = message;
-  actorsOfType(state, actor.type).put({ ...actor, chains, serviceUrl, stakedAmount: amount });
+  payIntoPool(state, stakingRules(state.rules, actor.type).pool, message.signer, message.amount - actor.stakedAmount);
+  const { chains, serviceUrl, amount, geoZone } = message;
+  actorsOfType(state, actor.type).put({
+    ...actor,
+    chains,
+    serviceUrl,
+    stakedAmount: amount,
+    ...(geoZone === actor.geoZone ? {} : { geoZone }),
+  });
 }
 
 /** @throws LAST_VALIDATOR, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
@@ -89,10 +122,18 @@ export function unpause(state: BlockState, message: MessageUnpause): void {
 /** The actor is inactive from the next height. Its stake is paid out at the end of `unstakingHeight`. */
 export function beginUnstaking(state: BlockState, actor: Actor): void {
   const { unstakingBlocks } = stakingRules(state.rules, actor.type);
-  actorsOfType(state, actor.type).put({ ...actor, unstakingHeight: state.height + unstakingBlocks });
+  const heights = [state.height + unstakingBlocks, ...openSettlements(state, actor)];
+  const unstakingHeight = heights.reduce((latest, height) => (height > latest ? height : latest));
+  actorsOfType(state, actor.type).put({ ...actor, unstakingHeight });
 }
 
-/** At the end of a block, pays due stakes to their output addresses. */
+/** A member of a session stays until its last claim or report is settled, whatever the parameters have become. */
+function openSettlements({ rules, relays }: BlockState, { type }: Actor): bigint[] {
+  if (type === ACTOR_VALIDATOR || !hasRule(rules.version, 'governance')) return [];
+  return relays!.sessions.map((session) => relays!.windowsOf(session).lastSettlement);
+}
+
+/** At the end of a block, pays due stakes to their output addresses. A servicer's report cards go with it. */
 export function payOutStakes(state: BlockState): void {
   for (const book of allActorOverlays(state)) {
     for (const actor of dueActors(book.list(), state.height)) {
@@ -100,6 +141,8 @@ export function payOutStakes(state: BlockState): void {
       state.pools.add(pool, -actor.stakedAmount);
       state.accounts.add(toHex(actor.output), actor.stakedAmount);
       book.remove(actor.address);
+      const cards = actor.type === ACTOR_SERVICER ? state.relays!.cards.get(toHex(actor.address)) : undefined;
+      if (cards !== undefined) state.relays!.cards.remove(cards);
     }
   }
 }
@@ -148,7 +191,7 @@ function requireOthers(state: BlockState, actor: Actor): void {
 }
 
 /** @throws INSUFFICIENT_FUNDS */
-function pay(state: BlockState, { pool }: StakingRules, signer: Uint8Array, amount: bigint): void {
+export function payIntoPool(state: BlockState, pool: string, signer: Uint8Array, amount: bigint): void {
   const payer = toHex(signer);
   const balance = state.accounts.get(payer);
   if (balance < amount) {

@@ -7,6 +7,8 @@ import {
   POOL_APP_STAKE,
   POOL_DAO,
   POOL_FEE_COLLECTOR,
+  POOL_FISHERMAN_STAKE,
+  POOL_GATEWAY_STAKE,
   POOL_PROPOSER_REWARD,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
@@ -15,7 +17,13 @@ import type { AccountRow } from '../../persistence/protocol.ts';
 import { type PreparedTransaction, replayKeysOf } from './prepared-transaction.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 
-const POOLS_OF_RELAYS = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_PROPOSER_REWARD];
+const POOLS_OF_RELAYS = [
+  POOL_APP_STAKE,
+  POOL_SERVICER_STAKE,
+  POOL_FISHERMAN_STAKE,
+  POOL_GATEWAY_STAKE,
+  POOL_PROPOSER_REWARD,
+];
 
 /** The parent's state, for the keys that a block touches. Hex addresses; an absent balance is zero. */
 export interface StateView {

@@ -16,12 +16,13 @@ import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
 import type { ChangeSet, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
-import { applyBlock } from '../core/ledger.ts';
+import { applyBlock, type LedgerBlock } from '../core/ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import type { RelayView } from '../core/relays/relay-overlay.ts';
-import { relayRequest, relayView } from '../core/relays/relay-view.ts';
+import { relayPayees, relayRequest, relayView } from '../core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules, relaysAt, rulesAt } from '../core/rules.ts';
-import { type StateView, validatorsByAddress } from '../core/state-view.ts';
+import { dueActors } from '../core/staking.ts';
+import { type StateView, touchedKeys, validatorsByAddress } from '../core/state-view.ts';
 import { NETWORK, type TestKey } from './fixtures.ts';
 
 /** What a block of a test chain is made of. */
@@ -125,7 +126,7 @@ export class TestChain {
   }): RelayView | null {
     if (this.#relays === null || relaysAt(this.rules, height) === null) return null;
     const request = relayRequest(transactions, this.rules, height);
-    return relayView(request, this.#relays.answer(request, this.hashOf(height - 1n)));
+    return relayView(request, this.#relays.answer(request, this.hashOf(height - 1n)), this.rules);
   }
 
   /** What the next block would change. */
@@ -138,7 +139,18 @@ export class TestChain {
       parentSigners: this.height === 0n ? null : new Set(signers),
       transactions,
     };
-    return { block, result: applyBlock({ ...this.view, relays: this.#relaysFor(block) }, block, this.rules) };
+    return { block, result: applyBlock(this.#viewFor(block), block, this.rules) };
+  }
+
+  /** Only the balances that a node would read, so that a payment to any other account shows up as lost funds. */
+  #viewFor(block: LedgerBlock): StateView {
+    const relays = this.#relaysFor(block);
+    const { accounts, pools } = touchedKeys(block.transactions, block.proposer, relays !== null);
+    accounts.push(...dueActors(this.view.validators.values(), block.height).map(({ output }) => output));
+    if (relays !== null) accounts.push(...relayPayees(relays, block.height));
+    const read = (keys: Uint8Array[], all: ReadonlyMap<string, bigint>) =>
+      new Map(keys.map(toHex).map((key) => [key, all.get(key) ?? 0n]));
+    return { ...this.view, accounts: read(accounts, this.view.accounts), pools: read(pools, this.view.pools), relays };
   }
 }
 

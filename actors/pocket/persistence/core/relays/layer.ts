@@ -1,8 +1,15 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../../chain/state/actor.ts';
-import { type Claim, decodeClaim } from '../../../chain/state/claim.ts';
+import { isRecordTree, RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
 import { decodeSessionStart, type SessionStart } from '../../../chain/state/session-start.ts';
 import type { ActorKey, ChangeSet } from '../../protocol.ts';
+
+/** One map for each record trie, by hex key. */
+export type RecordMaps<Absent = never> = { readonly [T in RecordTree]: Map<string, RecordTypes[T] | Absent> };
+
+export function emptyRecordMaps<Absent = never>(): RecordMaps<Absent> {
+  return { card: new Map(), claim: new Map(), report: new Map(), service: new Map() };
+}
 
 /** A block's changes to the relay state. A null value is a deletion. */
 export interface RelayLayer {
@@ -10,8 +17,7 @@ export interface RelayLayer {
   readonly actors: ReadonlyMap<string, Actor | null>;
   /** By first height. */
   readonly sessions: ReadonlyMap<bigint, SessionStart | null>;
-  /** By hex key. */
-  readonly claims: ReadonlyMap<string, Claim | null>;
+  readonly records: RecordMaps<null>;
 }
 
 export function actorMapKey({ type, address }: ActorKey): string {
@@ -28,12 +34,21 @@ export function buildRelayLayer({
   for (const actor of actors) if (actor.type !== ACTOR_VALIDATOR) written.set(actorMapKey(actor), actor);
   for (const key of removedActors) if (key.type !== ACTOR_VALIDATOR) written.set(actorMapKey(key), null);
   const sessions = new Map<bigint, SessionStart | null>();
-  const claims = new Map<string, Claim | null>();
+  const records = emptyRecordMaps<null>();
   for (const { tree, key, value } of values) {
-    if (tree === 'claim') claims.set(toHex(key), value === null ? null : decodeClaim(value));
+    if (isRecordTree(tree)) addRecord(records, tree, key, value);
     if (tree !== 'session') continue;
     const height = new DataView(key.buffer, key.byteOffset).getBigUint64(0);
     sessions.set(height, value === null ? null : decodeSessionStart(value));
   }
-  return { actors: written, sessions, claims };
+  return { actors: written, sessions, records };
+}
+
+function addRecord<T extends RecordTree>(
+  records: RecordMaps<null>,
+  tree: T,
+  key: Uint8Array,
+  value: Uint8Array | null,
+): void {
+  records[tree].set(toHex(key), value === null ? null : RECORD_KINDS[tree].decode(value));
 }

@@ -1,53 +1,84 @@
 import { LruMap } from '../../../../../wasm/lru.ts';
-import { type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
+import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { needsRetarget } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import { HeightIndex } from './height-index.ts';
-import type { RelayLayer } from './layer.ts';
+import { emptyRecordMaps, type RelayLayer } from './layer.ts';
 
-/** The number of sessions whose rankings are cached: enough for all claimable sessions, even if sessions are short. */
-const REMEMBERED_LINES = 16;
+/** The number of cached rankings: those of servicers and fishermen for all claimable sessions, even if sessions are short. */
+const REMEMBERED_LINES = 32;
 
-/** Addresses by service, each list by ascending rank. */
+/** Addresses by service, and by service and zone (see `lineName`). Each list is in ascending order of rank. */
 export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
 
+/** The applications and services that each fisherman samples in one session, by its hex address. */
+export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array; service: string }[]>;
+
 /**
- * The committed non-validator actors, sessions and claims. They are kept in memory because every block looks some up by
- * key or by due height. The minimum stake limits them to tens of thousands.
+ * The committed non-validator actors, sessions and records. They are kept in memory because every block looks some up by
+ * key or by due height. Minimum stakes and fees limit them to tens of thousands.
  */
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
-  readonly claims = new Map<string, Claim>();
+  readonly records = emptyRecordMaps();
   /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
   /** Paused actors that are not unstaking, by the height at which they were paused. */
   readonly paused = new HeightIndex();
-  /** Claims, by settlement height. */
-  readonly settling = new HeightIndex();
-  /** Rankings by actor type and session seed. They depend on nothing else, so branches share them. */
+  /** Claims and reports, by settlement height. */
+  readonly settling = { claim: new HeightIndex(), report: new HeightIndex() };
+  /** The keys of the services that the next session start updates. */
+  readonly retargeting = new Set<string>();
+  /** Servicers of any status, by the services that they are staked for. */
+  readonly serving = new Map<string, Set<string>>();
+  /** Rankings by actor type and session height, for sessions whose preceding block is committed. */
   readonly lines = new LruMap<string, Lines>(REMEMBERED_LINES);
+  /** By session height. Only the API reads them. */
+  readonly assignments = new LruMap<bigint, Assignments>(REMEMBERED_LINES / 2);
 
   /** Applies the changes of a committed block, or the state loaded from the database. */
-  apply(layer: RelayLayer): void {
-    for (const [name, actor] of layer.actors) {
-      this.#plan(this.actors.get(name), name, 'remove');
-      this.#plan(actor ?? undefined, name, 'add');
+  apply({ actors, sessions, records }: RelayLayer): void {
+    for (const [name, actor] of actors) {
+      this.#index(this.actors.get(name), name, 'remove');
+      this.#index(actor ?? undefined, name, 'add');
       put(this.actors, name, actor);
     }
-    for (const [height, session] of layer.sessions) put(this.sessions, height, session);
-    for (const [key, claim] of layer.claims) {
-      const before = this.claims.get(key);
-      if (before !== undefined) this.settling.remove(before.settleHeight, key);
-      if (claim !== null) this.settling.add(claim.settleHeight, key);
-      put(this.claims, key, claim);
+    for (const [height, session] of sessions) put(this.sessions, height, session);
+    applySettling(this.records.claim, records.claim, this.settling.claim);
+    applySettling(this.records.report, records.report, this.settling.report);
+    for (const [key, cards] of records.card) put(this.records.card, key, cards);
+    for (const [key, service] of records.service) {
+      if (service !== null && needsRetarget(service)) this.retargeting.add(key);
+      else this.retargeting.delete(key);
+      put(this.records.service, key, service);
     }
   }
 
-  #plan(actor: Actor | undefined, name: string, change: 'add' | 'remove'): void {
+  #index(actor: Actor | undefined, name: string, change: 'add' | 'remove'): void {
     if (actor === undefined) return;
     if (actor.unstakingHeight !== NO_HEIGHT) this.leaving[change](actor.unstakingHeight, name);
     else if (actor.pausedHeight !== NO_HEIGHT) this.paused[change](actor.pausedHeight, name);
+    if (actor.type !== ACTOR_SERVICER) return;
+    for (const service of actor.chains) {
+      const servicers = this.serving.get(service) ?? new Set();
+      if (change === 'add') servicers.add(name);
+      else servicers.delete(name);
+      put(this.serving, service, servicers.size === 0 ? null : servicers);
+    }
+  }
+}
+
+function applySettling<T extends { readonly settleHeight: bigint }>(
+  records: Map<string, T>,
+  changes: ReadonlyMap<string, T | null>,
+  index: HeightIndex,
+): void {
+  for (const [key, record] of changes) {
+    const before = records.get(key);
+    if (before !== undefined) index.remove(before.settleHeight, key);
+    if (record !== null) index.add(record.settleHeight, key);
+    put(records, key, record);
   }
 }
 

@@ -124,6 +124,9 @@ create function service_at(service_id text, at bigint) returns setof v_services 
   where v.facts->>'id' = service_id;
 end;
 
+-- With other trees in the table, the planner would otherwise list claims through a smaller index that gives no order.
+create index claim_gone on state_value (gone_height) where tree = 'claim';
+
 create index report_fisherman on state_value ((facts->>'fisherman'), gone_height) where tree = 'report';
 create index report_servicer on state_value ((facts->>'servicer'), gone_height) where tree = 'report';
 

@@ -13,6 +13,7 @@ const KINDS = [
   { type: 'servicer', one: 'servicer', many: 'servicers' },
   { type: 'fisherman', one: 'fisherman', many: 'fishermen' },
   { type: 'validator', one: 'validator', many: 'validators' },
+  { type: 'gateway', one: 'gateway', many: 'gateways' },
 ] as const;
 
 /** Routes that read the staked actors. */

@@ -3,6 +3,8 @@ import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
+import { reportKey } from '../../../chain/state/report.ts';
+import { serviceKey } from '../../../chain/state/service.ts';
 import { sessionKey } from '../../../chain/state/session-start.ts';
 import { type StateProofJson, stateProofJson } from '../../../chain/state/state-proof-json.ts';
 import { stateProofJsonSchema } from '../../../chain/state/state-proof-schema.ts';
@@ -14,6 +16,9 @@ import {
   addressHeightRequest,
   claimHeightRequest,
   paramHeightRequest,
+  reportHeightRequest,
+  serviceRequest,
+  servicerHeightRequest,
   sessionHeightRequest,
 } from '../../core/requests.ts';
 import { errorResponse } from '../../core/responses.ts';
@@ -59,6 +64,24 @@ export function registerProofRoutes(
       const place = { servicer: fromHex(servicer), application: fromHex(application), service, sessionHeight };
       return prove({ height, tree: 'claim', key: claimKey(place) });
     },
+  );
+  app.post<{ Body: z.infer<typeof serviceRequest> }>(
+    '/v1/proof/service',
+    about('Get a service at a height, with its proof.', serviceRequest),
+    ({ body }) => prove({ height: body.height, tree: 'service', key: serviceKey(body.id) }),
+  );
+  app.post<{ Body: z.infer<typeof reportHeightRequest> }>(
+    '/v1/proof/report',
+    about('Get an unsettled report at a height, with its proof.', reportHeightRequest),
+    ({ body: { fisherman, servicer, application, service, session_height: sessionHeight, height } }) => {
+      const parties = { fisherman: fromHex(fisherman), servicer: fromHex(servicer), application: fromHex(application) };
+      return prove({ height, tree: 'report', key: reportKey({ ...parties, service, sessionHeight }) });
+    },
+  );
+  app.post<{ Body: z.infer<typeof servicerHeightRequest> }>(
+    '/v1/proof/report_cards',
+    about("Get a servicer's report cards at a height, with their proof.", servicerHeightRequest),
+    ({ body }) => prove({ height: body.height, tree: 'card', key: fromHex(body.servicer) }),
   );
   app.post<{ Body: z.infer<typeof sessionHeightRequest> }>(
     '/v1/proof/session',

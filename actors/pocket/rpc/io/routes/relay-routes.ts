@@ -3,6 +3,8 @@ import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
+import { actorOptionsJson } from '../../../chain/state/actor-options.ts';
+import { serviceSettingsJson } from '../../../chain/state/record-json.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { paginate } from '../../core/paging.ts';
 import { claimsRequest, sessionRequest } from '../../core/requests.ts';
@@ -42,7 +44,8 @@ export function registerRelayRoutes(
         session_height: session.height,
         num_session_blocks: session.blocks,
         chain,
-        geozone: '',
+        geozone: session.application.geoZone ?? '',
+        service: serviceSettingsJson(session.settings),
         application: { ...renderActor(session.application), gateways: session.application.gateways.map(toHex) },
         servicers: session.servicers.map(renderActor),
         fishermen: session.fishermen.map(renderActor),
@@ -90,5 +93,6 @@ function renderActor(actor: Actor): ActorResponse {
     output_addr: toHex(actor.output),
     missed_blocks: actor.missedBlocks,
     punished_height: actor.punishedHeight,
+    ...actorOptionsJson(actor),
   };
 }

@@ -133,7 +133,10 @@ class Pair {
     const { app, servicer, dao, reward } = this.plain.pools;
     const pools = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_DAO, POOL_PROPOSER_REWARD].map(pool);
     assert.deepEqual(pools, [app, servicer, dao, reward]);
-    const { actors, claims } = this.source.state;
+    const {
+      actors,
+      records: { claim: claims },
+    } = this.source.state;
     const stakes = [...actors].map(([name, one]) => `${name} ${one.stakedAmount} ${one.unstakingHeight}`);
     const plain = [...this.plain.actors].map(([name, one]) => `${name} ${one.stake} ${one.leaves ?? -1n}`);
     assert.deepEqual(stakes.sort(), plain.sort());

@@ -1,64 +1,87 @@
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionStartedAt } from '../../../chain/relays/session.ts';
 import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
 import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
-import { ACTOR_APP, ACTOR_SERVICER, type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
-import { type Claim, claimKey, encodeClaim } from '../../../chain/state/claim.ts';
+import { type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
+import type { Claim } from '../../../chain/state/claim.ts';
+import type { Report } from '../../../chain/state/report.ts';
+import type { ReportCards } from '../../../chain/state/report-cards.ts';
+import {
+  defaultService,
+  isSameSettings,
+  type Service,
+  type ServiceSettings,
+  serviceKey,
+  settingsAt,
+} from '../../../chain/state/service.ts';
 import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import { ActorOverlay } from '../actor-overlay.ts';
+import type { Quota } from '../block-space.ts';
+import { RecordOverlay } from './record-overlay.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {
-  /** The actors that the block touches, by type and hex address. */
+  /** The actors that the block touches, by type and hex address. Every type that can be staked has an entry. */
   readonly actors: ReadonlyMap<number, ReadonlyMap<string, Actor>>;
   /** How many are staked, by type. */
   readonly staked: ReadonlyMap<number, number>;
   /** All open sessions, oldest first. */
   readonly sessions: readonly SessionStart[];
-  /** By hex key. */
-  readonly claims: ReadonlyMap<string, Claim>;
+  readonly claims: readonly Claim[];
+  readonly reports: readonly Report[];
+  readonly services: readonly Service[];
+  readonly cards: readonly ReportCards[];
+  /** The number of services in the state. */
+  readonly serviceCount: number;
+  /** The services that the block adds or changes and that a servicer is staked for. */
+  readonly served: ReadonlySet<string>;
+  /** The hex keys of the reports whose fisherman and servicer are both in the session. */
+  readonly reportSeats: ReadonlySet<string>;
   /** By hex claim key: the number of servicers in the session, or 0 if the claimant has no seat. */
   readonly seats: ReadonlyMap<string, number>;
   /** The parent's beacon. */
   readonly beacon: Uint8Array;
 }
 
-interface Taken {
-  claims: number;
-  proofs: number;
-}
+type Taken = Record<Quota, number>;
 
 const NOBODY: Omit<Term, 'until'> = { chains: [], stake: 0n, gateways: [] };
 
-/** A block's changes to sessions, claims, applications and servicers, overlaid on the parent's state. */
+/** A block's changes to sessions, records and all actors except validators, overlaid on the parent's state. */
 export class RelayOverlay {
   /** The rules of this block. Claims and proofs follow `rulesOf` their session. */
   readonly rules: RelayRules;
   readonly actors: ReadonlyMap<number, ActorOverlay>;
+  readonly claims: RecordOverlay<'claim'>;
+  readonly reports: RecordOverlay<'report'>;
+  readonly services: RecordOverlay<'service'>;
+  readonly cards: RecordOverlay<'card'>;
+  /** True in the block that writes a session's start. */
+  readonly startsSession: boolean;
   readonly #view: RelayView;
   readonly #sessions: Map<bigint, SessionStart>;
-  readonly #claims: Map<string, Claim>;
   readonly #writtenSessions = new Set<bigint>();
-  readonly #writtenClaims = new Set<string>();
-  /** The number of claims and proofs in this block, by quota. */
+  /** The number of claims, reports and proofs in this block, by quota. */
   readonly #taken = new Map<bigint, Taken>();
 
   /** Begins the block. It may start a session, and the parent's beacon may become another session's proof seed. */
   constructor(view: RelayView, rules: RelayRules, height: bigint) {
     this.rules = rules;
     this.#view = view;
-    const book = (type: number): [number, ActorOverlay] => [
-      type,
-      new ActorOverlay(view.actors.get(type) ?? new Map(), view.staked.get(type) ?? 0),
-    ];
-    this.actors = new Map([book(ACTOR_APP), book(ACTOR_SERVICER)]);
+    this.actors = new Map(
+      [...view.actors].map(([type, actors]) => [type, new ActorOverlay(actors, view.staked.get(type) ?? 0)]),
+    );
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
-    this.#claims = new Map(view.claims);
+    this.claims = new RecordOverlay('claim', view.claims);
+    this.reports = new RecordOverlay('report', view.reports);
+    this.services = new RecordOverlay('service', view.services);
+    this.cards = new RecordOverlay('card', view.cards);
     const started = sessionStartedAt(height, view.beacon, view.sessions.at(-1), rules);
+    this.startsSession = started !== null;
     if (started !== null) this.#putSession(started);
     if (hasRule(rules.version, 'governance')) this.#keepV1Params();
     for (const session of this.sessions) {
@@ -89,7 +112,7 @@ export class RelayOverlay {
    */
   quotaOf(sessionHeight: bigint): { taken: Taken; rules: RelayRules } {
     const key = hasRule(this.rules.version, 'governance') ? sessionHeight : 0n;
-    const taken = this.#taken.get(key) ?? { claims: 0, proofs: 0 };
+    const taken = this.#taken.get(key) ?? { claims: 0, proofs: 0, reports: 0, reportProofs: 0 };
     this.#taken.set(key, taken);
     const session = this.session(sessionHeight);
     return { taken, rules: session === undefined ? this.rules : this.rulesOf(session) };
@@ -108,28 +131,28 @@ export class RelayOverlay {
     return this.#view.seats.get(claimKey) ?? 0;
   }
 
-  claim(key: string): Claim | undefined {
-    return this.#claims.get(key);
+  /** True if both the fisherman and the servicer of a report are in its session. */
+  canReport(reportKey: string): boolean {
+    return this.#view.reportSeats.has(reportKey);
   }
 
-  /** @param isNew true for a claim, false for a proof */
-  take(claim: Claim, isNew: boolean): void {
-    const key = toHex(claimKey(claim));
-    this.#writtenClaims.add(key);
-    this.#claims.set(key, claim);
-    this.quotaOf(claim.sessionHeight).taken[isNew ? 'claims' : 'proofs']++;
+  /** A service at this point of the block. An ID that is not in the state has the defaults. */
+  service(id: string): Service {
+    return this.services.get(toHex(serviceKey(id))) ?? defaultService(id);
   }
 
-  /** Removes and returns the claims that settle at the end of this height, ordered by key. */
-  takeDue(height: bigint): Claim[] {
-    const due = [...this.#claims].filter(([, { settleHeight }]) => settleHeight <= height);
-    return due
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, claim]) => {
-        this.#writtenClaims.add(key);
-        this.#claims.delete(key);
-        return claim;
-      });
+  /** The prices and target of a session that has begun. This block's writes do not affect them. */
+  settingsOf(id: string, session: SessionStart): ServiceSettings {
+    return settingsAt(this.services.before(toHex(serviceKey(id))) ?? defaultService(id), session.height);
+  }
+
+  get serviceCount(): number {
+    return this.#view.serviceCount + this.services.growth;
+  }
+
+  /** True if a servicer was staked for the service before this block. */
+  isServed(id: string): boolean {
+    return this.#view.served.has(id);
   }
 
   /** Removes the sessions whose last settlement height is reached. */
@@ -149,7 +172,13 @@ export class RelayOverlay {
     return {
       actors: changed.flatMap(({ actors }) => actors),
       removedActors: changed.flatMap(({ removedActors }) => removedActors),
-      values: [...this.#sessionChanges(), ...this.#claimChanges()],
+      values: [
+        ...this.#sessionChanges(),
+        ...this.claims.changes(),
+        ...this.reports.changes(),
+        ...this.services.changes((service, before) => this.#withServiceTerm(service, before)),
+        ...this.cards.changes(),
+      ],
     };
   }
 
@@ -164,6 +193,15 @@ export class RelayOverlay {
     if (kept.at(-1)?.until === latest) return { ...actor, terms: kept };
     const held = before === undefined ? NOBODY : currentTerm(before);
     return { ...actor, terms: [...kept, { until: latest, ...held }] };
+  }
+
+  /** Like `#withTerm`. Most writes only count a payment, and need no term. */
+  #withServiceTerm(service: Service, before = defaultService(service.id)): Service {
+    const { sessions } = this;
+    const [oldest, latest] = [sessions[0]!.height, sessions.at(-1)!.height];
+    const kept = before.terms.filter(({ until }) => until >= oldest);
+    if (kept.at(-1)?.until === latest || isSameSettings(service.now, before.now)) return { ...service, terms: kept };
+    return { ...service, terms: [...kept, { ...before.now, until: latest }] };
   }
 
   #putSession(session: SessionStart): void {
@@ -182,12 +220,5 @@ export class RelayOverlay {
           value: session === undefined ? null : encodeSessionStart(session),
         };
       });
-  }
-
-  #claimChanges(): ValueChange[] {
-    return [...this.#writtenClaims].sort().map((key) => {
-      const claim = this.#claims.get(key);
-      return { tree: 'claim', key: fromHex(key), value: claim === undefined ? null : encodeClaim(claim) };
-    });
   }
 }

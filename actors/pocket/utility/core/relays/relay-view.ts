@@ -1,14 +1,21 @@
 import { addressOf } from '../../../chain/encoding/address.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_APP, ACTOR_SERVICER, type Actor } from '../../../chain/state/actor.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+  type Actor,
+  termAt,
+} from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
-import { isClaimOrProof, type Message } from '../../../chain/transactions/messages.ts';
+import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
+import { isClaimOrProof, isReportOrProof, type Message } from '../../../chain/transactions/messages.ts';
 import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
+import { dueActors } from '../staking.ts';
 import type { RelayView } from './relay-overlay.ts';
-
-const TYPES = [ACTOR_APP, ACTOR_SERVICER];
 
 /** The relay state that a block with these transactions must read. */
 export function relayRequest(
@@ -17,7 +24,10 @@ export function relayRequest(
   height: bigint,
 ): RelayRequest {
   const messages = transactions.map(({ transaction }) => transaction.message);
-  const pausedSince = TYPES.map((type) => ({ type, height: height - staking.get(type)!.maxPauseBlocks - 1n }));
+  const pausedSince = relayTypes(staking).map((type) => ({
+    type,
+    height: height - staking.get(type)!.maxPauseBlocks - 1n,
+  }));
   return {
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
@@ -25,22 +35,57 @@ export function relayRequest(
     claims: messages.filter(isClaimOrProof).map(({ servicer, application, service, sessionHeight }) => ({
       ...{ servicer, application, service, sessionHeight },
     })),
+    reports: messages.filter(isReportOrProof).map(reportIdOf),
+    services: messages.flatMap((message) => (message.type === 'utility.MessageService' ? message.id : [])),
   };
 }
 
-export function relayView({ claims: asked }: RelayRequest, answer: RelayStateReply): RelayView {
+export function relayView(
+  { claims: asked, reports }: RelayRequest,
+  answer: RelayStateReply,
+  { staking }: LedgerRules,
+): RelayView {
   const byType = (type: number): [number, ReadonlyMap<string, Actor>] => {
     const actors = answer.actors.filter((actor) => actor.type === type);
     return [type, new Map(actors.map((actor) => [toHex(actor.address), actor]))];
   };
   return {
-    actors: new Map(TYPES.map(byType)),
+    actors: new Map(relayTypes(staking).map(byType)),
     staked: new Map(answer.staked.map(({ type, count }) => [type, count])),
     sessions: answer.sessions,
-    claims: new Map(answer.claims.map((claim) => [toHex(claimKey(claim)), claim])),
+    claims: answer.claims,
+    reports: answer.reports,
+    services: answer.services,
+    cards: answer.cards,
+    serviceCount: answer.serviceCount,
+    served: new Set(answer.served),
+    reportSeats: new Set(reports.filter((_, i) => answer.reportSeats[i]).map((id) => toHex(reportKey(id)))),
     seats: new Map(asked.map((place, i) => [toHex(claimKey(place)), answer.seats[i]!])),
     beacon: answer.beacon,
   };
+}
+
+/** The accounts that the end of the block may pay: for stakes that are paid out, and for due claims and reports. */
+export function relayPayees({ actors, claims, reports, services }: RelayView, height: bigint): Uint8Array[] {
+  const payees = [...actors.values()].flatMap((ofType) =>
+    dueActors(ofType.values(), height).map(({ output }) => output),
+  );
+  const owners = new Map(services.map(({ id, owner }) => [id, owner]));
+  for (const claim of claims.filter(({ settleHeight }) => settleHeight <= height)) {
+    const servicer = actors.get(ACTOR_SERVICER)!.get(toHex(claim.servicer))!;
+    const { revenueShares = [] } = termAt(servicer, claim.sessionHeight);
+    payees.push(servicer.output, ...revenueShares.map(({ address }) => address));
+    const owner = owners.get(claim.service);
+    if (owner) payees.push(owner);
+  }
+  for (const report of reports.filter(({ settleHeight }) => settleHeight <= height)) {
+    payees.push(actors.get(ACTOR_FISHERMAN)!.get(toHex(report.fisherman))!.output);
+  }
+  return [...new Map(payees.map((address) => [toHex(address), address])).values()];
+}
+
+function relayTypes(staking: LedgerRules['staking']): number[] {
+  return [...staking.keys()].filter((type) => type !== ACTOR_VALIDATOR);
 }
 
 /** The actors that a message refers to. */
@@ -49,10 +94,16 @@ function actorsOf(message: Message): ActorKey[] {
     case 'utility.MessageSend':
     case 'utility.MessageDoubleSign':
     case 'utility.MessageService':
+      return [];
     case 'utility.MessageRevenueShare':
+      return [{ type: ACTOR_SERVICER, address: message.servicer }];
     case 'utility.MessageReport':
     case 'utility.MessageReportProof':
-      return [];
+      return [
+        { type: ACTOR_FISHERMAN, address: message.fisherman },
+        { type: ACTOR_APP, address: message.application },
+        { type: ACTOR_SERVICER, address: message.servicer },
+      ];
     case 'utility.MessageStake':
       return [{ type: message.actorType, address: addressOf(message.publicKey) }];
     case 'utility.MessageDelegate':

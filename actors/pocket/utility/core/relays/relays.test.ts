@@ -80,7 +80,7 @@ class RelayChain extends TestChain {
   }
 
   claim({ place }: Served) {
-    return this.source.state.claims.get(toHex(claimKey(place)));
+    return this.source.state.records.claim.get(toHex(claimKey(place)));
   }
 }
 

@@ -1,17 +1,28 @@
-import { minAmount } from '../../../chain/encoding/amounts.ts';
+import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
-import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
-import { ACTOR_APP, ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { missingProofFine, splitEarnings, splitPayment } from '../../../chain/relays/payment.ts';
+import { needsReportProof, reportPay } from '../../../chain/relays/report-proof.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_SERVICER,
+  type Actor,
+  NO_HEIGHT,
+  termAt,
+} from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
-import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
+import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
+import type { Report } from '../../../chain/state/report.ts';
+import { addToCards } from '../../../chain/state/report-cards.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
+import { takeDue } from './record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
-const [APP_STAKES, SERVICER_STAKES] = [toHex(POOL_APP_STAKE), toHex(POOL_SERVICER_STAKE)];
-const [DAO, REWARDS] = [toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
+const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
 
 /** Claims and fines can take a stake below the minimum. The actor is unstaked below the minimum divided by this. */
 const LEAST_PART = 10n;
@@ -28,33 +39,69 @@ export function rewardProposer(state: BlockState, book: RelayOverlay, proposer: 
   state.accounts.add(proposer, reward);
 }
 
-/** At the end of a block, settles the claims that are due. */
-export function settleClaims(state: BlockState, book: RelayOverlay): void {
-  for (const claim of book.takeDue(state.height)) settle(state, book, claim);
+/** At the end of a block, settles the reports and claims that are due. Reports go first, so they affect these claims. */
+export function settleDue(state: BlockState, book: RelayOverlay): void {
+  for (const report of takeDue(book.reports, state.height)) settleReport(state, book, report);
+  for (const claim of takeDue(book.claims, state.height)) settleClaim(state, book, claim);
   book.dropSettled(state.height);
 }
 
-function settle(state: BlockState, book: RelayOverlay, claim: Claim): void {
+function settleReport(state: BlockState, book: RelayOverlay, report: Report): void {
+  const session = book.session(report.sessionHeight)!;
+  const rules = book.rulesOf(session);
+  const fisherman = partyOf(state, ACTOR_FISHERMAN, report.fisherman);
+  const isNeeded = needsReportProof(report, session.proofSeed, rules);
+  if (!acceptOrFine(state, fisherman, { isNeeded, ...report }, missingProofFine(reportPay(report), rules))) return;
+  const pay = minAmount(reportPay(report), state.pools.get(DAO));
+  state.pools.add(DAO, -pay);
+  state.accounts.add(toHex(fisherman.output), pay);
+  const cards = book.cards.get(toHex(report.servicer)) ?? { servicer: report.servicer, cards: [] };
+  book.cards.put(addToCards(cards, report.service, report));
+}
+
+function settleClaim(state: BlockState, book: RelayOverlay, claim: Claim): void {
   const session = book.session(claim.sessionHeight)!;
   const rules = book.rulesOf(session);
-  const isNeeded = needsProof(claim.amount, computeDraw(claim, session.proofSeed), rules);
   const servicer = partyOf(state, ACTOR_SERVICER, claim.servicer);
-  const fine = missingProofFine(claim.amount, rules);
-  if (isNeeded && !claim.proved) {
-    giveBack(state, claim);
-    const burned = minAmount(fine, servicer.stakedAmount);
-    state.pools.add(SERVICER_STAKES, -burned);
-    lowerStake(state, servicer, burned);
-  } else if (!isNeeded && servicer.stakedAmount < fine) {
-    // An unproved claim is paid only if the servicer could have paid the fine for a false one.
-    giveBack(state, claim);
-  } else {
-    const { dao, proposer, owner, servicer: earned } = splitPayment(claim.amount);
-    state.pools.add(APP_STAKES, -claim.amount);
-    // Services have no owners, so the DAO gets that share.
-    state.pools.add(DAO, dao + owner);
-    state.pools.add(REWARDS, proposer);
-    state.accounts.add(toHex(servicer.output), earned);
+  const isNeeded = needsProof(claim.amount, computeDraw(claim, session.proofSeed), rules);
+  if (acceptOrFine(state, servicer, { isNeeded, ...claim }, missingProofFine(claim.amount, rules)))
+    payClaim(state, book, claim, servicer);
+  else giveBack(state, claim);
+}
+
+/** Burns the fine if a required proof is missing. Returns true if the claim or report is accepted. */
+function acceptOrFine(
+  state: BlockState,
+  actor: Actor,
+  { isNeeded, proved }: { isNeeded: boolean; proved: boolean },
+  fine: bigint,
+): boolean {
+  // What is not proved is accepted only if its author could have paid the fine for a false one.
+  if (!isNeeded) return actor.stakedAmount >= fine;
+  if (proved) return true;
+  const burned = minAmount(fine, actor.stakedAmount);
+  state.pools.add(stakingRules(state.rules, actor.type).pool, -burned);
+  lowerStake(state, actor, burned);
+  return false;
+}
+
+function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer: Actor): void {
+  const { dao, proposer, owner, servicer: earned } = splitPayment(claim.amount);
+  const service = book.service(claim.service);
+  state.pools.add(APP_STAKES, -claim.amount);
+  state.pools.add(DAO, dao);
+  state.pools.add(REWARDS, proposer);
+  if (service.owner === null) state.pools.add(DAO, owner);
+  else state.accounts.add(toHex(service.owner), owner);
+  const card = book.cards.get(toHex(claim.servicer))?.cards.find((one) => one.service === claim.service);
+  // This block's writes do not affect past sessions.
+  const before = actorsOfType(state, ACTOR_SERVICER).before(toHex(claim.servicer))!;
+  const { revenueShares = [] } = termAt(before, claim.sessionHeight);
+  for (const { address, amount } of splitEarnings(earned, card, revenueShares, servicer.output)) {
+    state.accounts.add(toHex(address), amount);
+  }
+  if (hasRule(state.rules.version, 'relayMining')) {
+    book.services.put({ ...service, paid: minAmount(service.paid + claim.amount, MAX_AMOUNT) });
   }
 }
 
@@ -70,7 +117,7 @@ function lowerStake(state: BlockState, actor: Actor, amount: bigint): void {
   if (isTooLow && actor.unstakingHeight === NO_HEIGHT) beginUnstaking(state, lowered);
 }
 
-/** The actor always exists, because a stake is paid out only after the last claim is settled. */
+/** The actor always exists, because a stake is paid out only after the last claim or report is settled. */
 function partyOf(state: BlockState, type: number, address: Uint8Array): Actor {
   return actorsOfType(state, type).get(toHex(address))!;
 }

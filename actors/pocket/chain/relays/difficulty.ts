@@ -1,0 +1,21 @@
+import { minAmount } from '../encoding/amounts.ts';
+import { integerParam } from '../governance/param-value.ts';
+import type { Service } from '../state/service.ts';
+import { BASE_TARGET, encodeTarget, nextAverage, nextTarget } from './relay-mining.ts';
+import type { RelayRules } from './relay-rules.ts';
+
+/** Keeps the moving average, with its rounding, below 2^64. */
+const MAX_RELAYS_PER_SESSION = 2n ** 63n;
+
+/**
+ * The service after the first block of a session: what was paid since the last start enters the average, and the target for
+ * the next session follows from it. Relays are counted from payments, because no proof checks the count in a claim's root.
+ */
+export function retarget(service: Service, { multiplier, granularity, params }: RelayRules): Service {
+  const worth = multiplier * service.now.computeUnits;
+  const relays = worth === 0n ? 0n : minAmount((service.paid * granularity) / worth, MAX_RELAYS_PER_SESSION);
+  const average = service.average === 0n ? relays : nextAverage(service.average, relays);
+  const wanted = integerParam(params, 'target_num_relays');
+  const target = average <= wanted ? null : encodeTarget(nextTarget(BASE_TARGET, wanted, average));
+  return { ...service, now: { ...service.now, target }, average, paid: 0n };
+}

@@ -1,0 +1,92 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { ReportJson, ServiceJson } from '../../chain/state/record-json.ts';
+import type { ReportCardResponse } from '../core/service-responses.ts';
+import type { Database, Sql } from './database.ts';
+
+interface PageRange {
+  readonly offset: number;
+  readonly limit: number;
+}
+
+/** One page of a list, and the length of the whole list. */
+export interface Listed<T> {
+  readonly items: T[];
+  readonly total: number;
+}
+
+/** Selects reports or cards by hex address. A party that is left out matches all. */
+interface Parties {
+  readonly servicer?: string;
+  readonly fisherman?: string;
+}
+
+type Fragment = ReturnType<typeof serviceColumns>;
+
+/** The SQL for services, reports and report cards. Like queries.ts, it uses only the stable functions of persistence. */
+export function serviceQueries(database: Database) {
+  /** PostgreSQL builds the JSON, which keeps the column types as the API declares them. */
+  async function list<T>(
+    name: string,
+    rows: (sql: Sql) => Fragment,
+    order: (sql: Sql) => Fragment,
+    page: PageRange,
+  ): Promise<Listed<T>> {
+    const [row] = await database.query(
+      name,
+      (sql) => sql<{ items: string; total: number }[]>`
+        with found as materialized (${rows(sql)})
+        select (select count(*)::int from found) as total, (select coalesce(json_agg(p), '[]')::text from (
+          select * from found order by ${order(sql)} limit ${page.limit} offset ${page.offset}) p) as items`,
+    );
+    return { items: JSON.parse(row!.items) as T[], total: row!.total };
+  }
+
+  return {
+    /** @throws SERVICE_UNKNOWN */
+    async service(id: string, height: bigint): Promise<ServiceJson> {
+      const [row] = await database.query(
+        'service',
+        (sql) => sql<{ json: string }[]>`
+        select to_json(s)::text as json from (select ${serviceColumns(sql)} from service_at(${id}, ${height})) s`,
+      );
+      if (row !== undefined) return JSON.parse(row.json) as ServiceJson;
+      throw new CodedError('SERVICE_UNKNOWN', `there is no service ${id} at height ${height}`, { id });
+    },
+
+    services: (height: bigint, page: PageRange): Promise<Listed<ServiceJson>> =>
+      list(
+        'services',
+        (sql) => sql`select ${serviceColumns(sql)} from services_at(${height})`,
+        (sql) => sql`id collate "C"`,
+        page,
+      ),
+
+    reports: (height: bigint, { servicer, fisherman }: Parties, page: PageRange): Promise<Listed<ReportJson>> =>
+      list(
+        'reports',
+        (sql) => sql`
+          select fisherman, servicer, application, service, session_height, samples, answered, correct, latency_p50_ms,
+            latency_p90_ms, root, proved, settle_height
+          from reports_at(${height})
+          where ${servicer === undefined ? sql`true` : sql`servicer = ${servicer}`}
+            and ${fisherman === undefined ? sql`true` : sql`fisherman = ${fisherman}`}`,
+        (sql) => sql`settle_height, session_height, fisherman, servicer, application, service`,
+        page,
+      ),
+
+    reportCards: (height: bigint, { servicer }: Parties, page: PageRange): Promise<Listed<ReportCardResponse>> =>
+      list(
+        'report_cards',
+        (sql) => sql`
+          select servicer, service, reports, samples, correct, score_ppm, pay_ppm
+          from ${servicer === undefined ? sql`report_cards_at(${height})` : sql`report_cards_of(${servicer}, ${height})`}`,
+        (sql) => sql`servicer, service collate "C"`,
+        page,
+      ),
+  };
+}
+
+function serviceColumns(sql: Sql) {
+  return sql`id, name, owner, compute_units, methods, target, probability, average_relays::text as average_relays,
+    paid::text as paid, terms`;
+}

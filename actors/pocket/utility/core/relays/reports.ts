@@ -1,0 +1,66 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { needsReportProof, requireDrawnSample } from '../../../chain/relays/report-proof.ts';
+import { settlementHeight } from '../../../chain/relays/windows.ts';
+import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
+import { type Report, reportedFields } from '../../../chain/state/report.ts';
+import type { MessageReport, MessageReportProof } from '../../../chain/transactions/service-messages.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { requireAuthorizedActor } from '../staking.ts';
+import { requireOpenWindow } from './open-window.ts';
+import { checkProof, verifyProofRecord } from './proof-records.ts';
+import type { RelayOverlay } from './relay-overlay.ts';
+
+/**
+ * Validates a report and returns its state value.
+ * @throws SESSION_UNKNOWN, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, NOT_IN_SESSION, REPORT_EXISTS
+ */
+export function validateReport(
+  book: RelayOverlay,
+  prepared: PreparedTransaction,
+  message: MessageReport,
+  height: bigint,
+): Report {
+  const key = prepared.claim!;
+  const session = requireOpenWindow(book, 'reports', message.sessionHeight, prepared, height);
+  requireFisherman(book, message);
+  if (!book.canReport(key)) {
+    const text = `the fisherman and the servicer were not both assigned to this application in the session at height ${session.height}`;
+    throw new CodedError('NOT_IN_SESSION', text, { session: session.height });
+  }
+  if (book.reports.get(key) !== undefined) {
+    throw new CodedError('REPORT_EXISTS', 'the fisherman has already reported on this servicer and session', { key });
+  }
+  return { ...reportedFields(message), proved: false, settleHeight: settlementHeight(height, book.windowsOf(session)) };
+}
+
+/**
+ * Validates the proof of a report and returns the proved report.
+ * @throws REPORT_UNKNOWN, PROOF_NOT_NEEDED, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, PROOF_INVALID
+ */
+export function validateReportProof(
+  book: RelayOverlay,
+  prepared: PreparedTransaction,
+  message: MessageReportProof,
+  height: bigint,
+): Report {
+  const key = prepared.claim!;
+  const report = book.reports.get(key);
+  if (report === undefined) {
+    throw new CodedError('REPORT_UNKNOWN', 'the report does not exist or is already settled', { key });
+  }
+  if (report.proved) throw new CodedError('PROOF_NOT_NEEDED', 'the report is already proved', { key });
+  const session = requireOpenWindow(book, 'proofs', report.sessionHeight, prepared, height);
+  requireFisherman(book, message);
+  if (!needsReportProof(report, session.proofSeed, book.rulesOf(session))) {
+    throw new CodedError('PROOF_NOT_NEEDED', 'the report was not selected for a proof', { key });
+  }
+  checkProof(key, () => {
+    requireDrawnSample(report, message, session.proofSeed);
+    verifyProofRecord(book, prepared, message, session);
+  });
+  return { ...report, proved: true };
+}
+
+function requireFisherman(book: RelayOverlay, { fisherman, signer }: MessageReport | MessageReportProof): void {
+  requireAuthorizedActor(book.actors.get(ACTOR_FISHERMAN)!, { type: ACTOR_FISHERMAN, address: fisherman }, signer);
+}

@@ -1,0 +1,21 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import type { MessageRevenueShare } from '../../../chain/transactions/service-messages.ts';
+import { actorsOfType, type BlockState } from '../block-state.ts';
+import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
+
+/**
+ * Replaces a servicer's revenue shares from the next session on. The operator may not: it could redirect its owner's pay.
+ * @throws ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID
+ */
+export function setRevenueShares(state: BlockState, { servicer: address, shares, signer }: MessageRevenueShare): void {
+  const servicers = actorsOfType(state, ACTOR_SERVICER);
+  const servicer = requireAuthorizedActor(servicers, { type: ACTOR_SERVICER, address }, signer);
+  if (!equalBytes(signer, servicer.output)) {
+    const output = toHex(servicer.output);
+    throw new CodedError('TX_SIGNER_INVALID', `only the output address ${output} can set revenue shares`, { output });
+  }
+  requireNotUnstaking(servicer);
+  servicers.put({ ...servicer, revenueShares: shares.length === 0 ? undefined : shares });
+}

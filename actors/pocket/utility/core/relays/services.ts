@@ -1,0 +1,63 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { integerParam } from '../../../chain/governance/param-value.ts';
+import { retarget } from '../../../chain/relays/difficulty.ts';
+import { copyPrices } from '../../../chain/relays/price.ts';
+import { ACL_OWNER, DEFAULT_OWNER } from '../../../chain/state/params.ts';
+import { POOL_DAO } from '../../../chain/state/pools.ts';
+import type { MessageService } from '../../../chain/transactions/service-messages.ts';
+import type { BlockState } from '../block-state.ts';
+import { payIntoPool } from '../staking.ts';
+import type { RelayOverlay } from './relay-overlay.ts';
+
+const DAO = toHex(POOL_DAO);
+
+/** Persistence keeps all services in memory. At the default fee, that many cost 65 million POKT. */
+const MAX_SERVICES = 65_536;
+
+/**
+ * Adds a service, or changes its name and prices. The prices apply from the next session.
+ * @throws SERVICE_TAKEN, SERVICES_FULL, INSUFFICIENT_FUNDS
+ */
+export function putService(state: BlockState, message: MessageService): void {
+  const { id, name, signer } = message;
+  const book = state.relays!;
+  const service = book.service(id);
+  if (service.owner === null) {
+    requireFree(state, message);
+    payIntoPool(state, DAO, signer, integerParam(state.rules.params, 'add_service_fee'));
+  } else if (!equalBytes(service.owner, signer)) {
+    const owner = toHex(service.owner);
+    throw new CodedError('SERVICE_TAKEN', `service ${id} belongs to ${owner}. Only its owner can change it`, { owner });
+  }
+  book.services.put({ ...service, name, owner: signer, now: { ...copyPrices(message), target: service.now.target } });
+}
+
+/** Otherwise anyone could buy the right to set the price of what others already serve. */
+function requireFree({ rules, relays }: BlockState, { id, signer }: MessageService): void {
+  const isAclOwner = toHex(signer) === rules.params.get(ACL_OWNER) && toHex(signer) !== DEFAULT_OWNER;
+  if (relays!.isServed(id) && !isAclOwner) {
+    throw new CodedError('SERVICE_TAKEN', `servicers are already staked for ${id}, so only ${ACL_OWNER} can add it`, {
+      id,
+    });
+  }
+  if (relays!.serviceCount >= MAX_SERVICES) {
+    throw new CodedError('SERVICES_FULL', `the limit of ${MAX_SERVICES} services is reached`, { id });
+  }
+}
+
+/**
+ * In the first block of a session, updates the difficulty of the services that were paid for or whose target is below the
+ * base. A service without an owner leaves the state when it has only default values left.
+ */
+export function retargetServices(book: RelayOverlay): void {
+  for (const service of book.services.list()) {
+    if (service.paid > 0n || service.now.target !== null) book.services.put(retarget(service, book.rules));
+    else if (
+      service.owner === null &&
+      book.sessions.every((session) => book.settingsOf(service.id, session).target === null)
+    ) {
+      book.services.remove(service);
+    }
+  }
+}

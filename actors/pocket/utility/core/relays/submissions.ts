@@ -1,0 +1,77 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import type { Claim } from '../../../chain/state/claim.ts';
+import type { Report } from '../../../chain/state/report.ts';
+import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
+import type { MessageReport, MessageReportProof } from '../../../chain/transactions/service-messages.ts';
+import { quotaOf } from '../block-space.ts';
+import type { BlockState } from '../block-state.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { validateClaim, validateProof } from './claims.ts';
+import { verifyProofRecord } from './proof-records.ts';
+import type { RelayOverlay } from './relay-overlay.ts';
+import { validateReport, validateReportProof } from './reports.ts';
+import { reserve } from './settlement.ts';
+
+/**
+ * Submissions are claims, reports and their proofs. Like evidence, an invalid one makes its block invalid, so failing ones
+ * cannot use up a block's quota.
+ */
+type Submission = MessageClaim | MessageProof | MessageReport | MessageReportProof;
+
+/**
+ * Validates a submission for a block at this height, and returns the resulting claim or report.
+ * @throws CLAIMS_TOO_MANY, and the errors of the four validators
+ */
+export function validateSubmission(book: RelayOverlay, prepared: PreparedTransaction, height: bigint): Claim | Report {
+  const message = prepared.transaction.message as Submission;
+  const { taken, rules } = book.quotaOf(message.sessionHeight);
+  const quota = quotaOf(prepared)!;
+  const most =
+    quota === 'claims' ? rules.claimsPerBlock : quota === 'proofs' ? rules.proofsPerBlock : rules.reportsPerBlock;
+  if (taken[quota] >= most) {
+    throw new CodedError('CLAIMS_TOO_MANY', `a block holds at most ${most} messages of this type`, { most });
+  }
+  switch (message.type) {
+    case 'utility.MessageClaim':
+      return validateClaim(book, prepared, message, height);
+    case 'utility.MessageProof':
+      return validateProof(book, prepared, message, height);
+    case 'utility.MessageReport':
+      return validateReport(book, prepared, message, height);
+    case 'utility.MessageReportProof':
+      return validateReportProof(book, prepared, message, height);
+  }
+}
+
+/** @param result what validateSubmission returned for the transaction */
+export function applySubmission(state: BlockState, prepared: PreparedTransaction, result: Claim | Report): void {
+  const book = state.relays!;
+  book.quotaOf(result.sessionHeight).taken[quotaOf(prepared)!]++;
+  if ('fisherman' in result) {
+    book.reports.put(result);
+    return;
+  }
+  if (!result.proved) reserve(state, result);
+  book.claims.put(result);
+}
+
+/**
+ * Verifies and caches a proof's record ahead of validation, which reports any error. Returns false if there was nothing
+ * to verify.
+ */
+export function preverifyRecord(book: RelayOverlay, prepared: PreparedTransaction): boolean {
+  const { message } = prepared.transaction;
+  if (message.type !== 'utility.MessageProof' && message.type !== 'utility.MessageReportProof') return false;
+  const session = book.session(message.sessionHeight);
+  const servicer = book.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer));
+  const application = book.actors.get(ACTOR_APP)!.before(toHex(message.application));
+  if (session === undefined || servicer === undefined || application === undefined) return false;
+  try {
+    verifyProofRecord(book, prepared, message, session);
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+  }
+  return true;
+}
