@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ForgeStart } from '../actors/byron/forge/config.ts';
+import type { LegacyConfig } from '../actors/byron/legacy/config.ts';
 import { type NetworkConfig, type NetworkStart, networkConfigSchema } from '../actors/byron/network/config.ts';
 import type { TraceName } from '../actors/byron/traces.ts';
 import { type TelemetryStart, telemetryConfigSchema } from '../actors/telemetry/config.ts';
@@ -44,6 +45,8 @@ export interface ByronConfig {
   readonly telemetry: TelemetryStart;
   /** Undefined if the node does not forge. */
   readonly forge: Omit<ForgeStart, 'genesis'> | undefined;
+  /** Set only for a proxy. */
+  readonly legacy?: LegacyConfig;
   /** The keys of the file that have no effect. */
   readonly ignoredKeys: readonly string[];
 }
@@ -119,7 +122,7 @@ export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}):
 function findConfigFile({ home, config }: HomeLayout): string {
   const found = [config, join(home, 'config.yaml')].find((name) => existsSync(name));
   if (found !== undefined) return found;
-  const message = `${home} has no config.json: create one as described in docs/byron/cluster.md, or name a file with --config`;
+  const message = `${home} has no config.json: create a home with \`potoroo byron init\`, or name a file with --config`;
   throw new CodedError('HOME_MISSING', message, { home });
 }
 

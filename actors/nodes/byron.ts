@@ -4,6 +4,7 @@ import type { ActorStatus, Fault, GroupSpec } from '../../runtime/supervision/ch
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { ForgeStart } from '../byron/forge/config.ts';
 import { readGenesisFile } from '../byron/genesis-file.ts';
+import type { LegacyStart } from '../byron/legacy/config.ts';
 import type { NetworkStart } from '../byron/network/config.ts';
 import { readTopologyFile } from '../byron/network/io/topology-file.ts';
 import type { StorageStart } from '../byron/storage/config.ts';
@@ -63,7 +64,7 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
   };
 }
 
-/** In start order. A telemetry failure does not stop the node. */
+/** In start order. A failure of telemetry or of a proxy's legacy side does not stop the node. */
 function groups(config: ByronConfig, genesis: string): GroupSpec[] {
   const { supervision, database, signatureShare, requiresMagic, traces, network, listener, nodeId, forge, telemetry } =
     config;
@@ -78,9 +79,12 @@ function groups(config: ByronConfig, genesis: string): GroupSpec[] {
     childSpec(supervision, 'byron/network', { network, genesis, listener, nodeId, traces } satisfies NetworkStart),
     ...(forge === undefined ? [] : [childSpec(supervision, 'byron/forge', { ...forge, genesis } satisfies ForgeStart)]),
   ];
+  const legacy =
+    config.legacy && childSpec(supervision, 'byron/legacy', { ...config.legacy, genesis } satisfies LegacyStart);
   const metrics = [childSpec(supervision, 'telemetry', telemetry satisfies TelemetryStart)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
+    ...(legacy === undefined ? [] : [backoffGroup(config, 'proxy', [legacy])]),
     backoffGroup(config, 'observation', metrics),
   ];
 }

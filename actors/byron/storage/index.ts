@@ -8,6 +8,7 @@ import { ChainDb } from './chain-db.ts';
 import type { StorageStart } from './config.ts';
 import type { VolatileBlock } from './core/block-tree.ts';
 import { encodeUpdateState } from './core/update-state.ts';
+import { HashIndex } from './hash-index.ts';
 import { MempoolAdmission } from './mempool-admission.ts';
 import { type StorageMetrics, storageMetrics } from './metrics.ts';
 import { type LedgerView, type Point, type StorageProtocol, storageProtocol } from './protocol.ts';
@@ -34,6 +35,7 @@ export default defineActor<StorageProtocol, StorageStart>({
     const draft = () => chain.draft((chain.tip?.slot ?? -1n) + 1n);
     const intake = new MempoolAdmission({ genesis, clock, trace: traces.Mempool, metrics, draft: draft() });
     const reader = new ChainReader(chain.blocks);
+    const hashIndex = new HashIndex(chain.blocks);
     measure(chain, metrics);
 
     follow = (takenBack) => {
@@ -56,6 +58,7 @@ export default defineActor<StorageProtocol, StorageStart>({
       tell: {},
       ask: {
         intersect: ({ points }) => ({ point: reader.intersect(points), tip: reader.tip() }),
+        locate: async ({ hashes }) => ({ point: await hashIndex.newest(hashes) }),
         tips: () => ({ tip: reader.tip(), immutable: reader.immutable() }),
         ledgerAt: ({ at }) => {
           const point = typeof at === 'string' ? reader[at]().point : at;

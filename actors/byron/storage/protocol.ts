@@ -92,6 +92,11 @@ export const storageProtocol = defineProtocol('storage', {
       ['points'],
       ['point', 'tip'],
     ),
+    /**
+     * The newest of these blocks that is on the selected chain, or null. Hashes have 32 bytes. The first search for an old or
+     * unknown block reads the index of every later epoch.
+     */
+    locate: question<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
     /** The tip and the immutable tip. */
     tips: question<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
     /**

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Logger, pino } from 'pino';
@@ -10,6 +10,8 @@ import { defineProtocol, type Protocol } from '../../../runtime/messaging/protoc
 import { systemRandom } from '../../../runtime/random.ts';
 import { bindPair } from '../../../runtime/testing/single-thread.ts';
 import { genesisText } from '../chain/testing/fixtures.ts';
+import type { LegacyConfig } from '../legacy/config.ts';
+import legacy from '../legacy/index.ts';
 import { networkConfigSchema } from '../network/config.ts';
 import network from '../network/index.ts';
 import { type NetworkProtocol, networkProtocol } from '../network/protocol.ts';
@@ -26,17 +28,21 @@ export interface TestNodeOptions {
   /** The blocks that the node starts with. */
   readonly blocks: readonly Uint8Array[];
   readonly traces: readonly TraceName[];
+  /** Makes the node a proxy. */
+  readonly legacy: Partial<LegacyConfig>;
 }
 
 /** A node's storage and network actors, running on this thread in real time, on 127.0.0.1. */
 export interface TestNode {
   readonly port: number;
+  /** Where a proxy listens for old nodes. */
+  readonly legacyPort: number;
   readonly socket: string;
   readonly storage: Peer<StorageProtocol>;
   readonly network: Peer<NetworkProtocol>;
   /** The warnings and traces so far. */
   readonly logged: readonly Readonly<Record<string, unknown>>[];
-  /** The value of a metric of the network actor. */
+  /** The value of a metric of the network or legacy actor. */
   counted(metric: string, labels: Readonly<Record<string, string>>): Promise<number>;
   stop(): Promise<void>;
 }
@@ -63,27 +69,35 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22, traces }, log);
   const peering = hosted(network, { network: config, genesis, traces }, log);
   const test = hosted(asker.definition, {}, log);
-  const members = [chain, peering, test];
+  const addressFile = join(folder, 'legacy.url');
+  const defaults = { listen: { host: '127.0.0.1', port: 0 }, peers: [], firstBlock: undefined, maxConnections: 64 };
+  const proxy =
+    options.legacy && hosted(legacy, { ...defaults, retryMs: 100, addressFile, genesis, ...options.legacy }, log);
+  const members = [chain, peering, ...(proxy ? [proxy] : []), test];
   for (const { host } of members) await host.start();
   const pairs = [
     bindPair(chain, peering, schedule),
     bindPair(chain, test, schedule),
     bindPair(peering, test, schedule),
+    proxy ? bindPair(chain, proxy, schedule) : [],
   ];
   await Promise.all(pairs.flat());
   await chain.host.ready();
   await asker.storage.ask('add', { blocks: [...blocks] });
   await peering.host.ready();
+  await proxy?.host.ready();
 
   const { listen } = await asker.network.ask('peers', {});
   return {
     port: Number(listen.split(':').at(-1)),
+    legacyPort: proxy ? Number(new URL(readFileSync(addressFile, 'utf8')).port) : 0,
     socket,
     logged,
     storage: asker.storage,
     network: asker.network,
     async counted(metric, labels) {
-      const { values = [] } = (await peering.host.registry.getSingleMetric(metric)?.get()) ?? {};
+      const found = peering.host.registry.getSingleMetric(metric) ?? proxy?.host.registry.getSingleMetric(metric);
+      const { values = [] } = (await found?.get()) ?? {};
       const isMeant = (has: Partial<Record<string, string | number>>): boolean =>
         Object.entries(labels).every(([name, value]) => has[name] === value);
       return values.filter((one) => isMeant(one.labels)).reduce((sum, { value }) => sum + value, 0);

@@ -1,6 +1,8 @@
 import { Command } from 'commander';
 import { followCommand } from './follow-command.ts';
+import { initCommand } from './init-command.ts';
 import { localnetCommand } from './localnet-command.ts';
+import { proxyCommand } from './proxy-command.ts';
 import { startCommand } from './start-command.ts';
 import { validateCommand } from './validate-command.ts';
 
@@ -9,7 +11,9 @@ export function byronCommand(): Command {
     .description('Run, follow and validate Byron-era Cardano networks')
     .addHelpText('after', '\nExample:\n  $ potoroo byron localnet\n')
     .addCommand(localnetCommand())
+    .addCommand(initCommand())
     .addCommand(startCommand())
+    .addCommand(proxyCommand())
     .addCommand(validateCommand())
     .addCommand(followCommand());
 }

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -31,13 +32,16 @@ export function addNodeOptions(command: Command): Command {
 }
 
 /** Runs a Byron node in this process until it stops. @param extend adds a command's own settings */
-export async function runByronNode(flags: NodeFlags, extend = (config: ByronConfig) => config): Promise<never> {
+export async function runByronNode(
+  flags: NodeFlags,
+  extend: (config: ByronConfig, layout: HomeLayout) => ByronConfig = (config) => config,
+): Promise<never> {
   const home = homeOf(flags);
   // Loaded lazily: the node's libraries are slow to load, and other commands do not need them.
   const { startByronNode } = await import('../../../actors/nodes/byron.ts');
   return runNodeProcess(
     { home, version: version(), logFormat: flags.logFormat },
-    { load: (layout) => extend(loadByronConfig(layout, flags)), start: startByronNode, places: byronEndpoints },
+    { load: (layout) => extend(loadByronConfig(layout, flags), layout), start: startByronNode, places: byronEndpoints },
   );
 }
 
@@ -51,7 +55,7 @@ function homeOf({ home, config, databasePath }: NodeFlags): string {
   return databasePath === undefined ? dirname(config) : `${resolve(databasePath)}.potoroo`;
 }
 
-function notEmpty(text: string): string {
+export function notEmpty(text: string): string {
   if (text === '') throw new InvalidArgumentError('Expected a value that is not empty.');
   return text;
 }

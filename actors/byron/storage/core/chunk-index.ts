@@ -2,7 +2,7 @@ import { latin1 } from '../../chain/hashes.ts';
 
 /** Offset u64, offset and size of the header u16 each, CRC-32 of the block u32, hash, slot u64. */
 export const ENTRY_BYTES = 56;
-const HASH_AT = 16;
+export const HASH_AT = 16;
 const SLOT_AT = 48;
 /** The header follows the bytes `82 kind 83`. */
 const HEADER_OFFSET = 3;

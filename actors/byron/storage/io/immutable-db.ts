@@ -5,7 +5,7 @@ import { equalBytes } from '../../../../wasm/bytes.ts';
 import { decodeHeader } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import type { Tip } from '../../ledger/core/header-envelope.ts';
-import type { IndexedBlock } from '../core/chunk-index.ts';
+import type { ChunkIndex, IndexedBlock } from '../core/chunk-index.ts';
 import { Chunk, type ImmutableBlock } from './chunk.ts';
 import { withDiskErrors } from './disk.ts';
 
@@ -116,6 +116,16 @@ export class ImmutableDb {
     if (this.#epochs[this.#ordinal(epoch)] !== epoch) return undefined;
     const position = this.#chunk(epoch).index.find(slot, hash);
     return position === undefined ? undefined : { epoch, position };
+  }
+
+  /** The epochs that have blocks, in order. */
+  get epochs(): readonly number[] {
+    return this.#epochs;
+  }
+
+  /** @param epoch one of `epochs` */
+  indexOf(epoch: number): ChunkIndex {
+    return this.#chunk(epoch).index;
   }
 
   /** The next location, or the first one. `undefined` at the tip. */

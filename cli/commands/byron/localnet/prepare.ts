@@ -12,6 +12,7 @@ import { homeLayout } from '../../../../runtime/files/home-layout.ts';
 import { sign } from '../../../../wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../../localnet/files.ts';
 import { chooseAdditionalPorts, reusePort } from '../../localnet/ports.ts';
+import { localnetThreshold } from '../signature-threshold.ts';
 import { type Account, accountOf, writeAccounts } from './accounts.ts';
 import { type ByronLocalnetStatus, type ByronNodeStatus, readStatus, writeStatus } from './status-file.ts';
 
@@ -102,8 +103,7 @@ function create(
   });
   writeAccounts(layout, accounts);
   const { heavyDelegation } = JSON.parse(genesis);
-  // The chain keeps growing with half of the nodes down.
-  const PBftSignatureThreshold = Math.min(1, 2 / count + 1 / k);
+  const PBftSignatureThreshold = localnetThreshold(count, k);
   const nodes = delegates.map(({ seed, chainCode }, i) => {
     const home = homeLayout(layout.home(i + 1));
     // Left over from an interrupted start.

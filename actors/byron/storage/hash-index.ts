@@ -1,0 +1,42 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { latin1 } from '../chain/hashes.ts';
+import type { ChainState } from './chain-state.ts';
+import { HashPrefixes, positionOfHash } from './core/hash-prefixes.ts';
+import { hashOf } from './core/stored-block.ts';
+import type { Point } from './protocol.ts';
+
+/**
+ * Finds blocks of the selected chain by hash alone, as the legacy protocol names them. It keeps 4 bytes for each immutable
+ * block (18 MB for mainnet's Byron era) to tell which epoch's index to read. These are loaded on first use, so a node that
+ * is not a proxy keeps nothing.
+ */
+export class HashIndex {
+  readonly #blocks: ChainState;
+  /** For finished epochs, which never change. */
+  readonly #prefixes = new Map<number, HashPrefixes>();
+
+  constructor(blocks: ChainState) {
+    this.#blocks = blocks;
+  }
+
+  /** The newest of these blocks that is on the selected chain. @throws CodedError BYRON_DATABASE_IO */
+  async newest(hashes: readonly Uint8Array[]): Promise<Point | null> {
+    const { fragment, immutable } = this.#blocks;
+    const recent = fragment.at(Math.max(-1, ...hashes.map((hash) => fragment.indexOf(latin1(hash)) ?? -1)));
+    if (recent !== undefined) return { slot: recent.slot, hash: hashOf(recent.hash) };
+    for (const [age, epoch] of immutable.epochs.toReversed().entries()) {
+      const prefixes = this.#prefixes.get(epoch);
+      if (prefixes !== undefined && !hashes.some((hash) => prefixes.mayHave(hash))) continue;
+      const index = immutable.indexOf(epoch);
+      if (prefixes === undefined && age > 0) this.#prefixes.set(epoch, new HashPrefixes(index));
+      const position = Math.max(-1, ...hashes.map((hash) => positionOfHash(index, hash)));
+      if (position >= 0) {
+        const { slot, hash } = index.at(position);
+        return { slot, hash };
+      }
+      // Reading an epoch's index takes milliseconds, and other requests must not wait for hundreds of them.
+      await turn();
+    }
+    return null;
+  }
+}

@@ -1,0 +1,55 @@
+import { join } from 'node:path';
+import { Command, InvalidArgumentError } from 'commander';
+import { wholeNumber } from '../../terminal/numbers.ts';
+import { usageError } from '../../terminal/terminal.ts';
+import { collectPeer, type HostAndPort, parseListenAddress } from './addresses.ts';
+import { addNodeOptions, type NodeFlags, runByronNode } from './node-options.ts';
+
+interface ProxyFlags extends NodeFlags {
+  readonly legacyListen?: HostAndPort;
+  readonly legacyPeer?: readonly HostAndPort[];
+  readonly legacyFirstBlock?: string;
+  readonly legacyMaxConnections: number;
+}
+
+export function proxyCommand(): Command {
+  return addNodeOptions(new Command('proxy'))
+    .description("Run a Byron node that also exchanges blocks and transactions with cardano-sl's old network")
+    .option(
+      '--legacy-listen <host:port>',
+      'accept old nodes at this address; port 0 picks a free one',
+      parseListenAddress,
+    )
+    .option('--legacy-peer <host:port>', 'old node to dial and follow; repeatable', collectPeer)
+    .option(
+      '--legacy-first-block <hash>',
+      "hash of the network's first boundary block (default: derived from the genesis file)",
+      parseHash,
+    )
+    .option('--legacy-max-connections <n>', 'limit on inbound connections of old nodes', wholeNumber(1, 1_024), 64)
+    .addHelpText(
+      'after',
+      `
+At least one of --legacy-listen and --legacy-peer is required. Peers in the new network come from the topology file.
+
+Examples:
+  $ potoroo byron proxy --home ./proxy --legacy-listen 0.0.0.0:3000 --legacy-peer 203.0.113.7:3000
+  $ potoroo byron proxy --home ./proxy --legacy-peer 203.0.113.7:3000 --legacy-peer 203.0.113.8:3000
+`,
+    )
+    .action((flags: ProxyFlags) => {
+      const { legacyListen: listen, legacyPeer: peers = [] } = flags;
+      if (listen === undefined && peers.length === 0)
+        throw usageError('a proxy needs --legacy-listen HOST:PORT, --legacy-peer HOST:PORT, or both');
+      const legacy = { listen, peers, firstBlock: flags.legacyFirstBlock, maxConnections: flags.legacyMaxConnections };
+      return runByronNode(flags, (config, { run }) => ({
+        ...config,
+        legacy: { ...legacy, retryMs: config.network.retry_ms, addressFile: join(run, 'legacy.url') },
+      }));
+    });
+}
+
+function parseHash(text: string): string {
+  if (!/^[0-9a-f]{64}$/i.test(text)) throw new InvalidArgumentError('Expected a block hash of 64 hexadecimal digits.');
+  return text.toLowerCase();
+}

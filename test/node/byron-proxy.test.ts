@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { after, it } from 'node:test';
+import { promisify } from 'node:util';
+import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
+import { readTopology } from '../../actors/byron/network/core/topology.ts';
+import { loadByronConfig } from '../../config/byron.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { potoroo } from '../support/command.ts';
+import { ROOT, shellBlocks } from '../support/pages.ts';
+
+/** Three nodes start, which takes tens of seconds on a loaded machine. */
+const LIMIT_MS = 200_000;
+
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-proxy-'));
+after(() => rmSync(directory, { recursive: true, force: true }));
+
+it('docs/byron/proxy.md works as printed', async () => {
+  const script = `set -eu
+trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
+${shellBlocks(join('docs', 'byron', 'proxy.md')).join('')}
+wait`;
+  const env = { ...process.env, PATH: `${join(ROOT, 'bin')}${delimiter}${process.env.PATH}` };
+  const { stdout } = await promisify(execFile)('bash', ['-c', script], { cwd: directory, env, timeout: LIMIT_MS });
+  assert.match(stdout, /^block {2}block 4 /m);
+});
+
+it('byron init writes a home that the node reads, and never overwrites one', async () => {
+  const [home, genesis] = [join(directory, 'home'), join(directory, 'genesis.json')];
+  writeFileSync(genesis, genesisText());
+  const init = (...more: string[]) => potoroo('byron', 'init', '--home', home, '--genesis', genesis, ...more);
+  const invalid = await init('--peer', '127.0.0.1');
+  assert.equal(invalid.code, 2);
+  assert.match(invalid.stderr, /HOST:PORT/);
+
+  const made = await init(
+    '--peer',
+    'LocalHost:1',
+    '--peer',
+    '[::1]:2',
+    '--peer',
+    'localhost:1',
+    '--port',
+    '7',
+    '--json',
+  );
+  assert.equal(made.code, 0, made.stderr);
+  const { genesis_hash, signatureShare, network } = loadByronConfig(homeLayout(home));
+  assert.deepEqual([genesis_hash, signatureShare, network.port], [JSON.parse(made.stdout).genesis_hash, 0.22, 7]);
+  assert.deepEqual(readTopology(readFileSync(network.topology_file, 'utf8')).local[0]?.places, [
+    { address: 'localhost', port: 1 },
+    { address: '::1', port: 2 },
+  ]);
+  assert.match((await init()).stderr, /HOME_EXISTS/);
+});
