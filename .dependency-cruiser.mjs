@@ -19,7 +19,7 @@ const LAYERS = [
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|keys|node-api|shared-log|ledger)';
+const LIBRARIES = '(chain|keys|node-api|shared-log|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';

@@ -5,6 +5,7 @@ import { backoffMs } from '../../../runtime/libp2p/backoff.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { headerOf } from '../chain/block.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
+import { sleep } from '../peering/wait.ts';
 import type { Point } from '../storage/protocol.ts';
 import { positionOf } from './core/header.ts';
 import { type ChainSyncMessage, localChainSync, readBlock } from './core/protocols/chain-sync.ts';
@@ -13,7 +14,6 @@ import { RecentPoints } from './core/recent-points.ts';
 import type { Channel } from './io/mux/channel.ts';
 import { Connection } from './io/mux/connection.ts';
 import { initiateHandshake } from './io/mux/handshake.ts';
-import { sleep } from './io/wait.ts';
 
 /** Pipelined requests, so that the next blocks arrive while one is processed. */
 const AHEAD = 50;

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { join } from '../../chain/cbor-writer.ts';
 import { latin1 } from '../../chain/hashes.ts';
-import { unmapIpv4 } from '../../network/core/address.ts';
+import { unmapIpv4 } from '../../peering/address.ts';
 import { readU32, u32 } from './frames.ts';
 
 const VERSION = 0;

@@ -4,7 +4,7 @@ import { STORED_BLOCK_BYTES } from '../../chain/block-stream.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';
 import { blob, list, record, text, uint } from '../../chain/cbor-writer.ts';
 import { HASH_BYTES } from '../../chain/hashes.ts';
-import { protocolViolation } from '../../network/core/peer-errors.ts';
+import { protocolViolation } from '../../peering/peer-errors.ts';
 
 /** cardano-sl's limit on the headers in one message, and on the blocks of one GetBlocks request. */
 export const RANGE_MAX = 2_200;

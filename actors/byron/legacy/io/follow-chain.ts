@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { type Header, headerHashInput } from '../../chain/block.ts';
 import { digest } from '../../chain/hashes.ts';
-import { protocolViolation } from '../../network/core/peer-errors.ts';
+import { protocolViolation } from '../../peering/peer-errors.ts';
 import { blockMessage, getBlocksMessage, getHeadersMessage, headersMessage, streamMessage } from '../core/messages.ts';
 import type { Connection, Conversation } from './connection.ts';
 import type { LegacyContext } from './context.ts';

@@ -7,8 +7,8 @@ import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/e
 import { listenHttp } from '../../../../runtime/http/listen.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
-import { formatAddress, unmapIpv4 } from '../../network/core/address.ts';
-import { StorageClient } from '../../network/io/storage-client.ts';
+import { formatAddress, unmapIpv4 } from '../../peering/address.ts';
+import { StorageClient } from '../../peering/storage-client.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
 import type { LegacyAddress, LegacyStart } from '../config.ts';
 import { firstBlockHash } from '../core/first-block.ts';

@@ -1,7 +1,7 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { type Header, headerOf } from '../../chain/block.ts';
-import { protocolViolation } from '../../network/core/peer-errors.ts';
-import type { StorageClient } from '../../network/io/storage-client.ts';
+import { protocolViolation } from '../../peering/peer-errors.ts';
+import type { StorageClient } from '../../peering/storage-client.ts';
 import type { Point, StoredBlock, StoredHeader } from '../../storage/protocol.ts';
 import {
   blockMessage,

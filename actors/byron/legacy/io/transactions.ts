@@ -2,7 +2,7 @@ import { equalBytes } from '../../../../wasm/bytes.ts';
 import { LruMap } from '../../../../wasm/lru.ts';
 import type { CborReader } from '../../chain/cbor-reader.ts';
 import { digest, latin1 } from '../../chain/hashes.ts';
-import { protocolViolation } from '../../network/core/peer-errors.ts';
+import { protocolViolation } from '../../peering/peer-errors.ts';
 import { decode, offerMessage, requestMessage } from '../core/messages.ts';
 import { type Connection, type Conversation, ignoreTimeout } from './connection.ts';
 import type { LegacyContext } from './context.ts';
@@ -37,7 +37,9 @@ export class TransactionExchange {
       for (const { kind, id, ticket } of entries) {
         this.#cursor.ticket = ticket;
         if (kind !== TRANSACTION || this.#offeredByPeer.get(latin1(id))) continue;
-        await this.#connection.converse('offerTransaction', (conversation) => this.#offer(conversation, id)).catch(ignoreTimeout);
+        await this.#connection
+          .converse('offerTransaction', (conversation) => this.#offer(conversation, id))
+          .catch(ignoreTimeout);
       }
     }
   }

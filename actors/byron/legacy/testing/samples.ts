@@ -2,7 +2,17 @@ import fc from 'fast-check';
 import { headerOf } from '../../chain/block.ts';
 import { record, uint } from '../../chain/cbor-writer.ts';
 import { MAGIC, mainBlock } from '../../chain/testing/fixtures.ts';
-import { blockMessage, type Codec, getBlocksMessage, getHeadersMessage, headersMessage, offerMessage, requestMessage, streamMessage, subscribeMessage } from '../core/messages.ts';
+import {
+  blockMessage,
+  type Codec,
+  getBlocksMessage,
+  getHeadersMessage,
+  headersMessage,
+  offerMessage,
+  requestMessage,
+  streamMessage,
+  subscribeMessage,
+} from '../core/messages.ts';
 import { Multiplexer } from '../core/multiplexer.ts';
 import { type ConversationKind, encodePeerData } from '../core/peer-data.ts';
 
@@ -74,4 +84,3 @@ export function mutated(bytes: Uint8Array): fc.Arbitrary<Uint8Array> {
       return Uint8Array.from(result.slice(0, end ?? undefined));
     });
 }
-

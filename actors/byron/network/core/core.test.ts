@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../../../../wasm/bytes.ts';
+import { reachOf } from '../../peering/address.ts';
 import type { Point } from '../../storage/protocol.ts';
-import { reachOf } from './address.ts';
 import { Candidate } from './candidate.ts';
 import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';

@@ -1,4 +1,4 @@
-import { idOf, type PeerAddress } from './address.ts';
+import { idOf, type PeerAddress } from '../../peering/address.ts';
 
 /** Target numbers of known, established and active peers. */
 export interface Targets {

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { blob, embedded, head, join, list, record, text, uint } from '../../chain/cbor-writer.ts';
+import { MessageSplitter } from '../../peering/message-splitter.ts';
 import { EgressQueue } from './egress-queue.ts';
 import { encodeFrame, FRAME_PAYLOAD_BYTES, type Frame, FrameReader } from './frame.ts';
-import { MessageSplitter } from './message-splitter.ts';
 
 const FAULT = { code: 'PEER_PROTOCOL' };
 

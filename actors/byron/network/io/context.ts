@@ -1,13 +1,13 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import type { ChangeNotifier } from '../../peering/change-notifier.ts';
+import type { StorageClient } from '../../peering/storage-client.ts';
 import type { Traces } from '../../traces.ts';
-import type { ChangeNotifier } from '../core/change-notifier.ts';
 import type { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import type { KnownTransactions } from '../core/known-transactions.ts';
 import type { PeerEncodings } from '../core/peer-encodings.ts';
 import type { SlotConfig } from '../core/state-queries.ts';
 import type { NetworkMetrics } from '../metrics.ts';
-import type { StorageClient } from './storage-client.ts';
 
 /** The state shared by all connections. */
 export interface NetworkContext {

@@ -5,10 +5,11 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
+import { ChangeNotifier } from '../../peering/change-notifier.ts';
+import { StorageClient } from '../../peering/storage-client.ts';
 import type { StorageProtocol } from '../../storage/protocol.ts';
 import { openTraces } from '../../traces.ts';
 import type { NetworkStart } from '../config.ts';
-import { ChangeNotifier } from '../core/change-notifier.ts';
 import { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
 import { PeerEncodings } from '../core/peer-encodings.ts';
@@ -17,7 +18,6 @@ import type { ByronPeer } from '../protocol.ts';
 import type { NetworkContext } from './context.ts';
 import { LocalServer } from './local-server.ts';
 import { ConnectionManager } from './peers/connection-manager.ts';
-import { StorageClient } from './storage-client.ts';
 import { readTopologyFile } from './topology-file.ts';
 
 export interface Environment {

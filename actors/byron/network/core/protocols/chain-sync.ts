@@ -1,9 +1,9 @@
 import { CborReader } from '../../../chain/cbor-reader.ts';
 import { embedded, record, uint } from '../../../chain/cbor-writer.ts';
 import { eraName } from '../../../chain/eras.ts';
+import { chainError } from '../../../peering/peer-errors.ts';
 import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
-import { chainError } from '../peer-errors.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 
 /** The era index. Byron is the only era on this chain. */

@@ -1,6 +1,6 @@
 import type { CborReader } from '../../../chain/cbor-reader.ts';
 import { list, record, uint } from '../../../chain/cbor-writer.ts';
-import { type PeerAddress, parseIpv6Groups } from '../address.ts';
+import { type PeerAddress, parseIpv6Groups } from '../../../peering/address.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 

@@ -1,13 +1,13 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
+import { chainError, protocolViolation } from '../../../peering/peer-errors.ts';
+import { sleep, waitForChange } from '../../../peering/wait.ts';
 import { splitIntoRanges } from '../../core/fetch-ranges.ts';
 import { hasHeader, type OfferedHeader } from '../../core/header.ts';
 import { STALL_MS } from '../../core/in-flight-blocks.ts';
-import { chainError, protocolViolation } from '../../core/peer-errors.ts';
 import type { BlockFetchMessage } from '../../core/protocols/block-fetch.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import { sleep, waitForChange } from '../wait.ts';
 import { type ChainSyncState, STRAY_MS } from './chain-sync.ts';
 
 /** Headers per validation request to storage. */

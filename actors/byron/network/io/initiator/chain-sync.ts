@@ -1,13 +1,13 @@
+import type { ChangeNotifier } from '../../../peering/change-notifier.ts';
+import { chainError } from '../../../peering/peer-errors.ts';
+import { sleep } from '../../../peering/wait.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import type { Candidate } from '../../core/candidate.ts';
-import type { ChangeNotifier } from '../../core/change-notifier.ts';
 import { readOfferedHeader } from '../../core/header.ts';
-import { chainError } from '../../core/peer-errors.ts';
 import type { ChainSyncMessage } from '../../core/protocols/chain-sync.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import { sleep } from '../wait.ts';
 
 /** Pipelined requests while the peer is far ahead. Near its tip there is only one. */
 const AHEAD = 200;

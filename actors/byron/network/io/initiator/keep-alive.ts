@@ -1,8 +1,8 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { protocolViolation } from '../../core/peer-errors.ts';
+import { protocolViolation } from '../../../peering/peer-errors.ts';
+import { sleep } from '../../../peering/wait.ts';
 import type { KeepAliveMessage } from '../../core/protocols/keep-alive.ts';
 import type { Channel } from '../mux/channel.ts';
-import { sleep } from '../wait.ts';
 
 const INTERVAL_MS = 10_000;
 

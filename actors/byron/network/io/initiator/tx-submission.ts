@@ -1,11 +1,11 @@
 import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
+import { protocolViolation } from '../../../peering/peer-errors.ts';
+import type { StorageClient } from '../../../peering/storage-client.ts';
 import type { MempoolEntry, MempoolItem } from '../../../storage/protocol.ts';
-import { protocolViolation } from '../../core/peer-errors.ts';
 import { decodeId, encodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import type { StorageClient } from '../storage-client.ts';
 
 /** Size of the two wrappers around a transaction on the wire. */
 const WRAPPER_BYTES = 4;

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { CborReader } from '../../../chain/cbor-reader.ts';
-import { MessageSplitter } from '../../core/message-splitter.ts';
+import { MessageSplitter } from '../../../peering/message-splitter.ts';
+import { protocolViolation } from '../../../peering/peer-errors.ts';
 import { FOREVER, type Message, type MiniProtocol, ProtocolStateMachine, type Role } from '../../core/mini-protocol.ts';
-import { protocolViolation } from '../../core/peer-errors.ts';
 
 /** One mini-protocol instance on a connection. It enforces agency and the protocol's limits. */
 export class Channel<M extends Message> {

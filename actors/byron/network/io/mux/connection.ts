@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { protocolViolation } from '../../../peering/peer-errors.ts';
 import { EgressQueue } from '../../core/egress-queue.ts';
 import { encodeFrame, type Frame, FrameReader, type Side } from '../../core/frame.ts';
 import type { Message, MiniProtocol, Role } from '../../core/mini-protocol.ts';
-import { protocolViolation } from '../../core/peer-errors.ts';
 import { Channel } from './channel.ts';
 
 /** Timeouts for completing a partial frame, and for the peer to read. */

@@ -2,8 +2,9 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
 import { listenHttp } from '../../../../../runtime/http/listen.ts';
+import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../../peering/address.ts';
+import { sleep } from '../../../peering/wait.ts';
 import type { NetworkConfig, NetworkStart } from '../../config.ts';
-import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../core/address.ts';
 import { type Action, Governor, type PeerStatus } from '../../core/governor.ts';
 import type { NegotiatedVersion, VersionData } from '../../core/protocols/handshake.ts';
 import type { Topology } from '../../core/topology.ts';
@@ -11,7 +12,6 @@ import type { ByronPeer } from '../../protocol.ts';
 import type { NetworkContext } from '../context.ts';
 import { Connection } from '../mux/connection.ts';
 import { initiateHandshake, respondToHandshake } from '../mux/handshake.ts';
-import { sleep } from '../wait.ts';
 import { resolveRoots } from './roots.ts';
 import { PeerSession } from './session.ts';
 

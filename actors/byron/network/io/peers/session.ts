@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { formatAddress, type PeerAddress } from '../../../peering/address.ts';
+import { ChangeNotifier } from '../../../peering/change-notifier.ts';
 import { tracesForPeer } from '../../../traces.ts';
-import { formatAddress, type PeerAddress } from '../../core/address.ts';
 import { Candidate } from '../../core/candidate.ts';
-import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { blockFetch } from '../../core/protocols/block-fetch.ts';
 import { chainSync } from '../../core/protocols/chain-sync.ts';
 import type { NegotiatedVersion } from '../../core/protocols/handshake.ts';

@@ -1,9 +1,9 @@
+import type { StorageClient } from '../../../peering/storage-client.ts';
 import type { Point } from '../../../storage/protocol.ts';
 import { type ChainSyncMessage, encodeBlock, encodeHeader } from '../../core/protocols/chain-sync.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
-import type { StorageClient } from '../storage-client.ts';
 import { Follower } from './follower.ts';
 
 const HEADERS_AT_ONCE = 100;

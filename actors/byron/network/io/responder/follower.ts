@@ -1,6 +1,6 @@
+import type { StorageClient } from '../../../peering/storage-client.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import { ORIGIN } from '../../core/protocols/point.ts';
-import type { StorageClient } from '../storage-client.ts';
 
 /** The next item for a follower. */
 export interface Entry {

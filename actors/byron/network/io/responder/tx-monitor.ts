@@ -1,9 +1,9 @@
 import { equalBytes } from '../../../../../wasm/bytes.ts';
+import type { StorageClient } from '../../../peering/storage-client.ts';
 import type { MempoolEntry } from '../../../storage/protocol.ts';
 import { decodeId, encodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import type { MempoolSizes, TxMonitorMessage } from '../../core/protocols/tx-monitor.ts';
 import type { Channel } from '../mux/channel.ts';
-import type { StorageClient } from '../storage-client.ts';
 
 const ENTRIES_AT_ONCE = 1_000;
 

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import type { ChangeNotifier } from '../core/change-notifier.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { ChangeNotifier } from './change-notifier.ts';
 
 export function sleep(clock: Clock, delayMs: number): Promise<void> {
   return new Promise((resolve) => void clock.after(delayMs, resolve));
