@@ -23,6 +23,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   application: async () => (await import('./commands/staking/command.ts')).applicationCommand(),
   servicer: async () => (await import('./commands/staking/command.ts')).servicerCommand(),
   gateway: async () => (await import('./commands/gateway/command.ts')).gatewayCommand(),
+  fisherman: async () => (await import('./commands/fisherman/command.ts')).fishermanCommand(),
+  service: async () => (await import('./commands/service/command.ts')).serviceCommand(),
   session: async () => (await import('./commands/session/command.ts')).sessionCommand(),
   relay: async () => (await import('./commands/relay/command.ts')).relayCommand(),
   query: async () => (await import('./commands/query/command.ts')).queryCommand(),

@@ -1,9 +1,13 @@
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
+import { GATEWAY } from '../staking/actor-types.ts';
+import { stakingCommand } from '../staking/command.ts';
 
 export function gatewayCommand(): Command {
-  return new Command('gateway')
-    .description('Run a gateway that relays HTTP requests to servicers')
-    .addHelpText('after', '\nExample:\n  $ potoroo gateway start\n')
+  return stakingCommand(GATEWAY)
+    .addHelpText(
+      'after',
+      'A gateway needs no stake to run: `potoroo gateway start`. A stake lists it and its URL on chain.\n',
+    )
     .addCommand(relayRoleStartCommand('gateway'));
 }

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { serviceSettingsJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import type { Session } from '../../../actors/pocket/node-api/session-api.ts';
 import {
   parseAddressArgument,
@@ -38,19 +39,25 @@ function showCommand(): Command {
     });
 }
 
-function linesOf({ session_id, session_height, num_session_blocks, application, servicers }: Session): string[] {
+function linesOf(session: Session): string[] {
+  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, prices, target } = session;
+  const { compute_units, methods, probability } = serviceSettingsJson({ ...prices, target });
   const last = session_height + num_session_blocks - 1n;
   const rows = servicers.map((one) => [toHex(one.address), one.service_url, toHex(one.output_addr)]);
   return [
     `session   ${toHex(session_id)}`,
     `heights   ${session_height} to ${last}`,
     `gateways  ${application.gateways.map(toHex).join(', ') || 'none (the application signs its own relays)'}`,
+    `fishermen ${fishermen.map(({ address }) => toHex(address)).join(', ') || 'none'}`,
+    `price     ${compute_units} per call in compute units${methods.map(({ name, units }) => `, ${name} ${units}`).join('')}`,
+    `counting  ${Number((100 * probability).toPrecision(4))} % of relays`,
     ...formatColumns([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
   ];
 }
 
 /** Uses the field names of the node's API. */
-function plainSession({ session_id, session_height, num_session_blocks, application, servicers }: Session): object {
+function plainSession(session: Session): object {
+  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, prices, target } = session;
   const actor = ({ address, public_key, service_url, staked_amount, output_addr }: Session['servicers'][number]) => ({
     ...{ address: toHex(address), public_key: toHex(public_key), service_url, staked_amount: String(staked_amount) },
     output_addr: toHex(output_addr),
@@ -59,5 +66,6 @@ function plainSession({ session_id, session_height, num_session_blocks, applicat
   return {
     ...{ session_id: toHex(session_id), session_height, num_session_blocks },
     ...{ application: { ...actor(application), gateways }, servicers: servicers.map(actor) },
+    ...{ fishermen: fishermen.map(actor), service: serviceSettingsJson({ ...prices, target }) },
   };
 }

@@ -1,9 +1,15 @@
-import { ACTOR_APP, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+} from '../../../actors/pocket/chain/state/actor.ts';
 
 /** A type of staked actor, as the CLI presents it. */
 export interface ActorType {
   /** Name of the command, and of the option that selects an actor. */
-  readonly name: 'application' | 'servicer' | 'validator';
+  readonly name: 'application' | 'servicer' | 'fisherman' | 'gateway' | 'validator';
   readonly type: number;
   /** `/v1/query/<one>` and `/v1/query/<many>`. */
   readonly route: { readonly one: string; readonly many: string };
@@ -34,6 +40,26 @@ export const SERVICER: ActorType = {
   param: 'servicer',
   hasChains: true,
   reached: 'URL of the relay endpoint',
+};
+
+export const FISHERMAN: ActorType = {
+  name: 'fisherman',
+  type: ACTOR_FISHERMAN,
+  route: { one: 'fisherman', many: 'fishermen' },
+  description: 'Stake, manage and run fishermen, which test servicers',
+  param: 'fisherman',
+  hasChains: true,
+  reached: 'contact URL of the operator',
+};
+
+export const GATEWAY: ActorType = {
+  name: 'gateway',
+  type: ACTOR_GATEWAY,
+  route: { one: 'gateway', many: 'gateways' },
+  description: 'Run, stake and manage gateways, which relay HTTP requests to servicers',
+  param: 'gateway',
+  hasChains: true,
+  reached: 'URL at which clients reach the gateway',
 };
 
 export const VALIDATOR: ActorType = {

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
@@ -14,10 +15,14 @@ import { relayRoleStartCommand } from '../../relays/start-command.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
+import { reportCardsCommand } from './report-cards-command.ts';
+import { revenueShareCommand } from './revenue-share-command.ts';
 import { actorSchema, listCommand, statusCommand } from './show-commands.ts';
 
 const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';
+const GEO_ZONE =
+  'region such as eu-west; half of the seats of a session go to servicers in the zone of the application';
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 const EXAMPLE_KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 
@@ -33,7 +38,11 @@ export function applicationCommand(): Command {
 }
 
 export function servicerCommand(): Command {
-  return stakingCommand(SERVICER).addCommand(relayRoleStartCommand('servicer')).addCommand(earningsCommand());
+  return stakingCommand(SERVICER)
+    .addCommand(relayRoleStartCommand('servicer'))
+    .addCommand(earningsCommand())
+    .addCommand(revenueShareCommand())
+    .addCommand(reportCardsCommand());
 }
 
 export function validatorCommand(): Command {
@@ -41,7 +50,7 @@ export function validatorCommand(): Command {
 }
 
 /** The staking commands for one actor type. */
-function stakingCommand(kind: ActorType): Command {
+export function stakingCommand(kind: ActorType): Command {
   const { name, param } = kind;
   const [chains, url] = examplesOf(kind);
   const when = name === VALIDATOR.name ? 'at the height after its block' : 'with the next session';
@@ -93,6 +102,7 @@ function a({ name }: ActorType): string {
 interface StakeFlags extends SubmitFlags {
   operator?: string;
   output?: string;
+  geoZone?: string;
 }
 
 function stakeCommand(kind: ActorType): Command {
@@ -106,6 +116,7 @@ function stakeCommand(kind: ActorType): Command {
   if (isOfHome)
     command.argument('[service-url]', `${reached}, host:port (default: the address that the home announces)`);
   else if (reached !== null) command.argument('<service-url>', `${reached}, http(s)://host:port`);
+  if (!isOfHome) command.option('--geo-zone <zone>', `${GEO_ZONE} (default: none)`);
   const standard = isOfHome ? 'the validator key of the home' : '<key>';
   return command
     .option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`)
@@ -149,6 +160,7 @@ async function stake(
 ): Promise<void> {
   const staked = parseAmount(amount);
   if (url !== undefined) checkUrl(url);
+  const geoZone = parseGeoZone(flags.geoZone);
   const output = flags.output === undefined ? null : parseAddressArgument(flags.output);
   const operator = flags.operator === undefined ? null : normalizeHex(flags.operator);
   if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
@@ -164,6 +176,7 @@ async function stake(
       type: 'utility.MessageStake',
       ...{ actorType: type, publicKey, chains, amount: staked, serviceUrl, signer },
       output: output ?? signer,
+      ...actorOptions({ geoZone }),
     };
     const shown = { [name]: toHex(addressOf(publicKey)), signer: key.address };
     return { message, shown: { ...shown, output: toHex(message.output), amount: staked } };
@@ -186,17 +199,17 @@ async function actorMeant(
 ): Promise<Uint8Array> {
   const named = flags[name];
   if (named !== undefined) return parseAddressArgument(named);
-  const isOwn = flags.home === undefined && (!hasDefaultHome() || (await isValidator(key.address, client)));
+  const isOwn =
+    flags.home === undefined && (!hasDefaultHome() || (await findActor(VALIDATOR, key.address, client)) !== null);
   const isKey = name !== VALIDATOR.name || isOwn;
   return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
 }
 
-async function isValidator(address: string, client: NodeClient): Promise<boolean> {
+async function findActor({ route }: ActorType, address: string, client: NodeClient) {
   try {
-    await client.requestJson('/v1/query/validator', { address, height: 0 }, actorSchema);
-    return true;
+    return await client.requestJson(`/v1/query/${route.one}`, { address, height: 0 }, actorSchema);
   } catch (error) {
-    if (hasCode(error, 'ACTOR_NOT_FOUND')) return false;
+    if (hasCode(error, 'ACTOR_NOT_FOUND')) return null;
     throw error;
   }
 }
@@ -211,6 +224,7 @@ function editCommand(kind: ActorType): Command {
     .argument('<amount>', 'new total stake in uPOKT; cannot be less than the current stake');
   if (hasChains) command.argument('<chains>', CHAINS);
   if (reached !== null) command.argument('<service-url>', `new ${reached}`);
+  if (hasChains) command.option('--geo-zone <zone>', `${GEO_ZONE}; "" for none (default: unchanged)`);
   return command
     .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 25000000000${chains}${url} --wait\n`)
     .action(async (...given: unknown[]) => {
@@ -219,10 +233,16 @@ function editCommand(kind: ActorType): Command {
       const served = hasChains ? chainsIn(rest.shift()!) : [];
       const serviceUrl = rest[0] ?? '';
       if (reached !== null) checkUrl(serviceUrl);
-      await order(kind, wanted!, command.opts<OrderFlags>(), (address, signer) => ({
-        type: 'utility.MessageEditStake',
-        ...{ actorType: type, address, chains: served, amount: staked, serviceUrl, signer },
-      }));
+      const flags = command.opts<OrderFlags & { geoZone?: string }>();
+      const newZone = parseGeoZone(flags.geoZone);
+      await order(kind, wanted!, flags, async (address, signer, client) => {
+        const geoZone = newZone ?? (hasChains ? (await findActor(kind, toHex(address), client))?.geo_zone : undefined);
+        return {
+          type: 'utility.MessageEditStake',
+          ...{ actorType: type, address, chains: served, amount: staked, serviceUrl, signer },
+          ...actorOptions({ geoZone }),
+        };
+      });
     });
 }
 
@@ -267,14 +287,17 @@ async function order(
   kind: ActorType,
   wanted: string,
   flags: OrderFlags,
-  make: (address: Uint8Array, signer: Uint8Array) => Message,
+  make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
 ): Promise<void> {
   const named = flags[kind.name];
   if (named !== undefined) parseAddressArgument(named);
   await submitMessage(wanted, flags, async (key, client) => {
     const signer = fromHex(key.address);
     const address = await actorMeant(kind, flags, key, client);
-    return { message: make(address, signer), shown: { [kind.name]: toHex(address), signer: key.address } };
+    return {
+      message: await make(address, signer, client),
+      shown: { [kind.name]: toHex(address), signer: key.address },
+    };
   });
 }
 
@@ -283,6 +306,13 @@ function chainsIn(text: string): string[] {
   const chains = text.split(',');
   if (chains.every((id) => /^[0-9A-Za-z]{4}$/.test(id))) return chains;
   throw usageError(`<chains> must be ${CHAINS}, such as 0001,0021`);
+}
+
+/** Accepts any letter case. @throws USAGE */
+function parseGeoZone(text: string | undefined): string | undefined {
+  const zone = text?.toLowerCase();
+  if (isGeoZone(zone)) return zone;
+  throw usageError(`invalid --geo-zone: ${GEO_ZONE_FIX}`);
 }
 
 /** @throws USAGE */

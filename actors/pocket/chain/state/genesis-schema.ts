@@ -9,44 +9,22 @@ import { isStorableText } from '../encoding/text.ts';
 import { checkParamValue, MAX_PARAM_CHARACTERS } from '../governance/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
-import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from './actor.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+  type Actor,
+  NO_HEIGHT,
+} from './actor.ts';
+import { actorOptions } from './actor-options.ts';
+import { ADDRESS, AMOUNT, address, amount, whole } from './genesis-fields.ts';
+import { delegations, geoZone, reportCards, revenueShares, services } from './genesis-records.ts';
 import { isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
-import { RELAY_POOLS } from './pools.ts';
+import { ALL_POOLS } from './pools.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
-
-const ADDRESS = /^[0-9a-f]{40}$/;
-const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
-
-const address = z
-  .string('expected 40 hex digits')
-  .overwrite(normalizeHex)
-  .regex(ADDRESS, 'expected 40 hex digits')
-  .transform(fromHex);
-
-const AMOUNT_FIX = `expected a whole number of uPOKT from 0 to ${MAX_AMOUNT} as a string`;
-const amount = z
-  .string(AMOUNT_FIX)
-  .refine((text) => AMOUNT.test(text) && BigInt(text) <= MAX_AMOUNT, { error: AMOUNT_FIX, abort: true })
-  .transform(BigInt);
-
-/** A 64-bit number: the earlier node writes some as strings. */
-function whole(min: number, max: number) {
-  const fix = `expected a whole number from ${min} to ${max}`;
-  const inRange = (value: number) => Number.isInteger(value) && value >= min && value <= max;
-  return z
-    .union(
-      [
-        z.number(),
-        z
-          .string()
-          .regex(/^-?[0-9]{1,16}$/)
-          .transform(Number),
-      ],
-      fix,
-    )
-    .refine(inRange, { error: fix });
-}
 
 const MAX_SECONDS = 253_402_300_799;
 const TIME_FIX = 'expected an ISO 8601 time such as "2026-01-31T12:00:00.000Z", or {"seconds", "nanos"}';
@@ -63,8 +41,8 @@ const genesisTime = z.union([isoTime, protoTime], TIME_FIX);
 
 const account = z.strictObject({ address, amount });
 
-const pool = account.refine((entry) => RELAY_POOLS.some((known) => equalBytes(known.address, entry.address)), {
-  error: `expected the address of one of the pools ${RELAY_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
+const pool = account.refine((entry) => ALL_POOLS.some((known) => equalBytes(known.address, entry.address)), {
+  error: `expected the address of one of the pools ${ALL_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
   path: ['address'],
 });
 
@@ -91,6 +69,10 @@ const noServiceUrl = z
   .refine(isStorableText, { error: 'remove the NUL character' })
   .default('');
 
+function only(who: string) {
+  return z.never(`remove it: only ${who} has it`).optional();
+}
+
 function actor(type: number) {
   const isApp = type === ACTOR_APP;
   return z
@@ -104,6 +86,9 @@ function actor(type: number) {
       paused_height: eventHeight,
       unstaking_height: eventHeight,
       output: address,
+      gateways: isApp ? delegations.default([]) : only('an application'),
+      geo_zone: type === ACTOR_VALIDATOR ? only('an actor other than a validator') : geoZone.optional(),
+      revenue_shares: type === ACTOR_SERVICER ? revenueShares.optional() : only('a servicer'),
     })
     .refine((entry) => equalBytes(addressOf(entry.public_key), entry.address), {
       error: (issue) => `expected the address that belongs to the public key: ${addressText(issue.input)}`,
@@ -120,7 +105,8 @@ function actor(type: number) {
         pausedHeight: entry.paused_height,
         unstakingHeight: entry.unstaking_height,
         output: entry.output,
-        ...{ missedBlocks: 0n, punishedHeight: 0n, terms: [], gateways: [] },
+        ...{ missedBlocks: 0n, punishedHeight: 0n, terms: [], gateways: entry.gateways ?? [] },
+        ...actorOptions({ geoZone: entry.geo_zone, revenueShares: entry.revenue_shares }),
       }),
     );
 }
@@ -203,6 +189,9 @@ export const genesisSchema = z.strictObject({
     .max(MAX_VALIDATORS, `expected at most ${MAX_VALIDATORS} validators`),
   servicers: z.array(actor(ACTOR_SERVICER)).default([]),
   fishermen: z.array(actor(ACTOR_FISHERMAN)).default([]),
+  gateways: z.array(actor(ACTOR_GATEWAY)).default([]),
+  services: services.default([]),
+  report_cards: reportCards.default([]),
   params: params.default({}),
 });
 

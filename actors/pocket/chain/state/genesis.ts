@@ -11,6 +11,10 @@ import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
 import type { Account } from './account.ts';
 import type { Actor } from './actor.ts';
+import { actorOptionsJson } from './actor-options.ts';
+import { pricesJson } from './record-json.ts';
+import type { ReportCards } from './report-cards.ts';
+import type { Service } from './service.ts';
 
 /** Bytes reserved for a header: a fixed part, and a part of the QC for each validator. */
 export const HEADER_BYTES = 2_048;
@@ -46,6 +50,12 @@ export interface Genesis {
   applications: Actor[];
   servicers: Actor[];
   fishermen: Actor[];
+  /** This list and the next two are empty in protocol version 1. */
+  gateways: Actor[];
+  /** By ascending ID. The file holds neither their terms nor `paid`. */
+  services: Service[];
+  /** By ascending address. */
+  reportCards: ReportCards[];
   /** Every parameter, sorted by name, followed by the protocol version and features if the version is above 1. */
   params: ReadonlyMap<string, string>;
 }
@@ -85,9 +95,30 @@ export function genesisJson(genesis: Genesis): string {
     validators: genesis.validators.map(actorJson),
     servicers: genesis.servicers.map(actorJson),
     fishermen: genesis.fishermen.map(actorJson),
+    ...unlessEmpty('gateways', genesis.gateways.map(actorJson)),
+    ...unlessEmpty('services', genesis.services.map(serviceEntry)),
+    ...unlessEmpty(
+      'report_cards',
+      genesis.reportCards.map(({ servicer, cards }) => ({ servicer: toHex(servicer), cards })),
+    ),
     params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name))),
   };
   return `${JSON.stringify(file, null, 2)}\n`;
+}
+
+/** Lists that version 1 lacks are omitted while empty, so that its genesis hashes do not change. */
+function unlessEmpty(key: string, list: readonly unknown[]): object {
+  return list.length === 0 ? {} : { [key]: list };
+}
+
+function serviceEntry({ id, name, owner, now, average }: Service) {
+  return {
+    id,
+    ...(owner === null ? {} : { name, owner: toHex(owner) }),
+    ...pricesJson(now),
+    ...(now.target === null ? {} : { target: toHex(now.target) }),
+    average_relays: average.toString(),
+  };
 }
 
 function accountJson({ address, amount }: Account) {
@@ -105,5 +136,7 @@ function actorJson(actor: Actor) {
     paused_height: Number(actor.pausedHeight),
     unstaking_height: Number(actor.unstakingHeight),
     output: toHex(actor.output),
+    ...unlessEmpty('gateways', actor.gateways.map(toHex)),
+    ...actorOptionsJson(actor),
   };
 }

@@ -6,10 +6,11 @@ import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/proto
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from './account.ts';
 import type { Actor } from './actor.ts';
+import { actorOptionsJson } from './actor-options.ts';
 import { type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
 import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
-import { POOLS, RELAY_POOLS } from './pools.ts';
+import { ALL_POOLS, POOLS, RELAY_POOLS } from './pools.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
@@ -18,6 +19,7 @@ const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 export function parseGenesis(text: string): Genesis {
   const file = checkFile(parseJson(text));
   const hasRelays = file.relays_from_height !== undefined || file.protocol_version > 1;
+  if (file.protocol_version === 1) requireV1State(file);
   const genesis: Genesis = {
     networkId: file.chain_id,
     genesisTime_ms: file.genesis_time,
@@ -35,6 +37,9 @@ export function parseGenesis(text: string): Genesis {
     applications: file.applications,
     servicers: file.servicers,
     fishermen: file.fishermen,
+    gateways: file.gateways,
+    services: file.services,
+    reportCards: file.report_cards,
     params: file.protocol_version === 1 ? v1Params(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS) : v2Params(file),
   };
   checkWhole(genesis);
@@ -67,7 +72,7 @@ function checkFile(json: unknown): GenesisFile {
 
 /** The checks that span several entries. */
 function checkWhole(genesis: Genesis): void {
-  for (const name of ['accounts', 'applications', 'validators', 'servicers', 'fishermen'] as const) {
+  for (const name of ['accounts', 'applications', 'validators', 'servicers', 'fishermen', 'gateways'] as const) {
     checkDuplicates(name, genesis[name]);
   }
   const { maxBlockBytes, validators } = genesis;
@@ -127,6 +132,18 @@ const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exi
 
 const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
 
+function requireV1State(file: GenesisFile): void {
+  for (const name of ['gateways', 'services', 'report_cards'] as const) {
+    if (file[name].length > 0) throw invalid(name, `${file[name].length} entries`, NOT_V2);
+  }
+  for (const name of ['applications', 'servicers', 'fishermen'] as const) {
+    for (const [index, actor] of file[name].entries()) {
+      const [key] = Object.keys({ ...actorOptionsJson(actor), ...(actor.gateways.length > 0 ? { gateways: 0 } : {}) });
+      if (key !== undefined) throw invalid(`${name}[${index}].${key}`, 'set', NOT_V2);
+    }
+  }
+}
+
 function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
   if (features.length > 0) throw invalid('features', features, NOT_V2);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
@@ -153,11 +170,13 @@ function allPools(file: GenesisFile, hasRelays: boolean): Account[] {
     ['AppStakePool', file.applications],
     ['ServicerStakePool', file.servicers],
     ['FishermanStakePool', file.fishermen],
+    ['GatewayStakePool', file.gateways],
     ['ValidatorStakePool', file.validators],
   ]);
-  const pools = hasRelays ? RELAY_POOLS : POOLS;
+  const pools = file.protocol_version > 1 ? ALL_POOLS : hasRelays ? RELAY_POOLS : POOLS;
   const foreign = file.pools.findIndex((entry) => !pools.some(({ address }) => equalBytes(entry.address, address)));
-  if (foreign >= 0) throw invalid(`pools[${foreign}].address`, toHex(file.pools[foreign]!.address), NO_RELAYS);
+  if (foreign >= 0)
+    throw invalid(`pools[${foreign}].address`, toHex(file.pools[foreign]!.address), hasRelays ? NOT_V2 : NO_RELAYS);
   return pools.map(({ name, address }) => {
     const staked = (stakes.get(name) ?? []).reduce((sum, { stakedAmount }) => sum + stakedAmount, 0n);
     const at = file.pools.findIndex((entry) => equalBytes(entry.address, address));

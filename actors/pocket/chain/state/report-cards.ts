@@ -6,9 +6,9 @@ import { MAX_REPORT_SAMPLES } from './report.ts';
 import { SERVICE_ID } from './service.ts';
 
 /** A card covers this many of the latest settled reports. */
-const CARD_REPORTS = 24;
+export const CARD_REPORTS = 24;
 /** Bounds the value of a servicer that keeps changing its services. The card that changed least recently is dropped. */
-const MAX_CARDS = 1_000;
+export const MAX_CARDS = 1_000;
 
 /** Scores and pay factors are in parts per million. */
 export const FULL_SCORE = 1_000_000n;

@@ -3,8 +3,15 @@ import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blo
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { type Genesis, genesisJson, genesisValidators } from '../../chain/state/genesis.ts';
-import { accountEntries, actorEntries, paramEntries } from './entries.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
+import { accountEntries, actorEntries, paramEntries, valueEntries } from './entries.ts';
 import { StateTries } from './tries.ts';
+
+export interface GenesisRecord {
+  readonly tree: RecordTree;
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
 
 /** Block 0 and its state. */
 export interface GenesisBlock {
@@ -43,7 +50,23 @@ export function genesisBlock(genesis: Genesis): GenesisBlock {
 }
 
 export function genesisActors(genesis: Genesis): Actor[] {
-  return [...genesis.applications, ...genesis.servicers, ...genesis.fishermen, ...genesis.validators];
+  return [
+    ...genesis.applications,
+    ...genesis.servicers,
+    ...genesis.fishermen,
+    ...genesis.validators,
+    ...genesis.gateways,
+  ];
+}
+
+/** The services and report cards of the file, as trie values. */
+export function genesisRecords({ services, reportCards }: Genesis): GenesisRecord[] {
+  return [...encodeRecords('service', services), ...encodeRecords('card', reportCards)];
+}
+
+function encodeRecords<T extends RecordTree>(tree: T, records: readonly RecordTypes[T][]): GenesisRecord[] {
+  const { key, encode } = RECORD_KINDS[tree];
+  return records.map((record) => ({ tree, key: key(record), value: encode(record) }));
 }
 
 function genesisTries(genesis: Genesis): StateTries {
@@ -52,5 +75,6 @@ function genesisTries(genesis: Genesis): StateTries {
     pool: accountEntries(genesis.pools),
     params: paramEntries([...genesis.params].map(([name, value]) => ({ name, value, height: 0n }))),
     ...actorEntries({ actors: genesisActors(genesis), removedActors: [] }),
+    ...valueEntries(genesisRecords(genesis)),
   });
 }

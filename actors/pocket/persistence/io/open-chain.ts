@@ -6,7 +6,7 @@ import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activatio
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import type { Genesis } from '../../chain/state/genesis.ts';
 import { ChainState } from '../core/chain-state.ts';
-import { genesisActors, genesisBlock } from '../core/genesis.ts';
+import { genesisActors, genesisBlock, genesisRecords } from '../core/genesis.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { validatorRules } from '../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
@@ -110,7 +110,7 @@ export async function requireGenesis(tx: Transaction, genesis: Genesis, log: Log
   const stored = await readGenesisHash(tx);
   if (stored === null) {
     log.info({ network: genesis.networkId, accounts: genesis.accounts.length }, 'writing the genesis state');
-    await writeGenesis(tx, block, { ...genesis, actors: genesisActors(genesis) });
+    await writeGenesis(tx, block, { ...genesis, actors: genesisActors(genesis), records: genesisRecords(genesis) });
   } else if (!equalBytes(stored, ours)) {
     throw new CodedError(
       'GENESIS_MISMATCH',

@@ -8,8 +8,8 @@ import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
 import type { ParamRow } from '../core/entries.ts';
-import type { GenesisBlock } from '../core/genesis.ts';
-import { removalRows, type ValueRow } from '../core/relays/value-rows.ts';
+import type { GenesisBlock, GenesisRecord } from '../core/genesis.ts';
+import { recordRow, removalRows, type ValueRow } from '../core/relays/value-rows.ts';
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
@@ -160,7 +160,13 @@ function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {
 export async function writeGenesis(
   tx: Transaction,
   genesis: GenesisBlock,
-  state: { accounts: AccountRow[]; pools: AccountRow[]; actors: Actor[]; params: ReadonlyMap<string, string> },
+  state: {
+    accounts: AccountRow[];
+    pools: AccountRow[];
+    actors: Actor[];
+    records: GenesisRecord[];
+    params: ReadonlyMap<string, string>;
+  },
 ): Promise<void> {
   const { header, hash } = genesis;
   await insertBlocks(tx, [{ header, hash, commitQc: null, transactions: [] }]);
@@ -170,6 +176,13 @@ export async function writeGenesis(
     { target: balancesOf('account'), rows: balanceRows(0n, state.accounts) },
     { target: balancesOf('pool'), rows: balanceRows(0n, state.pools) },
     { target: ACTORS, rows: state.actors.map((actor) => actorRow(0n, actor)) },
+    {
+      target: VALUES,
+      rows: valueRows(
+        0n,
+        state.records.map(({ tree, value }) => recordRow(tree, value)),
+      ),
+    },
     { target: PARAMS, rows: paramRows(params) },
   ]);
 }

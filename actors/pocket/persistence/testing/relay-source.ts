@@ -1,5 +1,6 @@
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { genesisRecords } from '../core/genesis.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
@@ -13,8 +14,8 @@ export class RelaySource {
   constructor(genesis: string, relaysFrom: number | null = null) {
     const parsed = parseGenesis(genesis);
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
-    const actors = [...parsed.applications, ...parsed.servicers, ...parsed.fishermen];
-    this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: [] }));
+    const actors = [...parsed.applications, ...parsed.servicers, ...parsed.fishermen, ...parsed.gateways];
+    this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: genesisRecords(parsed) }));
   }
 
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {

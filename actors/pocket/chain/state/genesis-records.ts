@@ -1,0 +1,98 @@
+import * as z from 'zod';
+import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
+import { findPricesProblem } from '../relays/price.ts';
+import { MAX_COMPUTE_UNITS } from '../relays/relay.ts';
+import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from './actor-options.ts';
+import { address, amount, whole } from './genesis-fields.ts';
+import { isPoolAddress } from './pools.ts';
+import { parsePricesJson } from './record-json.ts';
+import { MAX_REPORT_SAMPLES } from './report.ts';
+import { CARD_REPORTS, MAX_CARDS, type ReportCards } from './report-cards.ts';
+import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX, type Service } from './service.ts';
+
+/** The parts of a genesis file that exist from protocol version 2. Each message says how to fix the entry. */
+
+/** The upper bound of `app_max_gateways`. */
+const MAX_DELEGATIONS = 1_000;
+
+/** Turns a function that names a broken rule into a check. */
+function obeying<T>(findProblem: (value: T) => string | null) {
+  return (value: T, context: z.RefinementCtx): void => {
+    const message = findProblem(value);
+    if (message !== null) context.addIssue({ code: 'custom', message });
+  };
+}
+
+function isUnique(keys: readonly string[]): boolean {
+  return new Set(keys).size === keys.length;
+}
+
+const payee = address.refine((bytes) => !isPoolAddress(toHex(bytes)), 'expected an account, not a pool');
+const serviceId = z.string().regex(SERVICE_ID, 'expected a service ID of four letters or digits');
+const units = whole(1, Number(MAX_COMPUTE_UNITS));
+
+export const geoZone = z.string(GEO_ZONE_FIX).refine(isGeoZone, GEO_ZONE_FIX);
+
+export const delegations = z
+  .array(address)
+  .max(MAX_DELEGATIONS, `expected at most ${MAX_DELEGATIONS} gateways`)
+  .refine((list) => isUnique(list.map(toHex)), 'list each gateway only once')
+  .transform((list) => list.sort(compareBytes));
+
+export const revenueShares = z
+  .array(z.strictObject({ address: payee, basis_points: whole(1, 10_000) }))
+  .transform((shares) => shares.map((one) => ({ address: one.address, basisPoints: one.basis_points })))
+  .superRefine(obeying(findSharesProblem));
+
+const TARGET_FIX = 'expected 64 hex digits, not all 0; omit it if every relay counts';
+
+const service = z
+  .strictObject({
+    id: serviceId,
+    name: z.string().refine(isServiceName, SERVICE_NAME_FIX).optional(),
+    owner: payee.optional(),
+    compute_units: units.default(1),
+    methods: z.array(z.strictObject({ name: z.string(), units })).default([]),
+    target: z
+      .string()
+      .overwrite(normalizeHex)
+      .regex(/^(?!0+$)[0-9a-f]{64}$/, TARGET_FIX)
+      .transform(fromHex)
+      .optional(),
+    average_relays: amount.refine((relays) => relays <= 2n ** 63n, 'expected at most 2^63').default(0n),
+  })
+  .transform(
+    ({ id, name = '', owner = null, target = null, average_relays: average, ...prices }): Service => ({
+      ...{ id, name, owner, average, paid: 0n, terms: [] },
+      now: { ...parsePricesJson(prices), target },
+    }),
+  )
+  .superRefine(obeying(findServiceProblem));
+
+function findServiceProblem({ name, owner, now }: Service): string | null {
+  if (owner !== null) return name === '' ? 'add a name' : findPricesProblem(now);
+  const isPlain = name === '' && now.computeUnits === 1n && now.methods.length === 0;
+  return isPlain ? null : 'add an owner: a service without one has no name and no prices';
+}
+
+export const services = z
+  .array(service)
+  .refine((list) => isUnique(list.map(({ id }) => id)), 'list each service only once')
+  .transform((list) => list.sort((a, b) => (a.id < b.id ? -1 : 1)));
+
+const result = z
+  .strictObject({ samples: whole(1, MAX_REPORT_SAMPLES), correct: whole(0, MAX_REPORT_SAMPLES) })
+  .refine(({ samples, correct }) => correct <= samples, 'correct must not exceed samples');
+
+const REPORTS_FIX = `expected 1 to ${CARD_REPORTS} reports`;
+const cards = z
+  .array(
+    z.strictObject({ service: serviceId, reports: z.array(result).min(1, REPORTS_FIX).max(CARD_REPORTS, REPORTS_FIX) }),
+  )
+  .max(MAX_CARDS, `expected at most ${MAX_CARDS} cards`)
+  .refine((list) => isUnique(list.map((card) => card.service)), 'list each service only once');
+
+export const reportCards = z
+  .array(z.strictObject({ servicer: address, cards }))
+  .refine((list) => isUnique(list.map(({ servicer }) => toHex(servicer))), 'list each servicer only once')
+  .transform((list): ReportCards[] => list.sort((a, b) => compareBytes(a.servicer, b.servicer)));

@@ -1,0 +1,11 @@
+import type { Command } from 'commander';
+import { FISHERMAN } from '../staking/actor-types.ts';
+import { stakingCommand } from '../staking/command.ts';
+import { reportsCommand, sessionsCommand } from './show-commands.ts';
+
+export function fishermanCommand(): Command {
+  return stakingCommand(FISHERMAN)
+    .addHelpText('after', 'Only an address in the parameter fisherman_allow_list can stake as a fisherman.\n')
+    .addCommand(sessionsCommand())
+    .addCommand(reportsCommand());
+}

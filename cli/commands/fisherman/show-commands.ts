@@ -1,0 +1,75 @@
+import { Command } from 'commander';
+import * as z from 'zod';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { reportSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
+import { type QueryFlags, queryNode, readAllPages, withQuery } from '../../client/query-node.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+
+const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
+const sessionSchema = z.object({ application: z.string(), service: z.string() });
+
+export function sessionsCommand(): Command {
+  return withQuery(new Command('sessions'))
+    .description('List the applications and services that a fisherman samples, now or at a given height')
+    .argument('<address>', 'address of the fisherman')
+    .addHelpText('after', `\nExample:\n  $ potoroo fisherman sessions ${EXAMPLE}\n`)
+    .action(async (given: string, flags: QueryFlags) => {
+      const address = toHex(parseAddressArgument(given));
+      const sessions = await queryNode(flags, (client, height) =>
+        readAllPages(
+          client,
+          '/v1/client/get_fisherman_sessions',
+          { address, session_height: height },
+          'sessions',
+          sessionSchema,
+        ),
+      );
+      const rows = sessions.map(({ application, service }) => [application, service]);
+      if (flags.json) printJson(sessions);
+      else print(formatColumns([['application', 'service'], ...rows], [0, 1]));
+    });
+}
+
+const HEADINGS = ['session', 'service', 'servicer', 'samples', 'answered', 'correct', 'p50 ms', 'proved', 'settles at'];
+
+export function reportsCommand(): Command {
+  return withQuery(new Command('reports'))
+    .description('List the reports that are not yet settled')
+    .argument('[address]', 'address of one fisherman (default: all)')
+    .option('--servicer <address>', 'only reports on this servicer')
+    .addHelpText('after', '\nExample:\n  $ potoroo fisherman reports\n')
+    .action(async (given: string | undefined, flags: QueryFlags & { servicer?: string }) => {
+      const [fisherman, servicer] = [given, flags.servicer].map((text) =>
+        text === undefined ? undefined : toHex(parseAddressArgument(text)),
+      );
+      const reports = await queryNode(flags, (client, height) =>
+        readAllPages(
+          client,
+          '/v1/query/reports',
+          { fisherman, servicer, height },
+          'reports',
+          z.object(reportSchema.shape),
+        ),
+      );
+      if (flags.json) printJson(reports);
+      else print(formatColumns([HEADINGS, ...reports.map(rowOf)], [1, 2, 7]));
+    });
+}
+
+function rowOf(report: z.infer<typeof reportSchema>): string[] {
+  const { session_height, service, servicer, samples, answered, correct, latency_p50_ms, proved, settle_height } =
+    report;
+  return [
+    session_height,
+    service,
+    servicer,
+    samples,
+    answered,
+    correct,
+    latency_p50_ms,
+    proved ? 'yes' : 'no',
+    settle_height,
+  ].map(String);
+}

@@ -1,0 +1,79 @@
+import { Command } from 'commander';
+import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+import { findService, ID_HELP, listServed, listServices, parseServiceId } from './read-services.ts';
+
+export function listCommand(): Command {
+  return withQuery(new Command('list'))
+    .description('List the services that have an owner or are served')
+    .addHelpText('after', '\nExample:\n  $ potoroo service list\n')
+    .action(async (flags: QueryFlags) => {
+      const services = await queryNode(flags, listServices);
+      const rows = services.map(({ id, name, owner, compute_units, methods, probability }) => [
+        ...[id, name || '-', owner || '-'],
+        ...[String(compute_units), String(methods.length), formatProbability(probability)],
+      ]);
+      if (flags.json) printJson(services);
+      else print(formatColumns([['id', 'name', 'owner', 'units', 'methods', 'probability'], ...rows], [0, 1, 2]));
+    });
+}
+
+export function showCommand(): Command {
+  return withQuery(new Command('show'))
+    .description('Show the owner, prices and difficulty of a service')
+    .argument('<id>', ID_HELP)
+    .addHelpText(
+      'after',
+      `
+The prices and the difficulty are those of the next session. \`probability\` is the share of relays that count.
+
+Examples:
+  $ potoroo service show 0021
+  $ potoroo service show 0021 --field probability
+`,
+    )
+    .action(async (given: string, flags: QueryFlags) => {
+      const id = parseServiceId(given);
+      const service = await queryNode(
+        flags,
+        async (client, height) =>
+          (await findService(client, id, height)) ?? (await listServed(client, height)).find((one) => one.id === id),
+      );
+      if (service === undefined) {
+        throw new CodedError('SERVICE_UNKNOWN', `nobody has added or serves ${id}. See \`potoroo service list\``, {
+          id,
+        });
+      }
+      if (flags.json) printJson(service);
+      else print(formatColumns(rowsOf(service), [0, 1]));
+    });
+}
+
+function rowsOf({
+  id,
+  name,
+  owner,
+  compute_units,
+  methods,
+  probability,
+  average_relays,
+  paid,
+}: ServiceJson): string[][] {
+  return [
+    ['id', id],
+    ['name', name || 'none'],
+    ['owner', owner || 'none'],
+    ['compute units', `${compute_units} per call`],
+    ...methods.map((method) => [`  ${method.name}`, `${method.units} per call`]),
+    ['probability', formatProbability(probability)],
+    ['average relays', `${average_relays} per session`],
+    ['paid', `${paid} uPOKT in this session`],
+  ];
+}
+
+function formatProbability(probability: number): string {
+  return String(Number(probability.toPrecision(4)));
+}

@@ -1,0 +1,42 @@
+import { Command } from 'commander';
+import * as z from 'zod';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { reportCardSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
+import { type QueryFlags, queryNode, readAllPages, withQuery } from '../../client/query-node.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+
+const cardSchema = z.object({ servicer: z.string(), ...reportCardSchema.shape });
+const HEADINGS = ['servicer', 'service', 'reports', 'samples', 'correct', 'score', 'pay'];
+
+export function reportCardsCommand(): Command {
+  return withQuery(new Command('report-cards'))
+    .description('Show how fishermen have scored servicers, and the share of its pay that each keeps')
+    .argument('[address]', 'address of one servicer (default: all)')
+    .addHelpText(
+      'after',
+      '\nA servicer without a card is paid in full.\n\nExample:\n  $ potoroo servicer report-cards\n',
+    )
+    .action(async (given: string | undefined, flags: QueryFlags) => {
+      const servicer = given === undefined ? undefined : toHex(parseAddressArgument(given));
+      const cards = await queryNode(flags, (client, height) =>
+        readAllPages(client, '/v1/query/report_cards', { servicer, height }, 'report_cards', cardSchema),
+      );
+      if (flags.json) printJson(cards);
+      else print(formatColumns([HEADINGS, ...cards.map(rowOf)], [0, 1]));
+    });
+}
+
+function rowOf({
+  servicer,
+  service,
+  reports,
+  samples,
+  correct,
+  score_ppm,
+  pay_ppm,
+}: z.infer<typeof cardSchema>): string[] {
+  const percent = (ppm: number): string => `${(Math.floor(ppm / 1_000) / 10).toFixed(1)} %`;
+  return [servicer, service, ...[reports, samples, correct].map(String), percent(score_ppm), percent(pay_ppm)];
+}

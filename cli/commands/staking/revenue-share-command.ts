@@ -1,0 +1,52 @@
+import { Command } from 'commander';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { usageError } from '../../terminal/terminal.ts';
+
+const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
+
+interface Flags extends SubmitFlags {
+  servicer?: string;
+  clear: boolean;
+}
+
+export function revenueShareCommand(): Command {
+  return withSubmit(new Command('revenue-share'))
+    .description("Send parts of a servicer's pay to other addresses, starting with the next session")
+    .argument('<key>', "key of the servicer's output address: name, address, or path of a key file")
+    .argument('[shares...]', 'up to 8 of ADDRESS=BASIS_POINTS; 10000 basis points are 100 %')
+    .option('--servicer <address>', 'address of the servicer (default: <key>)')
+    .option('--clear', 'remove all shares', false)
+    .addHelpText(
+      'after',
+      `
+The list replaces the current shares. The output address receives the remainder.
+
+Examples:
+  $ potoroo servicer revenue-share alice ${EXAMPLE}=2500 --wait
+  $ potoroo servicer revenue-share alice --clear
+`,
+    )
+    .action(async (wanted: string, given: string[], flags: Flags) => {
+      if (flags.clear !== (given.length === 0)) throw usageError('give either a list of shares or --clear');
+      const shares = given.map(parseShare);
+      const problem = findSharesProblem(shares);
+      if (problem !== null) throw usageError(`invalid shares: ${problem}`);
+      const named = flags.servicer === undefined ? null : parseAddressArgument(flags.servicer);
+      await submitMessage(wanted, flags, (key) => {
+        const signer = fromHex(key.address);
+        const servicer = named ?? signer;
+        const shown = { servicer: toHex(servicer), signer: key.address, revenue_shares: sharesJson(shares) };
+        return { message: { type: 'utility.MessageRevenueShare', servicer, shares, signer }, shown };
+      });
+    });
+}
+
+/** @throws USAGE, ADDRESS_INVALID */
+function parseShare(text: string): RevenueShare {
+  const [, address, points] = /^([^=]+)=([0-9]{1,9})$/.exec(text) ?? [];
+  if (address === undefined) throw usageError(`a share is ADDRESS=BASIS_POINTS, such as ${EXAMPLE}=2500`);
+  return { address: parseAddressArgument(address), basisPoints: Number(points) };
+}
