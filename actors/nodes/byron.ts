@@ -12,6 +12,9 @@ import type { TelemetryStart } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
+/** Without a ledger snapshot, as with copied chunks, storage validates the whole chain before it is ready. */
+const REPLAY_TIMEOUT_MS = 6 * 3_600_000;
+
 export interface ByronNodeOptions extends ProcessContext {
   readonly config: ByronConfig;
   /** Settles when shutdown is requested, which aborts a start that is still waiting. */
@@ -68,14 +71,9 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
 function groups(config: ByronConfig, genesis: string): GroupSpec[] {
   const { supervision, database, signatureShare, requiresMagic, traces, network, listener, nodeId, forge, telemetry } =
     config;
+  const storage: StorageStart = { database, genesis, signatureShare, requiresMagic, traces };
   const chain = [
-    childSpec(supervision, 'byron/storage', {
-      database,
-      genesis,
-      signatureShare,
-      requiresMagic,
-      traces,
-    } satisfies StorageStart),
+    { ...childSpec(supervision, 'byron/storage', storage), startTimeoutMs: REPLAY_TIMEOUT_MS },
     childSpec(supervision, 'byron/network', { network, genesis, listener, nodeId, traces } satisfies NetworkStart),
     ...(forge === undefined ? [] : [childSpec(supervision, 'byron/forge', { ...forge, genesis } satisfies ForgeStart)]),
   ];

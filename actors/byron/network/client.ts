@@ -40,7 +40,7 @@ export interface FollowOptions {
 /**
  * Follows a local node's chain for as long as it is iterated. Each event continues from the previous one, across forks and
  * node restarts.
- * @throws PEER_REFUSED, or the error of the first connection attempt
+ * @throws PEER_REFUSED, BYRON_MALFORMED, or the error of the first connection attempt
  */
 export async function* followChain({ socket, magic, k, from }: FollowOptions): AsyncGenerator<ChainEvent, never> {
   let trail = from && new RecentPoints(from);
@@ -57,7 +57,8 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
       failures = 0;
       yield* follow(channel, trail, k);
     } catch (error) {
-      if (!hasBegun || hasCode(error, 'PEER_REFUSED')) throw error;
+      // A block that cannot be decoded, such as one of a later era, would be sent again after reconnecting.
+      if (!hasBegun || hasCode(error, 'PEER_REFUSED') || hasCode(error, 'BYRON_MALFORMED')) throw error;
       if (failures === 0) yield { type: 'lost', reason: (error as Error).message };
       await sleep(systemClock, backoffMs(failures, systemRandom.fraction(), LONGEST_REST_MS));
     } finally {

@@ -58,7 +58,9 @@ export class ImmutableDb {
     const slots = 10 * genesis.k;
     const found = withDiskErrors(folder, () => {
       mkdirSync(folder, { recursive: true });
-      return readdirSync(folder).flatMap((name) => NAME.exec(name)?.[1] ?? []);
+      const chunks = readdirSync(folder).flatMap((name) => NAME.exec(name)?.[1] ?? []);
+      // cardano-node writes an empty chunk for an epoch without blocks. It is not a gap.
+      return chunks.filter((name) => statSync(join(folder, `${name}.chunk`)).size > 0);
     });
     const names = found.sort((a, b) => Number(a) - Number(b));
     const epochs: number[] = [];

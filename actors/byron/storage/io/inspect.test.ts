@@ -81,3 +81,11 @@ test('blocks of another network are recognized without the marker file or the fi
   await assertUntouched(directoryWith(t, { 'volatile/blocks-0.dat': otherKeys }), error);
   await assertUntouched(directoryWith(t, { 'immutable/00001.chunk': withoutFirst }), error);
 });
+
+test("cardano-node's empty chunk for an epoch without blocks is not taken for a gap", async (t) => {
+  const later = Buffer.concat(bytesOf(grow(FIRST, 3, 20 * K)));
+  const files = { 'immutable/00000.chunk': FIRST.bytes, 'immutable/00001.chunk': '', 'immutable/00002.chunk': later };
+  const chain = await openChain(directoryWith(t, files));
+  assert.equal(chain.blocks.immutable.tip?.number, 3n);
+  await chain.close();
+});
