@@ -7,7 +7,7 @@ import { resolveHome, type TargetFlags, withNode } from '../client/resolve-node.
 import { formatColumns } from '../terminal/columns.ts';
 import { print, printJson } from '../terminal/terminal.ts';
 
-const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'state', 'uPOKT', 'why'];
+const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'counting', 'state', 'uPOKT', 'why'];
 
 export function earningsCommand(): Command {
   return withNode(new Command('earnings'))
@@ -17,6 +17,7 @@ export function earningsCommand(): Command {
       'after',
       `
 A session is served, claimed, proved if required, and then paid or lost. The servicer does not have to be running.
+On a busy service only some relays count. "relays" are those, and "counting" is their expected share of all served relays.
 
 Examples:
   $ potoroo servicer earnings
@@ -27,7 +28,7 @@ Examples:
       const earnings = readEarnings(resolveHome(flags).relays);
       if (flags.json) return printJson(earnings);
       const { sessions, settled } = earnings;
-      for (const line of formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 5, 7])) print(line);
+      for (const line of formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 6, 8])) print(line);
       const { relays, claimed, paid, lost } = settled;
       print(
         `settled: ${relays} relays, ${claimed} uPOKT claimed, ${paid} uPOKT paid to the servicers, ${lost} relays lost`,
@@ -36,8 +37,19 @@ Examples:
 }
 
 function rowOf(one: Earning): string[] {
-  const { session_height, service, application, servicer, relays, state, upokt, reason } = one;
-  return [session_height, service, application.slice(0, 8), servicer.slice(0, 8), String(relays), state, upokt, reason];
+  const { session_height, service, application, servicer, relays, probability = 1, state, upokt, reason } = one;
+  const counting = `${Number((100 * probability).toPrecision(3))}%`;
+  return [
+    session_height,
+    service,
+    application.slice(0, 8),
+    servicer.slice(0, 8),
+    String(relays),
+    counting,
+    state,
+    upokt,
+    reason,
+  ];
 }
 
 /** Returns no entries if no relay was ever served. */

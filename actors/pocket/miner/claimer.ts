@@ -4,6 +4,7 @@ import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
 import { type RelayRules, relayRules } from '../chain/relays/relay-rules.ts';
+import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { type SessionWindows, sessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
 import type { Message } from '../chain/transactions/messages.ts';
@@ -14,6 +15,7 @@ import { ClaimTrie } from './io/claim-trie.ts';
 import type { MinerMetrics } from './metrics.ts';
 import type { RelayLogId } from './protocol.ts';
 import type { PendingClaim, RelayLogStore } from './relay-log-store.ts';
+import { SessionTargets, targetOf } from './session-targets.ts';
 
 export interface ClaimerParts {
   readonly api: ChainApi;
@@ -68,22 +70,33 @@ export class Claimer {
   /** Does the work that is due at a height. Failures are retried at the next height. */
   async follow(moment: Moment): Promise<void> {
     const findTerms = termsFinder(moment);
-    const due = this.#parts.logs.works.flatMap((work) => {
+    const targets = new SessionTargets(this.#parts.api, moment.height);
+    const due: { work: PendingClaim; rules: RelayRules; windows: SessionWindows; key: Uint8Array }[] = [];
+    for (const work of this.#parts.logs.works) {
       const { rules, windows } = findTerms(work.place.sessionHeight);
-      // One block later than the window allows, because the servicer may see blocks later than the miner.
-      return moment.height >= windows.claimOpen ? [{ work, rules, windows, key: claimKey(work.place) }] : [];
-    });
+      await this.#attempt(work, async () => {
+        await targets.resolve(work, rules, windows);
+        // One block later than the window allows, because the servicer may see blocks later than the miner.
+        if (moment.height >= windows.claimOpen) due.push({ work, rules, windows, key: claimKey(work.place) });
+      });
+    }
     const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
     const claims = new Map(open.map((claim) => [seatOf(claim), claim]));
     const fines: Fines = new Map();
     for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
-      try {
-        await this.#advance(work, windows, { moment, rules, fines, claim: claims.get(seatOf(work.earning)) });
-      } catch (error) {
-        const { code, message } = toErrorRecord(error);
-        work.earning = { ...work.earning, reason: `${code}: ${message}` };
-        this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'failed to process a claim');
-      }
+      const claim = claims.get(seatOf(work.earning));
+      await this.#attempt(work, () => this.#advance(work, windows, { moment, rules, fines, claim }));
+    }
+  }
+
+  /** A failure is noted in the session's earnings, and does not hold up other sessions. */
+  async #attempt(work: PendingClaim, step: () => Promise<void>): Promise<void> {
+    try {
+      await step();
+    } catch (error) {
+      const { code, message } = toErrorRecord(error);
+      work.earning = { ...work.earning, reason: `${code}: ${message}` };
+      this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'failed to process a claim');
     }
   }
 
@@ -97,7 +110,7 @@ export class Claimer {
       if (moment.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
       return;
     }
-    const worth = priceOfUnits(work.log.units, rules);
+    const worth = priceOfUnits(work.log.units, rules, targetOf(work.earning));
     const fee = BigInt(moment.params.get('message_claim_fee') ?? 0);
     if (worth <= fee && !this.#parts.belowFee) {
       return this.#lose(
@@ -155,24 +168,57 @@ export class Claimer {
   /** Null if the node started from a snapshot after the draw. */
   async #drawOf(work: PendingClaim, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
     const beacon = await this.#parts.api.beacon(proofOpen - 1n);
-    return beacon && computeDraw({ ...work.place, root: await rootOf(work) }, beacon);
+    return beacon && computeDraw({ ...work.place, root: await this.#rootOf(work) }, beacon);
   }
 
   #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {
     return this.#transaction(work, 'claim', claimClose, async () => {
       work.isClosed = true;
       await work.log.sync();
-      return { type: 'utility.MessageClaim', ...work.place, root: await rootOf(work), signer: work.place.servicer };
+      return {
+        type: 'utility.MessageClaim',
+        ...work.place,
+        root: await this.#rootOf(work),
+        signer: work.place.servicer,
+      };
     });
   }
 
   #proofOf(work: PendingClaim, { proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
     return this.#transaction(work, 'proof', proofClose, async () => {
-      const trie = await ClaimTrie.build(work.log);
+      const mined = await this.#secretOf(work);
+      const trie = await ClaimTrie.build(work.log, mined?.secret);
       const shown = await trie.show(drawnPosition(draw, trie.units));
       trie.release();
-      return { type: 'utility.MessageProof', ...work.place, ...shown, signer: work.place.servicer };
+      return {
+        type: 'utility.MessageProof',
+        ...work.place,
+        ...shown,
+        ...(mined && { vrfProof: mined.proof }),
+        signer: work.place.servicer,
+      };
     });
+  }
+
+  async #rootOf(work: PendingClaim): Promise<Uint8Array> {
+    if (work.root === undefined) {
+      const trie = await ClaimTrie.build(work.log, (await this.#secretOf(work))?.secret);
+      work.root = trie.root;
+      trie.release();
+    }
+    return work.root;
+  }
+
+  /** The secret that selected the relays in the log, and its proof. Null if every relay counts. It is never stored. */
+  async #secretOf(work: PendingClaim): Promise<{ proof: Uint8Array; secret: Uint8Array } | null> {
+    const sessionId = work.earning.target ? await work.log.readSessionId() : null;
+    return sessionId && proveRelaySecret(this.#seedOf(work), sessionId);
+  }
+
+  #seedOf({ earning: { servicer } }: PendingClaim): Uint8Array {
+    const seed = this.#parts.keys.get(servicer);
+    if (seed === undefined) throw new Error(`the key of servicer ${servicer} is no longer in the key directory`);
+    return seed;
   }
 
   async #transaction(
@@ -183,9 +229,7 @@ export class Claimer {
   ): Promise<Sent> {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
-    const seed = this.#parts.keys.get(work.earning.servicer);
-    if (seed === undefined)
-      throw new Error(`the key of servicer ${work.earning.servicer} is no longer in the key directory`);
+    const seed = this.#seedOf(work);
     const networkId = await this.#parts.api.networkId();
     const nonce = `${kind} ${work.earning.session_height}`;
     const sent = {
@@ -273,15 +317,6 @@ export function termsFinder(moment: Moment): (height: bigint) => { rules: RelayR
     const rules = moment.sessionRules?.(height) ?? current;
     return { rules, windows: sessionWindows({ height, blocks: rules.blocksPerSession }, rules.offsets) };
   };
-}
-
-async function rootOf(work: PendingClaim): Promise<Uint8Array> {
-  if (work.root === undefined) {
-    const trie = await ClaimTrie.build(work.log);
-    work.root = trie.root;
-    trie.release();
-  }
-  return work.root;
 }
 
 /** Identifies a claim, whether the node or the earnings file describes it. */

@@ -13,7 +13,7 @@ export interface RelayAnswer {
   readonly payload: Uint8Array;
 }
 
-/** Concludes accepted relays: signs their answers, and records the evidence for payment before the answers leave. */
+/** Concludes accepted relays: signs their answers, and records those that count before the answers leave. */
 export class AnswerSigner {
   readonly #store: RelayStore;
   readonly #metrics: ServicerMetrics;
@@ -33,22 +33,35 @@ export class AnswerSigner {
     const servedMs = performance.now();
     const records: Uint8Array[] = [];
     let units = 0n;
+    let skippedUnits = 0n;
     try {
       const payloadHashes = sha256Each(answers.map(({ payload }) => payload));
       const results = answers.map(({ relay, code }, i) =>
         encodeRelayResult({ requestHash: relay.hash, code, payloadHash: payloadHashes[i]! }),
       );
       const signed = signBatch('response', seed, results);
+      const counts = session.selectCounting(
+        seed,
+        answers.map(({ relay }) => relay.hash),
+      );
       for (const [i, { relay, code }] of answers.entries()) {
         if (code !== ANSWER.SERVED) {
           this.#refund(relay);
+          continue;
+        }
+        if (!counts[i]) {
+          skippedUnits += relay.units;
           continue;
         }
         const [request, response] = [leafSignature(relay.batch.signed, relay.index), leafSignature(signed, i)];
         records.push(encodeCountedRelay({ meta: relay.meta, request, result: results[i]!, response }));
         units += relay.units;
       }
-      if (records.length > 0) await this.#store.record(session, records, units);
+      if (skippedUnits > 0n) this.#store.skip(session, skippedUnits);
+      if (records.length > 0) {
+        await this.#store.record(session, records, units);
+        this.#metrics.counted.inc({ service }, records.length);
+      }
       this.#metrics.backend.observe((servedMs - acceptedMs) / 1e3);
       this.#metrics.record.observe((performance.now() - servedMs) / 1e3);
       for (const [code, count] of countByCode(answers))

@@ -104,7 +104,7 @@ export class BatchHandler {
     // Decode all requests before serving any: one malformed request rejects the batch.
     const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const relays = sha256Each(metas).map((hash, i) => ({ hash, units: batch.relays[i]!.computeUnits }));
-    const isPaid = relays.map(({ units }, i) => units >= countComputeUnits(requests[i]!.body));
+    const isPaid = relays.map(({ units }, i) => units >= countComputeUnits(requests[i]!.body, session.prices));
     const admissions = await this.#parts.store.admit(
       session,
       relays.filter((_, i) => isPaid[i]),

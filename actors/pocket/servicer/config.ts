@@ -154,6 +154,14 @@ export const servicerConfigSchema = z.strictObject({
     .describe(
       "Relays are rejected while the node's latest block is older than this, because its sessions may be out of date. Use at least twice the network's empty_block_interval_ms.",
     ),
+  relay_mining_volume_accuracy: z
+    .number()
+    .min(0)
+    .max(10)
+    .default(0.2)
+    .describe(
+      "Where only some relays count, how much more than a session's cap is served, as a fraction of it. The excess is unpaid. It makes up for sessions in which fewer relays count than expected.",
+    ),
   claim_below_fee: z
     .boolean()
     .default(false)

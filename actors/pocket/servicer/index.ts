@@ -37,7 +37,14 @@ async function open(
   const stakes = new StakeMonitor({ api, addresses, backends: backends.byService, clock, log });
   const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, store };
   metrics.watch(status);
-  const sessions = new SessionCache({ api, chain, miner, clock, maxAgeMs: servicer.max_chain_age_ms });
+  const sessions = new SessionCache({
+    api,
+    chain,
+    miner,
+    clock,
+    maxAgeMs: servicer.max_chain_age_ms,
+    volumeAccuracy: servicer.relay_mining_volume_accuracy,
+  });
   const handler = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     backends: backends.byService,

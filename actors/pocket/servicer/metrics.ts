@@ -64,6 +64,12 @@ export function servicerMetrics(registry: Registry) {
       labelNames: ['service', 'code'] as const,
       registers,
     }),
+    counted: new Counter({
+      name: 'potoroo_servicer_relays_counted_total',
+      help: "Served relays that were below their service's difficulty target and were logged, by service.",
+      labelNames: ['service'] as const,
+      registers,
+    }),
     refused: new Counter({
       name: 'potoroo_servicer_batches_refused_total',
       help: 'Relay batches that were rejected as a whole, by error code.',

@@ -18,12 +18,14 @@ export interface RelayStore {
   readonly problem: string | null;
   /**
    * Returns SERVED, REPEATED or ALLOWANCE_SPENT for each relay. The units of a relay with SERVED are spent, and must later be passed to
-   * either `record` or `refund`.
+   * `record`, `skip` or `refund`.
    * @throws RELAY_STORE_DOWN, RELAY_STORE_FULL, RELAY_SESSION_OVER
    */
   admit(session: ServedSession, relays: readonly PricedRelay[]): Promise<number[]>;
   /** Returns the units of admitted relays that were not served. */
   refund(session: ServedSession, units: bigint): void;
+  /** Concludes served relays that do not count. They keep their part of the allowance, and have no records. */
+  skip(session: ServedSession, units: bigint): void;
   /** Resolves once the records would survive a crash of this process. @throws RELAY_NOT_RECORDED */
   record(session: ServedSession, records: readonly Uint8Array[], units: bigint): Promise<void>;
 }
@@ -49,6 +51,10 @@ export class LocalRelayStore implements RelayStore {
 
   refund(session: ServedSession, units: bigint): void {
     session.refund(units);
+  }
+
+  skip(): void {
+    // The session already has these units as spent, and the miner does not wait for them.
   }
 
   record(session: ServedSession, records: readonly Uint8Array[], units: bigint): Promise<void> {

@@ -35,24 +35,32 @@ if spent then redis.call('HSET', state, 'spent', string.format('%d', math.max(0,
   ALWAYS,
 );
 
-/** ARGV: the served units, then the records. Returns 0 if the log is closed. */
+/** ARGV: units. */
+export const SKIP = defineScript(
+  `${LOG_KEYS}
+if redis.call('HEXISTS', state, 'spent') == 1 then redis.call('HINCRBY', state, 'skipped', ARGV[1]) end`,
+  ALWAYS,
+);
+
+/** ARGV: the units of the records, then the records. Returns 0 if the log is closed. */
 export const APPEND = defineScript(
   `${LOG_KEYS}
 if redis.call('HEXISTS', state, 'closed') == 1 then return 0 end
-if #ARGV > 1 then redis.call('RPUSH', records, unpack(ARGV, 2)) end
+redis.call('RPUSH', records, unpack(ARGV, 2))
 redis.call('HINCRBY', state, 'served', ARGV[1])
 ${KEEP_KEYS}
 return 1`,
   ALWAYS,
 );
 
-/** Returns the number of records, the served units, the spent units and whether the log is closed; nil if it is settled or gone. */
+/** Returns the number of records, their units, the spent units less the skipped ones, and whether it is closed; nil if settled or gone. */
 export const STATUS = defineScript(
   `${LOG_KEYS}
-local fields = redis.call('HMGET', state, 'served', 'spent', 'closed', 'settled_by')
+local fields = redis.call('HMGET', state, 'served', 'spent', 'closed', 'settled_by', 'skipped')
 if fields[4] or not (fields[1] or fields[2]) then return nil end
 ${KEEP_KEYS}
-return {redis.call('LLEN', records), tonumber(fields[1]) or 0, tonumber(fields[2]) or 0, fields[3] and 1 or 0}`,
+local spent = (tonumber(fields[2]) or 0) - (tonumber(fields[5]) or 0)
+return {redis.call('LLEN', records), tonumber(fields[1]) or 0, spent, fields[3] and 1 or 0}`,
   ALWAYS,
 );
 

@@ -43,7 +43,12 @@ export class SharedLogs {
     await this.#valkey.run(scripts.REFUND, this.#keysOf(id), [String(units)]);
   }
 
-  /** Returns false if the log is closed. @param units of the admitted relays that were served, with or without a record */
+  /** Concludes served relays that do not count. Their units stay spent. */
+  async skip(id: RelayLogId, units: bigint): Promise<void> {
+    await this.#valkey.run(scripts.SKIP, this.#keysOf(id), [String(units)]);
+  }
+
+  /** Returns false if the log is closed. @param units of the records */
   async append(id: RelayLogId, records: readonly Uint8Array[], units: bigint): Promise<boolean> {
     const [isOpen] = await Promise.all([
       this.#valkey.run(scripts.APPEND, this.#keysOf(id), [String(units), ...records.map(toBuffer)]),

@@ -40,6 +40,11 @@ export function encodeTarget(target: bigint): Uint8Array {
   return fromHex(target.toString(16).padStart(2 * TARGET_BYTES, '0'));
 }
 
+/** The share of relays that count, for display. */
+export function relayProbability(target: bigint): number {
+  return Number(target) / Number(BASE_TARGET);
+}
+
 /** The number of relays that one counted relay represents: the reciprocal of the probability of counting. */
 export function relayMultiplier(target: bigint): Fraction {
   const divisor = greatestCommonDivisor(BASE_TARGET, target);

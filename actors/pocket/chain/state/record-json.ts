@@ -1,6 +1,6 @@
 import { toHex } from '../encoding/hex.ts';
 import type { Prices } from '../relays/price.ts';
-import { BASE_TARGET, decodeTarget } from '../relays/relay-mining.ts';
+import { decodeTarget, relayProbability } from '../relays/relay-mining.ts';
 import type { Measurements, Report, ReportId } from './report.ts';
 import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
 import type { Service, ServiceSettings } from './service.ts';
@@ -66,7 +66,7 @@ export function parsePricesJson({ compute_units, methods }: PricesJson): Prices 
 
 export function serviceSettingsJson({ target, ...prices }: ServiceSettings): ServiceSettingsJson {
   if (target === null) return { ...pricesJson(prices), target: '', probability: 1 };
-  const probability = Number(decodeTarget(target)) / Number(BASE_TARGET);
+  const probability = relayProbability(decodeTarget(target));
   return { ...pricesJson(prices), target: toHex(target), probability };
 }
 

@@ -15,6 +15,13 @@ const earningSchema = z.object({
   /** Relays in the log, and the sum of their compute units. */
   relays: z.int(),
   units: amount,
+  /** The session's difficulty target in hex, empty if every relay counts. Absent until the miner has looked it up. */
+  target: z
+    .string()
+    .regex(/^(?:[0-9a-f]{64})?$/)
+    .optional(),
+  /** The share of the served relays that count and are in the log. */
+  probability: z.number().optional(),
   /** `proved`: a proof was required and is committed. */
   state: z.enum(['served', 'claimed', 'proved', 'paid', 'lost']),
   /** uPOKT: the claimed amount, or the servicer's share once it is paid. */

@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import type { RelayLogId } from '../../chain/relays/log-name.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
+import { fetchSession } from '../../node-api/session-api.ts';
 
 /** Accepted now, already pending, or already committed. */
 const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
@@ -83,6 +85,12 @@ export class ChainApi {
   async stakeAt(address: string, height: bigint): Promise<bigint | null> {
     const answer = this.#api.ask('/v1/query/servicer', { address, height: Number(height) }, stakeSchema);
     return (await orNull(answer, 'BLOCK_NOT_FOUND'))?.staked_amount ?? null;
+  }
+
+  /** The difficulty target of a session, or null if every relay counts. @throws SESSION_UNKNOWN */
+  async target({ application, service, sessionHeight }: RelayLogId): Promise<Uint8Array | null> {
+    // Height 0 would select the next session.
+    return (await fetchSession(this.#api, toHex(application), service, sessionHeight || 1n)).target;
   }
 
   async networkId(): Promise<string> {

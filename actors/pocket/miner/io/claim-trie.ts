@@ -11,7 +11,7 @@ interface LoggedRelay extends ClaimedRelay {
   readonly record: Uint8Array;
 }
 
-/** Every relay counts in this version, so no secret is needed. */
+/** The secret of a session in which every relay counts. */
 const NO_SECRET = new Uint8Array();
 /**
  * Relays are grouped by the first two bytes of their paths, so that one can be found without holding all in memory.
@@ -24,20 +24,22 @@ const PLACES = 2 ** 16;
  */
 export class ClaimTrie {
   readonly #log: RelayLog;
+  readonly #secret: Uint8Array;
   readonly #units: BigUint64Array;
   readonly #trie: SparseMerkleTrie;
 
-  private constructor(log: RelayLog, units: BigUint64Array, trie: SparseMerkleTrie) {
+  private constructor(log: RelayLog, secret: Uint8Array, units: BigUint64Array, trie: SparseMerkleTrie) {
     this.#log = log;
+    this.#secret = secret;
     this.#units = units;
     this.#trie = trie;
   }
 
-  static async build(log: RelayLog): Promise<ClaimTrie> {
+  static async build(log: RelayLog, secret: Uint8Array = NO_SECRET): Promise<ClaimTrie> {
     const units = new BigUint64Array(PLACES);
     let trie = SparseMerkleTrie.empty(new TrieKernel(CLAIM_TRIE));
     for await (const records of log.read()) {
-      const fresh = firstOnes(records.map(loggedRelay)).filter(({ digest }) => !trie.has(digest));
+      const fresh = firstOnes(loggedRelays(records, secret)).filter(({ digest }) => !trie.has(digest));
       for (const { digest, computeUnits } of fresh) {
         const place = placeOf(digest);
         units[place] = units[place]! + computeUnits;
@@ -47,7 +49,7 @@ export class ClaimTrie {
       );
       await turn();
     }
-    return new ClaimTrie(log, units, trie);
+    return new ClaimTrie(log, secret, units, trie);
   }
 
   /** 48 bytes: hash, sum of the compute units, number of relays. */
@@ -66,7 +68,7 @@ export class ClaimTrie {
     while (place < PLACES - 1 && before + this.#units[place]! <= position) before += this.#units[place++]!;
     const near: LoggedRelay[] = [];
     for await (const records of this.#log.read()) {
-      near.push(...records.map(loggedRelay).filter(({ digest }) => placeOf(digest) === place));
+      near.push(...loggedRelays(records, this.#secret).filter(({ digest }) => placeOf(digest) === place));
       await turn();
     }
     const drawn = relayAt(firstOnes(near), position - before);
@@ -89,9 +91,11 @@ function firstOnes(relays: readonly LoggedRelay[]): LoggedRelay[] {
   });
 }
 
-function loggedRelay(record: Uint8Array): LoggedRelay {
-  const requestHash = sha256(decodeCountedRelay(record).meta);
-  return { record, digest: relayDigest(NO_SECRET, requestHash), computeUnits: unitsOfRecord(record) };
+function loggedRelays(records: readonly Uint8Array[], secret: Uint8Array): LoggedRelay[] {
+  return records.map((record) => {
+    const requestHash = sha256(decodeCountedRelay(record).meta);
+    return { record, digest: relayDigest(secret, requestHash), computeUnits: unitsOfRecord(record) };
+  });
 }
 
 function placeOf(digest: Uint8Array): number {

@@ -118,6 +118,12 @@ export class RelayLog {
     return readRecords(this.path);
   }
 
+  /** The session that the records name. Null if there are none. */
+  async readSessionId(): Promise<Uint8Array | null> {
+    for await (const [first] of this.read()) return decodeRelayMeta(decodeCountedRelay(first!).meta).sessionId;
+    return null;
+  }
+
   close(): void {
     closeSync(this.#file);
   }

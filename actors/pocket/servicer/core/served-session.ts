@@ -2,10 +2,14 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
+import type { Prices } from '../../chain/relays/price.ts';
+import { decodeTarget, estimatedComputeUnits } from '../../chain/relays/relay-mining.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
+import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { RelayLogId } from '../../miner/protocol.ts';
 import { SERVICER_ERRORS, type ServicerErrorCode } from '../errors.ts';
+import { RelaySelector } from './relay-selector.ts';
 
 /** The parts of a session that a servicer needs. */
 export interface SessionTerms {
@@ -19,35 +23,66 @@ export interface SessionTerms {
   readonly services: number;
   /** Addresses. */
   readonly servicers: readonly Uint8Array[];
+  readonly prices: Prices;
+  /** Null if every relay counts. */
+  readonly target: Uint8Array | null;
 }
 
-/** One servicer's view of a session: its signers, its last height and its spending allowance. */
+/** What the allowance of a session depends on, besides the chain. */
+interface AllowanceInputs {
+  /** The compute units in the session's log, from before a restart. */
+  readonly loggedUnits: bigint;
+  /** `servicer.relay_mining_volume_accuracy` */
+  readonly volumeAccuracy: number;
+}
+
+const MILLION = 1_000_000;
+
+/** One servicer's view of a session: its signers, its last height, its allowance, and which relays count. */
 export class ServedSession {
   readonly id: Uint8Array;
   readonly logId: RelayLogId;
   /** The session is no longer served once this block is committed. */
   readonly lastHeight: bigint;
-  /** The most compute units that the application's stake pays for. */
+  readonly prices: Prices;
+  /** The most compute units that are served, whether or not their relays count. */
   readonly allowance: bigint;
   /** The number of batches in progress. */
   underWay = 0;
   readonly #signers: readonly Uint8Array[];
+  readonly #target: Uint8Array | null;
+  #selector: RelaySelector | undefined;
   #units: bigint;
 
-  /**
-   * @param units compute units that were served before a restart
-   * @throws RELAY_NOT_IN_SESSION
-   */
-  constructor(terms: SessionTerms, logId: RelayLogId, rules: RelayRules, units: bigint) {
+  /** @throws RELAY_NOT_IN_SESSION */
+  constructor(
+    terms: SessionTerms,
+    logId: RelayLogId,
+    rules: RelayRules,
+    { loggedUnits, volumeAccuracy }: AllowanceInputs,
+  ) {
     if (!terms.servicers.some((one) => equalBytes(one, logId.servicer)))
       throw createServicerError('RELAY_NOT_IN_SESSION');
     this.id = terms.id;
     this.logId = logId;
     this.lastHeight = sessionWindows(terms, rules.offsets).graceEnd;
     this.#signers = terms.signers;
+    this.prices = terms.prices;
+    this.#target = terms.target;
     const cap = claimCap(terms.stake, terms.services, terms.servicers.length);
-    this.allowance = findMostUnits((total) => priceOfUnits(total, rules) <= cap);
-    this.#units = units;
+    // By chance, fewer relays may count than expected. Serving more than the cap pays for makes up for that.
+    const marginPpm = terms.target === null ? 0 : Math.round(volumeAccuracy * MILLION);
+    const limit = (cap * BigInt(MILLION + marginPpm)) / BigInt(MILLION);
+    this.allowance = findMostUnits((total) => priceOfUnits(total, rules) <= limit);
+    // The log has only the relays that count, so the others are estimated, as the chain does when it pays.
+    this.#units = terms.target === null ? loggedUnits : estimatedComputeUnits(loggedUnits, decodeTarget(terms.target));
+  }
+
+  /** For each request hash, whether its relay counts. @param seed the servicer's key */
+  selectCounting(seed: Uint8Array, requestHashes: readonly Uint8Array[]): boolean[] {
+    if (this.#target === null) return requestHashes.map(() => true);
+    this.#selector ??= new RelaySelector(proveRelaySecret(seed, this.id).secret, this.#target);
+    return this.#selector.select(requestHashes);
   }
 
   /** @param key public key of the signer. @throws RELAY_SIGNER_UNKNOWN */

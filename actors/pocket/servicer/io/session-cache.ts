@@ -42,6 +42,8 @@ export interface SessionCacheOptions {
   readonly miner: Peer<MinerProtocol>;
   readonly clock: Clock;
   readonly maxAgeMs: number;
+  /** `servicer.relay_mining_volume_accuracy` */
+  readonly volumeAccuracy: number;
 }
 
 /** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
@@ -121,7 +123,7 @@ export class SessionCache {
   }
 
   async #fetch({ servicer, application, service, sessionHeight }: SessionKey): Promise<ServedSession> {
-    const { api, miner } = this.#parts;
+    const { api, miner, volumeAccuracy } = this.#parts;
     // Height 0 would select the next session. Any height inside the wanted session works.
     const height = sessionHeight === 0n ? 1n : sessionHeight;
     const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
@@ -133,8 +135,8 @@ export class SessionCache {
       service,
       sessionHeight,
     };
-    const { units } = await miner.ask('served', logId);
-    return new ServedSession(termsOf(session), logId, this.#rulesOf(sessionHeight), units);
+    const { units: loggedUnits } = await miner.ask('served', logId);
+    return new ServedSession(termsOf(session), logId, this.#rulesOf(sessionHeight), { loggedUnits, volumeAccuracy });
   }
 
   #rulesOf(sessionHeight: bigint): RelayRules {
@@ -148,9 +150,10 @@ function cacheKeyOf({ sessionHeight, service, application, servicer }: SessionKe
   return `${sessionHeight} ${service} ${toHex(application)} ${toHex(servicer)}`;
 }
 
-function termsOf({ session_id, session_height, num_session_blocks, application, servicers }: Session): SessionTerms {
+function termsOf(session: Session): SessionTerms {
+  const { session_id, session_height, num_session_blocks, application, servicers, prices, target } = session;
   return {
-    ...{ id: session_id, height: session_height, blocks: num_session_blocks },
+    ...{ id: session_id, height: session_height, blocks: num_session_blocks, prices, target },
     signers: [application.address, ...application.gateways],
     stake: application.staked_amount,
     services: application.chains.length,

@@ -11,6 +11,7 @@ export class SharedRelayStore implements RelayStore {
   readonly #valkey: Valkey;
   readonly #logs: SharedLogs;
   readonly #writer: TurnWriter<ServedSession>;
+  readonly #skipper: TurnWriter<ServedSession>;
 
   constructor(valkey: Valkey, log: Logger) {
     this.#valkey = valkey;
@@ -19,6 +20,10 @@ export class SharedRelayStore implements RelayStore {
       const isOpen = await this.#logs.append(logId, records, units).catch(throwNotRecorded);
       if (!isOpen) log.warn({ relays: records.length }, 'relays served after their claim will not be paid');
     });
+    // If this is lost, the miner only waits longer for relays in progress.
+    this.#skipper = new TurnWriter(({ logId }, _records, units) =>
+      this.#logs.skip(logId, units).catch(() => undefined),
+    );
   }
 
   get problem(): string | null {
@@ -36,6 +41,10 @@ export class SharedRelayStore implements RelayStore {
   refund(session: ServedSession, units: bigint): void {
     // A lost refund only lowers the allowance, and the connection logs the outage.
     this.#logs.refund(session.logId, units).catch(() => undefined);
+  }
+
+  skip(session: ServedSession, units: bigint): void {
+    void this.#skipper.add(session, [], units);
   }
 
   record(session: ServedSession, records: readonly Uint8Array[], units: bigint): Promise<void> {
