@@ -25,6 +25,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   gateway: async () => (await import('./commands/gateway/command.ts')).gatewayCommand(),
   fisherman: async () => (await import('./commands/fisherman/command.ts')).fishermanCommand(),
   service: async () => (await import('./commands/service/command.ts')).serviceCommand(),
+  governance: async () => (await import('./commands/governance/command.ts')).governanceCommand(),
   session: async () => (await import('./commands/session/command.ts')).sessionCommand(),
   relay: async () => (await import('./commands/relay/command.ts')).relayCommand(),
   query: async () => (await import('./commands/query/command.ts')).queryCommand(),

@@ -119,7 +119,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     ['to a pool', { to: POOL_DAO }, 211, 'TX_RECIPIENT_POOL'],
     [
       'of another message',
-      { typeUrl: 'type.googleapis.com/utility.MessageChangeParameter' },
+      { typeUrl: 'type.googleapis.com/utility.UpdateIBCStore' },
       131,
       'TX_UNKNOWN_MESSAGE',
     ],

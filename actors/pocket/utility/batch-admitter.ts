@@ -4,7 +4,7 @@ import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
-import { admit, checkDuplicate, checkPolicy, type TipView } from './core/admission.ts';
+import { admit, checkDuplicate, checkGovernance, checkPolicy, type TipView } from './core/admission.ts';
 import {
   checkStatelessRules,
   getEvidence,
@@ -129,6 +129,8 @@ export class BatchAdmitter {
   /** Returns false if it is rejected, and sets the result. */
   #admit(one: PreparedTransaction, tip: TipView, result: SubmitResult, source: Source): boolean {
     try {
+      // Peers at other heights may have other owners, so gossip is not checked.
+      if (source === 'submit') checkGovernance(this.#keeper.mempool, one, tip, this.#keeper.rules);
       admit(this.#keeper.mempool, one, tip, this.#keeper.recent, this.#keeper.rules, source === 'journal');
       return true;
     } catch (error) {

@@ -1,6 +1,8 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { amountsByAddress } from '../chain/state/account.ts';
+import { POOL_DAO } from '../chain/state/pools.ts';
+import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TipView } from './core/admission.ts';
 import { getEvidence, type PreparedTransaction, payersOf, replayKeysOf } from './core/prepared-transaction.ts';
@@ -20,19 +22,27 @@ export async function readTip(
   nextHeight: bigint,
 ): Promise<TipView> {
   if (prepared.length === 0) {
-    return { height: 0n, accounts: new Map(), replayed: new Set(), validators: new Map(), relays: null };
+    return {
+      height: 0n,
+      accounts: new Map(),
+      replayed: new Set(),
+      validators: new Map(),
+      relays: null,
+      daoBalance: 0n,
+    };
   }
   const needsValidators = prepared.some((one) => getEvidence(one) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
+  const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const [read, { actors }, relays] = await Promise.all([
     persistence.ask('read', {
       at: null,
       accounts: [...payersOf(prepared).values()],
-      pools: [],
+      pools: governs ? [POOL_DAO] : [],
       replayKeys: replayKeysOf(prepared),
     }),
     needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
-    claims.length > 0 ? readRelays(persistence, claims, rules, nextHeight) : null,
+    claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
   ]);
   return {
     height: read.height,
@@ -40,6 +50,7 @@ export async function readTip(
     replayed: new Set(read.replayed.map(toHex)),
     validators: validatorsByAddress(actors),
     relays,
+    daoBalance: read.pools[0]?.amount ?? 0n,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { MAX_AMOUNT, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical } from '../encoding/canonical.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import type { ChainErrorCode } from '../errors.ts';
@@ -63,4 +64,32 @@ export function check(
   data: Record<string, unknown> = {},
 ): asserts ok {
   if (!ok) throw new CodedError(code, message, data);
+}
+
+export function checkAmount(amount: bigint): void {
+  if (amount <= 0n || amount > MAX_AMOUNT) throw invalidAmount(String(amount));
+}
+
+export function readAmount(text: string): bigint {
+  try {
+    return parseAmount(text);
+  } catch (error) {
+    if (!hasCode(error, 'AMOUNT_INVALID')) throw error;
+    throw invalidAmount(text.slice(0, 80));
+  }
+}
+
+function invalidAmount(value: string): CodedError {
+  const problem =
+    value === '0'
+      ? 'zero'
+      : /^-[0-9]+$/.test(value)
+        ? 'negative'
+        : /^[1-9][0-9]*$/.test(value)
+          ? 'too large'
+          : 'not a plain base-10 number';
+  return new CodedError('TX_AMOUNT_INVALID', `the amount is ${problem}: it must be from 1 to ${MAX_AMOUNT} uPOKT`, {
+    value,
+    problem,
+  });
 }

@@ -1,6 +1,6 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { VRF_PROOF_BYTES } from '../consensus/ecvrf.ts';
-import { formatAmount, MAX_AMOUNT, parseAmount } from '../encoding/amounts.ts';
+import { formatAmount } from '../encoding/amounts.ts';
 import { PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 import {
   MessageClaimSchema,
@@ -19,8 +19,9 @@ import {
 import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_VALIDATOR } from '../state/actor.ts';
 import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
 import { CLAIM_ROOT_BYTES } from '../state/claim.ts';
-import { type Codec, check, checkAddress, checkChain, checkOnClaim, codec } from './codec.ts';
+import { type Codec, check, checkAddress, checkAmount, checkChain, checkOnClaim, codec, readAmount } from './codec.ts';
 import { findEvidenceProblem, type Statement } from './evidence.ts';
+import { GOVERNANCE_CODECS } from './governance-codecs.ts';
 import type {
   Message,
   MessageClaim,
@@ -164,6 +165,7 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
     },
   }),
   ...SERVICE_CODECS,
+  ...GOVERNANCE_CODECS,
   'utility.MessageDoubleSign': codec<MessageDoubleSign, typeof MessageDoubleSignSchema>(
     'utility.MessageDoubleSign',
     MessageDoubleSignSchema,
@@ -222,34 +224,6 @@ function checkStake(message: MessageStake | MessageEditStake): void {
 function checkActorType(type: number): void {
   const known = type >= ACTOR_APP && type <= ACTOR_GATEWAY;
   check(known, 'TX_ACTOR_TYPE', 'the actor type must be from 1 to 5', { actor_type: type });
-}
-
-function checkAmount(amount: bigint): void {
-  if (amount <= 0n || amount > MAX_AMOUNT) throw invalidAmount(String(amount));
-}
-
-function readAmount(text: string): bigint {
-  try {
-    return parseAmount(text);
-  } catch (error) {
-    if (!hasCode(error, 'AMOUNT_INVALID')) throw error;
-    throw invalidAmount(text.slice(0, 80));
-  }
-}
-
-function invalidAmount(value: string): CodedError {
-  const problem =
-    value === '0'
-      ? 'zero'
-      : /^-[0-9]+$/.test(value)
-        ? 'negative'
-        : /^[1-9][0-9]*$/.test(value)
-          ? 'too large'
-          : 'not a plain base-10 number';
-  return new CodedError('TX_AMOUNT_INVALID', `the amount is ${problem}: it must be from 1 to ${MAX_AMOUNT} uPOKT`, {
-    value,
-    problem,
-  });
 }
 
 /** A missing statement becomes one that fails validation. */

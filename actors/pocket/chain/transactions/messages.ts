@@ -1,5 +1,6 @@
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
+import type { GovernanceMessage } from './governance-messages.ts';
 import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
 
 /** Moves uPOKT. */
@@ -119,6 +120,7 @@ export type Message =
   | MessageClaim
   | MessageProof
   | ServiceMessage
+  | GovernanceMessage
   | MessageDoubleSign;
 
 /** The 20-byte address that signs and pays. Null for evidence. */
@@ -139,7 +141,7 @@ export function isReportOrProof(message: Message): message is MessageReport | Me
 
 /** The second address that a transaction is indexed by: the recipient, or the offender. */
 export function recipientOf(message: Message): Uint8Array {
-  if (message.type === 'utility.MessageSend') return message.to;
+  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageDaoTreasury') return message.to;
   return message.type === 'utility.MessageDoubleSign' ? message.address : new Uint8Array();
 }
 

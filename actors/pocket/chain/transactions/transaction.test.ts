@@ -129,7 +129,7 @@ test('a decoded transaction shares no memory with its input', () => {
 
 test('a malformed transaction is rejected with a specific error code', () => {
   const cases: [string, Parameters<typeof wire>[0]][] = [
-    ['TX_UNKNOWN_MESSAGE', { typeUrl: 'type.googleapis.com/utility.MessageChangeParameter' }],
+    ['TX_UNKNOWN_MESSAGE', { typeUrl: 'type.googleapis.com/utility.UpdateIBCStore' }],
     ['TX_UNKNOWN_MESSAGE', { typeUrl: 'utility.MessageSend' }],
     ['TX_NONCE_EMPTY', { nonce: '' }],
     ['TX_NONCE_INVALID', { nonce: 'n'.repeat(65) }],

@@ -7,8 +7,10 @@ import { actorOptionsJson, sharesJson } from '../../chain/state/actor-options.ts
 import type { ClaimId } from '../../chain/state/claim.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../chain/state/record-json.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
+import { isGovernanceMessage } from '../../chain/transactions/governance-messages.ts';
 import { feeParam, type Message, type MessageEditStake, type MessageStake } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
+import { renderGovernanceMessage } from './governance.ts';
 import type {
   BlockResponse,
   MessageResponse,
@@ -88,6 +90,7 @@ export function renderBlock(header: Header, transactions: Uint8Array[], commitQc
 
 /** Renders a message with V1's field names, or with our own for message types that V1 lacks. */
 function renderMessage(message: Message): MessageResponse {
+  if (isGovernanceMessage(message)) return renderGovernanceMessage(message);
   switch (message.type) {
     case 'utility.MessageSend':
       return { from_addr: toHex(message.from), to_addr: toHex(message.to), ...upokt(message.amount) };

@@ -7,6 +7,7 @@ import {
   revenueSharesSchema,
   serviceSettingsSchema,
 } from '../../chain/state/record-schema.ts';
+import { governanceMessages } from './governance.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
 export const integer = (what: string) =>
@@ -287,9 +288,10 @@ const message = z
     ofReport,
     ofReportProof,
     ofEvidence,
+    ...governanceMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury.',
   );
 
 const transaction = z.strictObject({

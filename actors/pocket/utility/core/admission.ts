@@ -1,8 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { hasControlCharacter } from '../../chain/encoding/text.ts';
+import { isGovernanceMessage } from '../../chain/transactions/governance-messages.ts';
+import { checkGovernanceMessage } from './governance/messages.ts';
 import { costOf } from './ledger.ts';
 import type { Mempool } from './mempool.ts';
-import type { PreparedTransaction } from './prepared-transaction.ts';
+import { type PreparedTransaction, requireBoundClaim, requirePrintableUrl } from './prepared-transaction.ts';
 import type { RecentBlocks } from './recent-blocks.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import { validateSubmission } from './relays/submissions.ts';
@@ -13,22 +14,41 @@ import type { StateView } from './state-view.ts';
 /** The committed state that a batch is validated against. RecentBlocks supplies the blocks after `height`. */
 export interface TipView extends Pick<StateView, 'accounts' | 'replayed' | 'validators'> {
   readonly height: bigint;
-  /** The relay state at the start of the next block. Null if the batch has no claim or proof. */
+  /** The relay state at the start of the next block. Null if the batch has no claim, proof or governance message. */
   readonly relays: RelayOverlay | null;
+  /** 0 if the batch has no governance message. */
+  readonly daoBalance: bigint;
 }
 
 /**
- * Mempool policy: transactions that a block may contain, because existing chains may, but that this node does not accept.
+ * Mempool policy: transactions that a block of protocol version 1 may contain, but that this node does not accept.
  * @throws CodedError TX_SERVICE_URL_INVALID, TX_UNBOUND
  */
-export function checkPolicy({ transaction: { message, validUntilHeight }, claim }: PreparedTransaction): void {
-  if ('serviceUrl' in message && hasControlCharacter(message.serviceUrl)) {
-    throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
-  }
-  // It would stay in the mempool after its window has closed.
-  if (claim !== null && validUntilHeight === 0n) {
-    throw new CodedError('TX_UNBOUND', 'A claim or proof must set network_id and a valid_until_height in its window.');
-  }
+export function checkPolicy(prepared: PreparedTransaction): void {
+  requirePrintableUrl(prepared);
+  requireBoundClaim(prepared);
+}
+
+/**
+ * Refuses a client's governance message that would fail in the next block, so that the mistake costs no fee. A message that follows
+ * a pending one of the same sender may depend on it, and is left to the ledger.
+ * @throws as checkGovernanceMessage
+ */
+export function checkGovernance(
+  mempool: Mempool,
+  prepared: PreparedTransaction,
+  tip: TipView,
+  { params }: LedgerRules,
+): void {
+  const { message } = prepared.transaction;
+  const isKnown = tip.replayed.has(prepared.replayHex);
+  if (!isGovernanceMessage(message) || isKnown || mempool.pendingOf(prepared.sender) > 0n) return;
+  checkGovernanceMessage(message, {
+    height: tip.height + 1n,
+    params,
+    sessions: tip.relays!.sessions,
+    daoBalance: tip.daoBalance,
+  });
 }
 
 /** @throws CodedError TX_DUPLICATE */

@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
+import { hasFeature } from '../../chain/governance/protocol-state.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
@@ -12,6 +13,7 @@ import { ActorOverlay } from './actor-overlay.ts';
 import { Balances } from './balances.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
 import type { BlockState } from './block-state.ts';
+import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { checkStatelessRules, getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
@@ -152,7 +154,7 @@ class BlockLedger {
     const fees = pools.get(FEES);
     const reward = (fees * rules.proposerPercentage) / 100n;
     pools.add(FEES, -fees);
-    pools.add(DAO, fees - reward);
+    if (!hasFeature(rules.params, 'burn_fees')) pools.add(DAO, fees - reward);
     accounts.add(toHex(proposer), reward);
     if (relays !== null) {
       rewardProposer(this.#state, relays, toHex(proposer));
@@ -192,6 +194,10 @@ const HANDLERS: {
   'utility.MessageService': putService,
   'utility.MessageRevenueShare': setRevenueShares,
   'utility.MessageDoubleSign': slashDoubleSign,
+  'utility.MessageChangeParameter': applyGovernanceMessage,
+  'utility.MessageUpgrade': applyGovernanceMessage,
+  'utility.MessageFeature': applyGovernanceMessage,
+  'utility.MessageDaoTreasury': applyGovernanceMessage,
 };
 
 /** @throws INSUFFICIENT_FUNDS */

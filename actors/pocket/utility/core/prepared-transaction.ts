@@ -3,6 +3,7 @@ import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { addressHex, addressOf } from '../../chain/encoding/address.ts';
 import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import { reportKey } from '../../chain/state/report.ts';
@@ -102,7 +103,21 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
       payer: prepared.sender,
     });
   }
+  if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
+  if (hasRule(rules.version, 'boundClaims')) requireBoundClaim(prepared);
   checkMessageTerms(transaction, rules, height);
+}
+
+/** @throws CodedError TX_SERVICE_URL_INVALID */
+export function requirePrintableUrl({ transaction: { message } }: PreparedTransaction): void {
+  if (!('serviceUrl' in message && hasControlCharacter(message.serviceUrl))) return;
+  throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
+}
+
+/** Without a last valid height, it would stay in the mempool after its window has closed. @throws CodedError TX_UNBOUND */
+export function requireBoundClaim({ transaction, claim }: PreparedTransaction): void {
+  if (claim === null || transaction.validUntilHeight !== 0n) return;
+  throw new CodedError('TX_UNBOUND', 'A claim or proof must set network_id and a valid_until_height in its window.');
 }
 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
@@ -119,6 +134,13 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
     case 'utility.MessageReport':
     case 'utility.MessageReportProof':
       requireRule(rules, 'reports', 'A report');
+      return;
+    case 'utility.MessageChangeParameter':
+    case 'utility.MessageUpgrade':
+    case 'utility.MessageFeature':
+    case 'utility.MessageDaoTreasury':
+      requireRule(rules, 'governance', 'Governance');
+      if ('to' in message && message.action === 'send') requireNoPool(message.to, rules, height);
       return;
     case 'utility.MessageSend':
       requireNoPool(message.to, rules, height);
@@ -222,7 +244,8 @@ function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigi
       },
     );
   }
-  if (validUntilHeight > last) {
+  const isExempt = transaction.message.type === 'utility.MessageDoubleSign' && hasRule(rules.version, 'promptEvidence');
+  if (validUntilHeight > last && !isExempt) {
     throw new CodedError('TX_TOO_FAR', `valid_until_height is too far ahead. The current maximum is ${last}.`, {
       height,
       validUntilHeight,

@@ -9,6 +9,7 @@ export const RESULT_DUPLICATE = 35;
  */
 const RESULT_CODES: Readonly<Record<string, number>> = {
   TX_SIGNER_INVALID: 3,
+  NOT_OWNER: 3,
   TX_SIGNATURE_INVALID: 10,
   TX_ADDRESS_EMPTY: 20,
   TX_ADDRESS_LENGTH: 21,
@@ -29,6 +30,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   UNPAUSE_TOO_EARLY: 68,
   TX_SERVICE_URL_INVALID: 70,
   ACTOR_UNKNOWN: 71,
+  PARAM_UNKNOWN: 85,
   TX_COMMITTED: 95,
   STAKE_LOWERED: 128,
   TX_ACTOR_TYPE: 130,
@@ -73,6 +75,12 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   REPORT_EXISTS: 273,
   REPORT_UNKNOWN: 274,
   SERVICES_FULL: 275,
+  PARAM_VALUE_INVALID: 250,
+  PARAM_CONFLICT: 251,
+  UPGRADE_VERSION_INVALID: 252,
+  ACTIVATION_HEIGHT_INVALID: 253,
+  FEATURE_INVALID: 254,
+  DAO_FUNDS_INSUFFICIENT: 255,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

@@ -56,7 +56,7 @@ export function touchedKeys(
   for (const { sender, payer, transaction } of transactions) {
     const { message } = transaction;
     if (payer !== null) accounts.set(sender, payer);
-    if (message.type === 'utility.MessageSend') accounts.set(addressHex(message.to), message.to);
+    if ('to' in message && message.to.length > 0) accounts.set(addressHex(message.to), message.to);
   }
   return {
     accounts: [...accounts.values()],

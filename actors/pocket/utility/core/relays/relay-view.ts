@@ -10,6 +10,7 @@ import {
 } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
+import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import { isClaimOrProof, isReportOrProof, type Message } from '../../../chain/transactions/messages.ts';
 import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -90,6 +91,7 @@ function relayTypes(staking: LedgerRules['staking']): number[] {
 
 /** The actors that a message refers to. */
 function actorsOf(message: Message): ActorKey[] {
+  if (isGovernanceMessage(message)) return [];
   switch (message.type) {
     case 'utility.MessageSend':
     case 'utility.MessageDoubleSign':

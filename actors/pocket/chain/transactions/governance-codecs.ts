@@ -1,0 +1,102 @@
+import { formatAmount } from '../encoding/amounts.ts';
+import {
+  MessageChangeParameterSchema,
+  MessageDaoTreasurySchema,
+  MessageFeatureSchema,
+  MessageUpgradeSchema,
+} from '../gen/governance_pb.ts';
+import { MAX_PARAM_CHARACTERS } from '../governance/param-value.ts';
+import { FEATURE_NAME } from '../governance/protocol-state.ts';
+import { check, checkAddress, checkAmount, codec, readAmount } from './codec.ts';
+import type {
+  MessageChangeParameter,
+  MessageDaoTreasury,
+  MessageFeature,
+  MessageUpgrade,
+} from './governance-messages.ts';
+
+const MAX_VERSION = 65_535;
+/** Heights are JSON numbers in the API. */
+const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
+
+const changeParameter = codec<MessageChangeParameter, typeof MessageChangeParameterSchema>(
+  'utility.MessageChangeParameter',
+  MessageChangeParameterSchema,
+  {
+    wire: ({ signer, name, value }) => ({ signer, name, value }),
+    read: ({ signer, name, value }) => ({ signer, name, value }),
+    check({ signer, name, value }) {
+      checkAddress('signer', signer);
+      check(
+        /^[a-z0-9_]{1,64}$/.test(name),
+        'PARAM_UNKNOWN',
+        'a parameter name is 1 to 64 characters of a-z, 0-9 and _',
+      );
+      check(
+        value.length <= MAX_PARAM_CHARACTERS && /^[ -~]*$/.test(value),
+        'PARAM_VALUE_INVALID',
+        `a value is at most ${MAX_PARAM_CHARACTERS} printable ASCII characters`,
+      );
+    },
+  },
+);
+
+const upgrade = codec<MessageUpgrade, typeof MessageUpgradeSchema>('utility.MessageUpgrade', MessageUpgradeSchema, {
+  wire: ({ signer, version, height }) => ({ signer, version, height }),
+  read: ({ signer, version, height }) => ({ signer, version, height }),
+  check({ signer, version, height }) {
+    checkAddress('signer', signer);
+    check(version >= 0 && version <= MAX_VERSION, 'UPGRADE_VERSION_INVALID', `a version is at most ${MAX_VERSION}`);
+    checkHeight(height);
+  },
+});
+
+const feature = codec<MessageFeature, typeof MessageFeatureSchema>('utility.MessageFeature', MessageFeatureSchema, {
+  wire: ({ signer, name, enabled, height }) => ({ signer, name, enabled, height }),
+  read: ({ signer, name, enabled, height }) => ({ signer, name, enabled, height }),
+  check({ signer, name, height }) {
+    checkAddress('signer', signer);
+    check(
+      FEATURE_NAME.test(name),
+      'FEATURE_INVALID',
+      'a feature name is a letter and up to 31 characters of a-z, 0-9 and _',
+    );
+    checkHeight(height);
+  },
+});
+
+const daoTreasury = codec<MessageDaoTreasury, typeof MessageDaoTreasurySchema>(
+  'utility.MessageDaoTreasury',
+  MessageDaoTreasurySchema,
+  {
+    wire: ({ signer, action, to, amount }) => ({ signer, action, toAddress: to, amount: formatAmount(amount) }),
+    read: ({ signer, action, toAddress, amount }) => ({
+      signer,
+      action: action as MessageDaoTreasury['action'],
+      to: toAddress,
+      amount: readAmount(amount),
+    }),
+    check({ signer, action, to, amount }) {
+      checkAddress('signer', signer);
+      checkAmount(amount);
+      if (action === 'send') checkAddress('to', to);
+      else
+        check(
+          action === 'burn' && to.length === 0,
+          'TX_MALFORMED',
+          'the action is "send", or "burn" without a recipient',
+        );
+    },
+  },
+);
+
+export const GOVERNANCE_CODECS = {
+  'utility.MessageChangeParameter': changeParameter,
+  'utility.MessageUpgrade': upgrade,
+  'utility.MessageFeature': feature,
+  'utility.MessageDaoTreasury': daoTreasury,
+};
+
+function checkHeight(height: bigint): void {
+  check(height >= 0n && height <= MAX_HEIGHT, 'ACTIVATION_HEIGHT_INVALID', `a height is at most ${MAX_HEIGHT}`);
+}

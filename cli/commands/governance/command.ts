@@ -1,0 +1,162 @@
+import { Argument, Command } from 'commander';
+import * as z from 'zod';
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
+import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { note, usageError } from '../../terminal/terminal.ts';
+import { fetchGovernance } from './state.ts';
+
+/** With `next`, the transaction gets this many blocks to be committed before the session starts. */
+const MARGIN_BLOCKS = 5n;
+const HEIGHT_HELP = 'a future session start; `next` for the nearest one; 0 cancels';
+
+export function governanceCommand(): Command {
+  return new Command('governance')
+    .description('Change parameters, schedule upgrades and features, and spend DAO funds')
+    .addHelpText('after', '\nExample:\n  $ potoroo governance change-parameter owner message_send_fee 20000 --wait\n')
+    .addCommand(changeParameterCommand())
+    .addCommand(upgradeCommand())
+    .addCommand(featureCommand())
+    .addCommand(daoSendCommand())
+    .addCommand(daoBurnCommand());
+}
+
+function signedCommand(name: string, description: string, examples: readonly string[]): Command {
+  const lines = examples.map((example) => `  $ potoroo governance ${name} ${example}\n`).join('');
+  return withSubmit(new Command(name))
+    .description(description)
+    .argument('<key>', "the owner's key: name, address, or path of a key file")
+    .addHelpText('after', `\nExample${examples.length > 1 ? 's' : ''}:\n${lines}`);
+}
+
+function changeParameterCommand(): Command {
+  return signedCommand('change-parameter', 'Change a parameter, or its owner. `potoroo query params` lists them', [
+    'owner message_send_fee 20000 --wait',
+    'owner message_send_fee_owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa --wait',
+  ])
+    .argument('<name>', 'name of the parameter')
+    .argument('<value>', 'a whole number, an address, or addresses separated by commas')
+    .action((wanted: string, name: string, text: string, flags: SubmitFlags) => {
+      const value = normalizeValue(name, text);
+      return submitMessage(wanted, flags, (key) => ({
+        message: { type: 'utility.MessageChangeParameter', name, value, signer: fromHex(key.address) },
+        shown: { name, value },
+      }));
+    });
+}
+
+/** The chain accepts one spelling of each value: lower-case addresses without 0x, in ascending order. */
+function normalizeValue(name: string, text: string): string {
+  if (isOwnerParam(name)) return normalizeHex(text.trim());
+  if (PARAM_SPECS.get(name)?.type.kind !== 'addresses') return text.trim();
+  const addresses = text.split(',').map((one) => normalizeHex(one.trim()));
+  return [...new Set(addresses)]
+    .filter((one) => one !== '')
+    .sort()
+    .join(',');
+}
+
+function upgradeCommand(): Command {
+  return signedCommand('upgrade', 'Schedule a protocol version. Nodes that lack it stop before its height', [
+    'owner 3 1200000 --wait',
+    'owner 3 0 --wait',
+  ])
+    .argument('<version>', 'protocol version')
+    .argument('<height>', HEIGHT_HELP)
+    .action((wanted: string, text: string, at: string, flags: SubmitFlags) => {
+      if (!/^\d{1,5}$/.test(text)) throw usageError(`the version must be a whole number, not "${text}"`);
+      const [version, given] = [Number(text), parseActivationHeight(at)];
+      return submitMessage(wanted, flags, async (key, client) => {
+        const height = given ?? (await nextSessionStart(client));
+        if (height !== 0n && version > (await fetchGovernance(client)).supported_version) {
+          note(`This node lacks protocol version ${version}. Every node that does will stop before block ${height}.`);
+        }
+        return {
+          message: { type: 'utility.MessageUpgrade', version, height, signer: fromHex(key.address) },
+          shown: { version, activation_height: height },
+        };
+      });
+    });
+}
+
+function featureCommand(): Command {
+  return signedCommand('feature', 'Turn a feature on or off at a height. Nodes that lack it stop before it is on', [
+    'owner burn_fees on next --wait',
+    'owner burn_fees off 1200000 --wait',
+  ])
+    .argument('<name>', `name of the feature; this release has ${Object.keys(FEATURES).join(', ')}`)
+    .addArgument(new Argument('<state>', 'the state from that height').choices(['on', 'off']))
+    .argument('<height>', HEIGHT_HELP)
+    .action((wanted: string, name: string, state: string, at: string, flags: SubmitFlags) => {
+      const [enabled, given] = [state === 'on', parseActivationHeight(at)];
+      return submitMessage(wanted, flags, async (key, client) => {
+        const height = given ?? (await nextSessionStart(client));
+        if (height !== 0n && enabled && !Object.hasOwn(FEATURES, name)) {
+          note(`This release lacks the feature ${name}. Every node that does will stop before block ${height}.`);
+        }
+        return {
+          message: { type: 'utility.MessageFeature', name, enabled, height, signer: fromHex(key.address) },
+          shown: { name, enabled, activation_height: height },
+        };
+      });
+    });
+}
+
+/** Null for `next`. @throws USAGE */
+function parseActivationHeight(text: string): bigint | null {
+  if (text === 'next') return null;
+  if (/^\d{1,15}$/.test(text)) return BigInt(text);
+  throw usageError(`the height must be a whole number or "next", not "${text}"`);
+}
+
+const whole = z.int().transform(BigInt);
+const sessionsSchema = z.object({
+  height: whole,
+  sessions: z.array(z.object({ session_height: whole, num_session_blocks: whole })).min(1),
+});
+
+async function nextSessionStart(client: NodeClient): Promise<bigint> {
+  const { height, sessions } = await client.requestJson('/v1/query/sessions', null, sessionsSchema);
+  const { parameters } = await fetchGovernance(client);
+  const blocks = BigInt(parameters.find(({ name }) => name === 'blocks_per_session')!.value);
+  const last = sessions.at(-1)!;
+  const start = sessionStartFrom(height + MARGIN_BLOCKS, last.session_height + last.num_session_blocks, blocks);
+  note(`the activation height is ${start}`);
+  return start;
+}
+
+function daoSendCommand(): Command {
+  return signedCommand('dao-send', 'Transfer uPOKT from the DAO pool', [
+    'owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait',
+  ])
+    .argument('<to>', 'recipient address, 40 hex digits')
+    .argument('<amount>', 'amount in uPOKT, a whole number')
+    .action((wanted: string, to: string, amount: string, flags: SubmitFlags) =>
+      spend(wanted, flags, { action: 'send', to: parseAddressArgument(to), amount: parseAmount(amount) }),
+    );
+}
+
+function daoBurnCommand(): Command {
+  return signedCommand('dao-burn', 'Burn uPOKT of the DAO pool', ['owner 1000 --wait'])
+    .argument('<amount>', 'amount in uPOKT, a whole number')
+    .action((wanted: string, amount: string, flags: SubmitFlags) =>
+      spend(wanted, flags, { action: 'burn', to: new Uint8Array(), amount: parseAmount(amount) }),
+    );
+}
+
+function spend(
+  wanted: string,
+  flags: SubmitFlags,
+  order: { action: 'send' | 'burn'; to: Uint8Array; amount: bigint },
+): Promise<void> {
+  return submitMessage(wanted, flags, (key) => ({
+    message: { type: 'utility.MessageDaoTreasury', ...order, signer: fromHex(key.address) },
+    shown: { ...order, to: toHex(order.to) },
+  }));
+}

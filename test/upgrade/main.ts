@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
+import { readEarnings } from '../../cli/relays/earnings-command.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { BIN } from '../support/command.ts';
+import { editConfig } from '../support/edit-config.ts';
+import { LocalNetwork } from '../support/local-network.ts';
+
+/** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
+
+const UPGRADE_HEIGHT = 70;
+const COMMAND_LIMIT_MS = 120_000;
+
+const [released] = process.argv.slice(2);
+if (released === undefined) throw new Error('usage: npm run test:upgrade -- <built checkout of an earlier release>');
+const folder = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
+const directory = join(folder, 'net');
+const follower = join(folder, 'follower');
+
+async function run(bin: string, ...parameters: string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, [bin, ...parameters], { timeout: COMMAND_LIMIT_MS })).stdout;
+}
+
+async function json(...parameters: string[]) {
+  return JSON.parse(await run(BIN, ...parameters, '--json'));
+}
+
+/** Lets the earlier release write the first blocks, and configures the switch. Returns the owner's address. */
+async function writeOlderChain(): Promise<string> {
+  const quick = join(folder, 'quick.json');
+  writeFileSync(quick, JSON.stringify({ block_interval_ms: 250, empty_block_interval_ms: 500 }));
+  const bin = join(resolve(process.env.INIT_CWD ?? '.', released!), 'bin', 'potoroo');
+  await run(bin, 'localnet', '--dir', directory, '--genesis', quick, '--blocks', '8', '--load', '5');
+  const { accounts } = localnetLayout(directory);
+  const { address } = JSON.parse(readFileSync(join(accounts, readdirSync(accounts)[0]!), 'utf8'));
+  for (const { home } of readStatus(localnetLayout(directory)).nodes) {
+    editConfig(homeLayout(home), (config) => ({ ...config, upgrade_v2: { height: UPGRADE_HEIGHT, owner: address } }));
+  }
+  return address;
+}
+
+/** Sends relays while `work` runs, and waits until every answered one is paid. */
+async function withRelays(network: LocalNetwork, work: () => Promise<void>): Promise<void> {
+  await network.until('the first relay', async () => (await network.relay()) === 200);
+  let [answered, failed, isDone] = [1, 0, false];
+  const relaying = network.until('the end of the changes', async () => {
+    if ((await network.relay()) === 200) answered++;
+    else failed++;
+    return isDone;
+  });
+  await work().finally(() => {
+    isDone = true;
+  });
+  await relaying;
+  const earnings = () => network.nodes.map(({ home }) => readEarnings(homeLayout(home).relays));
+  await network.until(
+    'all relays are settled',
+    () => earnings().reduce((sum, { settled }) => sum + settled.relays, 0) >= answered,
+  );
+  const lost = earnings().flatMap(({ sessions }) => sessions.filter(({ state }) => state === 'lost'));
+  assert.deepEqual({ failed, lost }, { failed: 0, lost: [] });
+  console.log(`${answered} relays were answered and paid meanwhile`);
+}
+
+async function governAndHalt(network: LocalNetwork, owner: string): Promise<number> {
+  const govern = (command: string, ...rest: string[]) =>
+    json('governance', command, owner, ...rest, '--dir', directory, '--wait');
+  await network.allRunning();
+  assert.ok((await network.height(1)) < UPGRADE_HEIGHT);
+  await withRelays(network, async () => {
+    await network.reaches(UPGRADE_HEIGHT);
+    await govern('change-parameter', 'message_send_fee', '20000');
+    await govern('change-parameter', 'blocks_per_session', '7');
+    await network.reaches((await govern('feature', 'burn_fees', 'on', 'next')).activation_height + 8);
+  });
+  const { protocol_version, features } = await json('query', 'params', '--dir', directory);
+  assert.deepEqual([protocol_version, features[0].enabled], [2, true]);
+  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, '20000');
+  console.log('the network runs version 2, with another fee, session length and feature');
+
+  const height = await network.height(1);
+  await json('init', '--home', follower, '--join', network.node(1).rpc_url, '--unencrypted');
+  await run(BIN, 'start', '--home', follower, '--halt-height', String(height));
+  const { sound, height: reached, state_from } = await json('db', 'check', '--home', follower);
+  assert.deepEqual([sound, Number(reached), Number(state_from)], [true, height, 0]);
+  const exported = (home: string, name: string) =>
+    json('genesis', 'export', join(folder, name), '--home', home, '--height', String(height), '--chain-id', 'again');
+  const [own, theirs] = [await exported(follower, 'own.json'), await exported(network.node(1).home, 'theirs.json')];
+  assert.deepEqual([own.block_hash, own.genesis_sha256], [theirs.block_hash, theirs.genesis_sha256]);
+  console.log(`a new node synced from genesis to its halt height ${height}, with the same hashes`);
+
+  const { activation_height: stop } = await govern('upgrade', '3', 'next');
+  await network.until('every node has stopped', () =>
+    network.nodes.every(({ log }) =>
+      readFileSync(log, 'utf8').includes(`error UPGRADE_NEEDED: Block ${stop} needs protocol version 3`),
+    ),
+  );
+  return stop;
+}
+
+/** Starts the exported chain with its four validators, in homes of their own. */
+async function restart(homes: readonly string[], stop: number): Promise<void> {
+  for (const home of homes) assert.equal(Number((await json('db', 'check', '--home', home)).height), stop - 1);
+  await assert.rejects(run(BIN, 'start', '--home', homes[0]!), {
+    code: 1,
+    stderr: /UPGRADE_NEEDED.*protocol version 3/,
+  });
+  console.log(`all nodes stopped after block ${stop - 1}, also after a restart`);
+  const file = join(folder, 'restart.json');
+  await json('genesis', 'export', file, '--home', homes[0]!, '--chain-id', 'restarted');
+  for (const home of homes) {
+    const layout = homeLayout(`${home}-restarted`);
+    mkdirSync(layout.home);
+    cpSync(homeLayout(home).validatorKey, layout.validatorKey);
+    await json('init', '--home', layout.home, '--genesis', file, '--unencrypted');
+    const { p2p, rpc, telemetry } = JSON.parse(readFileSync(homeLayout(home).config, 'utf8'));
+    editConfig(layout, (config) => ({ ...config, p2p, rpc, telemetry }));
+  }
+  await Promise.all(homes.map((home) => run(BIN, 'start', '--home', `${home}-restarted`, '--halt-height', '5')));
+  console.log('the exported state started a new chain, which ran to its halt height');
+}
+
+const owner = await writeOlderChain();
+const network = new LocalNetwork(directory);
+const stop = await governAndHalt(network, owner).finally(() => network.end());
+await restart(
+  network.nodes.map(({ home }) => home),
+  stop,
+);
+rmSync(folder, { recursive: true });
