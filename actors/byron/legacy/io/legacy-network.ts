@@ -23,6 +23,8 @@ const RETRY_MAX_MS = 160_000;
 const IDLE_MS = 120_000;
 /** One host may take this share of the inbound connections. */
 const HOST_SHARE = 1 / 4;
+/** Faulty inbound peers are logged at most this often, so that they cannot fill the disk. Metrics count them all. */
+const FAULT_LOG_MS = 1_000;
 
 export interface Environment {
   readonly storage: Peer<StorageProtocol>;
@@ -44,6 +46,7 @@ export class LegacyNetwork {
   readonly #inbound = new Map<Socket, string>();
   readonly #cancelRetry = new Map<LegacyAddress, () => void>();
   #isStopped = false;
+  #nextFaultLogMs = 0;
 
   /** @throws BYRON_GENESIS */
   constructor(config: LegacyStart, { storage, clock, random, log, metrics }: Environment) {
@@ -117,7 +120,7 @@ export class LegacyNetwork {
 
   #accept(socket: Socket): void {
     const { maxConnections } = this.#config;
-    const { log, metrics } = this.#context;
+    const { clock, log, metrics } = this.#context;
     const host = unmapIpv4(socket.remoteAddress ?? '');
     const address = formatAddress({ host, port: socket.remotePort ?? 0 });
     const fromHost = [...this.#inbound.values()].filter((other) => other === host).length;
@@ -130,7 +133,9 @@ export class LegacyNetwork {
     void this.#run(socket, address, 'in').then(({ reason }) => {
       this.#inbound.delete(socket);
       const error = toErrorRecord(reason);
-      log[error.code === 'PEER_CLOSED' ? 'debug' : 'info']({ peer: address, error }, 'disconnected an old node');
+      const isShown = error.code !== 'PEER_CLOSED' && clock.monotonicMs() >= this.#nextFaultLogMs;
+      if (isShown) this.#nextFaultLogMs = clock.monotonicMs() + FAULT_LOG_MS;
+      log[isShown ? 'info' : 'debug']({ peer: address, error }, 'disconnected an old node');
     });
   }
 
