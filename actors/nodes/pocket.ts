@@ -21,7 +21,7 @@ import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
-import { relayGroups } from './relays.ts';
+import { relayDrainMs, relayGroups, relayReloader } from './relays.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 export interface NodeOptions extends ProcessContext {
@@ -36,6 +36,8 @@ export interface RunningNode {
   readonly failed: Promise<CodedError>;
   /** The URL of the database, for use with psql. It contains no password. */
   readonly databaseUrl: string;
+  /** The longest time that `stop` waits for the requests of a gateway and a servicer. */
+  readonly drainMs: number;
   /** In start order. */
   status(): ActorStatus[];
   /**
@@ -45,7 +47,7 @@ export interface RunningNode {
   kill(actor: string, by?: Fault): Promise<void>;
   /** Gracefully restarts one actor and its dependents. Resolves when it is ready. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
-  /** Applies the settings that can change at run time (log level and peers), and reopens the log file. */
+  /** Applies the settings that can change at run time (log level, peers, gateway and servicer), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
   /** Stops the actors in reverse order, then the embedded database. */
   stop(): Promise<void>;
@@ -87,6 +89,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),
+    drainMs: relayDrainMs(config),
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),
@@ -99,10 +102,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
 }
 
 /** Changing the peers restarts the p2p actor. That is fast and uses the same path as crash recovery. */
-function reloader(supervisor: Supervisor, { config, log }: NodeOptions, genesis: Genesis): RunningNode['reload'] {
+function reloader(supervisor: Supervisor, options: NodeOptions, genesis: Genesis): RunningNode['reload'] {
+  const { config, log } = options;
+  const reloadRelays = relayReloader(supervisor, options);
   let { p2p } = config;
   return async (next) => {
     await supervisor.renewLog(next.log.level);
+    await reloadRelays(next);
     if (isDeepStrictEqual(next.p2p.peers, p2p.peers)) return;
     p2p = { ...p2p, peers: next.p2p.peers };
     log.info({ peers: p2p.peers }, 'peer list changed; reconnecting');

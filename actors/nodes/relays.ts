@@ -1,13 +1,15 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
-import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
 import type { MinerStart } from '../pocket/miner/config.ts';
 import type { ServicerStart } from '../pocket/servicer/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
+import { createRoleReloader } from './relay-reload.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 /**
@@ -25,9 +27,40 @@ export interface RelayRoleOptions extends ProcessContext {
 
 /** The supervision groups of the relay roles that are enabled in a node. */
 export function relayGroups(config: NodeConfig, home: string): GroupSpec[] {
-  const layout = homeLayout(home);
-  const parts = (['servicer', 'gateway'] as const).filter((part) => config[part].enabled);
-  return parts.map((part) => groupOf(part, true, config, layout));
+  return enabledRoles(config).map((role) => groupOf(role, true, config, homeLayout(home)));
+}
+
+/** The longest time for which a node's relay roles delay its shutdown. */
+export function relayDrainMs(config: NodeConfig): number {
+  return enabledRoles(config).reduce((sum, role) => sum + config[role].drain_timeout_ms, 0);
+}
+
+/** Returns a function that applies a new configuration to the relay roles of a node. */
+export function relayReloader(supervisor: Supervisor, options: RelayRoleOptions): (next: NodeConfig) => Promise<void> {
+  const reloaders = enabledRoles(options.config).map((role) => reloaderOf(role, true, supervisor, options));
+  return async (next) => {
+    for (const reload of reloaders) await reload(next);
+  };
+}
+
+/** In start order. The gateway stops first, because its requests may need the servicer. */
+function enabledRoles(config: NodeConfig): RelayRole[] {
+  return (['servicer', 'gateway'] as const).filter((role) => config[role].enabled);
+}
+
+function reloaderOf(
+  role: RelayRole,
+  isBesideNode: boolean,
+  supervisor: Supervisor,
+  { config, home, log }: RelayRoleOptions,
+) {
+  const toStart = (next: NodeConfig): unknown =>
+    groupOf(role, isBesideNode, next, homeLayout(home)).children.find(({ name }) => name === role)?.config;
+  return createRoleReloader(role, { supervisor, config, toStart, log });
+}
+
+function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_timeout_ms: number }): ChildSpec {
+  return { ...spec, shutdownMs: spec.shutdownMs + drain_timeout_ms };
 }
 
 function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
@@ -39,13 +72,13 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
       keys: layout.gatewayKeys,
       addressFile: layout.gatewayAddress,
     };
-    return backoffGroup(config, part, [childSpec(supervision, 'pocket/gateway', start)]);
+    return backoffGroup(config, part, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
   }
   const { node_url, password_file, claim_below_fee } = servicer;
   const common = { ...place, keys: layout.servicerKeys };
   const miner: MinerStart = { node_url, password_file, claim_below_fee, ...common, logs: layout.relays };
   const intake: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
-  const intakeSpec = childSpec(supervision, 'pocket/servicer', intake);
+  const intakeSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', intake), servicer);
   return backoffGroup(config, part, [
     childSpec(supervision, 'pocket/miner', miner),
     { ...intakeSpec, limits: { ...intakeSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
@@ -56,6 +89,9 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
 export interface RunningRelayRole {
   /** Resolves with the reason if the process cannot continue. */
   readonly failed: Promise<CodedError>;
+  /** Applies the settings that can change at run time, and reopens the log file. */
+  reload(config: NodeConfig): Promise<void>;
+  /** Finishes the requests in progress first. */
   stop(): Promise<void>;
 }
 
@@ -72,5 +108,13 @@ export async function startRelayRole(part: RelayRole, options: RelayRoleOptions)
   const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'telemetry', metrics)]);
   const supervisor = createSupervisor([groupOf(part, false, config, layout), observation], config, options);
   await supervisor.start();
-  return { failed: supervisor.failed, stop: () => supervisor.stop() };
+  const reloadRole = reloaderOf(part, false, supervisor, options);
+  return {
+    failed: supervisor.failed,
+    async reload(next) {
+      await supervisor.renewLog(next.log.level);
+      await reloadRole(next);
+    },
+    stop: () => supervisor.stop(),
+  };
 }

@@ -3,13 +3,14 @@ import type { NodeConfig } from '../../config/schema.ts';
 import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
-import { type NodeLog, openNodeLog } from '../log/node-log.ts';
+import { openNodeLog } from '../log/node-log.ts';
 import { EXIT_OK, note, reportError } from '../terminal/terminal.ts';
 import { type AdminTarget, serveAdmin } from './admin.ts';
 import type { ControlServer } from './control-socket.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
 import { tellParent } from './parent.ts';
+import { createReloader } from './reload.ts';
 import { type Endpoints, removeRunFiles, writeNodeFile } from './run-files.ts';
 import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shutdown.ts';
 
@@ -17,6 +18,8 @@ import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shu
 export interface RunningNode<Config> extends AdminTarget {
   /** Resolves with the reason if the node fails. */
   readonly failed: Promise<CodedError>;
+  /** The longest time that `stop` waits for requests in progress. */
+  readonly drainMs?: number;
   /** Applies the settings that can change at run time, and reopens the log files. */
   reload(config: Config): Promise<void>;
   stop(): Promise<void>;
@@ -91,7 +94,7 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
       log.info({ home: layout.home, version, pid: process.pid }, 'starting');
       const parts = { config, home: layout.home, version, log, relay, stopping: stopping.requested };
       const up = startUnlessStopped(kind.start, parts);
-      reload = reloader(() => kind.load(layout), parts, nodeLog, up);
+      reload = createReloader(() => kind.load(layout), config, nodeLog, up);
       try {
         return await supervise(layout, kind, parts, up, stopping);
       } finally {
@@ -137,37 +140,12 @@ async function supervise<Config, Node extends RunningNode<Config>>(
       return true;
     },
   );
-  const orderly = await Promise.race([stopped, failure === undefined ? stopping.overdue : stopDeadline()]);
+  const orderly = await Promise.race([stopped, stopDeadline(node.drainMs)]);
   if (failure?.code === 'HALT_HEIGHT_REACHED') note(`${failure.code}: ${failure.message}`);
   else if (failure !== undefined) throw failure;
   if (orderly === undefined) throw stopTimeoutError(parts.log);
   parts.log.info('stopped');
   return EXIT_OK;
-}
-
-/** Returns a function that reloads the configuration and applies the settings that can change at run time. */
-function reloader<Config extends Logged>(
-  load: () => Config,
-  { log, config }: NodeParts<Config>,
-  { renew }: NodeLog,
-  up: Promise<RunningNode<Config> | null>,
-): () => void {
-  let current = config;
-  const reload = async (): Promise<void> => {
-    try {
-      current = load();
-    } catch (error) {
-      log.error({ error: toErrorRecord(error) }, 'could not reload config.json; keeping the previous configuration');
-    }
-    renew(current.log.level);
-    log.info({ level: current.log.level }, 'reopened the log and reloaded the log level and peers');
-    await (await up)?.reload(current);
-  };
-  return () => {
-    reload().catch((error: unknown) =>
-      log.error({ error: toErrorRecord(error) }, 'could not apply the reloaded configuration'),
-    );
-  };
 }
 
 /** Resolves with null if a shutdown is requested during the start, which might otherwise wait forever. */

@@ -16,8 +16,9 @@ export function killSelf(): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
-export function stopDeadline(): Promise<undefined> {
-  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS).unref());
+/** @param drainMs extra time for the requests in progress of a gateway or servicer */
+export function stopDeadline(drainMs = 0): Promise<undefined> {
+  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS + drainMs).unref());
 }
 
 /** Combines the sources of a shutdown request: signals, a message from the parent, and the parent's exit. */
@@ -32,7 +33,7 @@ export class ShutdownTrigger {
     this.requested = new Promise((resolve) => {
       stop = resolve;
     });
-    this.overdue = this.requested.then(stopDeadline);
+    this.overdue = this.requested.then(() => stopDeadline());
     const signals = new StopSignals({ stop, force: killSelf });
     // In a child process, leave Ctrl-C to the parent, which shuts its nodes down gracefully.
     const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);

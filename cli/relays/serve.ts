@@ -5,12 +5,13 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { onHangup } from '../process/hangup.ts';
 import { acquireLock } from '../process/lock.ts';
+import { createReloader } from '../process/reload.ts';
 import { StopSignals } from '../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 
 /**
- * Runs a home's servicer or gateway as this process. It shuts down gracefully on a signal, and exits with the error on a failure.
+ * Runs a home's servicer or gateway as this process. It reloads on SIGHUP, shuts down gracefully on other signals, and exits with the error on a failure.
  * The node may run in the same home or anywhere else.
  */
 export async function serveRelays(part: RelayRole, home: string): Promise<never> {
@@ -18,13 +19,15 @@ export async function serveRelays(part: RelayRole, home: string): Promise<never>
   try {
     const config = loadConfig(home);
     const release = acquireLock(layout.partLock(part), `the ${part} of ${layout.home}`);
-    const { log, relay, renew, close } = openNodeLog(config.log);
-    onHangup(() => renew(config.log.level));
+    const nodeLog = openNodeLog(config.log);
+    const { log, relay, close } = nodeLog;
     const interrupted = new Promise<undefined>((resolve) => {
       const signals = new StopSignals({ stop: () => resolve(undefined), force: () => process.exit(EXIT_FAILED) });
       signals.attach(['SIGINT', 'SIGTERM']);
     });
-    const running = await startRelayRole(part, { config, home: layout.home, version: version(), log, relay });
+    const starting = startRelayRole(part, { config, home: layout.home, version: version(), log, relay });
+    onHangup(createReloader(() => loadConfig(home), config, nodeLog, starting));
+    const running = await starting;
     const failure = await Promise.race([interrupted, running.failed]);
     await running
       .stop()

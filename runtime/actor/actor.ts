@@ -84,7 +84,7 @@ export type Listener<Q extends Protocol> = {
  * overtakes a lower one between messages and at awaits. An error in a request handler fails that request. An error in
  * the handler of a one-way message or an event crashes the actor.
  */
-export interface Behaviour<P extends Protocol> {
+export interface Behaviour<P extends Protocol, C = unknown> {
   readonly tell: Tells<P>;
   readonly ask: Asks<P>;
   /** Handlers for other actors' events, keyed by the emitter's name. Create them with `listen`. */
@@ -100,6 +100,8 @@ export interface Behaviour<P extends Protocol> {
   ready?(): void | Promise<void>;
   /** Called after a peer has restarted and reconnected. Messages sent to it earlier may be lost. */
   rebound?(peer: string): void;
+  /** Applies a new configuration while the actor runs. If it throws, it must have changed nothing. */
+  reconfigure?(config: C): void | Promise<void>;
   /** Releases the actor's resources. If this exceeds the shutdown time, the thread is terminated. */
   stop(): void | Promise<void>;
 }
@@ -119,7 +121,7 @@ export interface ActorDefinition<P extends Protocol, C> {
   /** True if it may collect the metrics of all other threads (`Context.observe`). */
   readonly observes?: boolean;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
-  start(context: Context<P, C>): Behaviour<P> | Promise<Behaviour<P>>;
+  start(context: Context<P, C>): Behaviour<P, C> | Promise<Behaviour<P, C>>;
 }
 
 /** Types an actor's definition; C is the shape of its configuration. */

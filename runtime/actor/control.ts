@@ -117,5 +117,6 @@ export interface WorkerControl {
   inject(fault: Exclude<Fault, 'terminate'>): Promise<Outcome<void>>;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel): Promise<Outcome<void>>;
+  reconfigure(config: unknown): Promise<Outcome<void>>;
   stop(): Promise<Outcome<void>>;
 }

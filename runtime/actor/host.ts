@@ -144,6 +144,10 @@ export class ActorHost {
     for (const peer of rebound) this.#behaviour?.rebound?.(peer);
   }
 
+  async reconfigure(config: unknown): Promise<void> {
+    await this.#behaviour?.reconfigure?.(config);
+  }
+
   /** Stops the actor; afterwards nothing is delivered. */
   async stop(): Promise<void> {
     this.#mailbox.close();

@@ -123,6 +123,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
         injectFault(fault);
       }),
     renewLog: (level) => outcome(() => reopenLog(log, level)),
+    reconfigure: (config) => outcome(() => hosted().reconfigure(config)),
     stop: () => outcome(() => hosted().stop()),
   };
 }

@@ -6,6 +6,7 @@ import { CodedError } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { sendStream } from './streamed-response.ts';
 import { UnsentResponses } from './unsent-responses.ts';
+import { isWebSocketHandshake } from './upgrades.ts';
 
 /**
  * The HTTP server of servicers and gateways. It uses node:http without a framework, because every relay pays for the overhead.
@@ -127,11 +128,15 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
       keepAliveTimeout: timeouts.keepAliveMs,
       connectionsCheckingInterval: timeouts.headersMs / 10,
       noDelay: true,
+      // Spread, because the types of Node 20 lack the option.
+      ...{ shouldUpgradeCallback: isWebSocketHandshake },
     },
     listener(false),
   );
   server.on('checkContinue', listener(true));
   server.on('connection', (socket) => {
+    // upgrades.ts announces a socket again after it has declined an upgrade.
+    if (pipelines.has(socket)) return;
     const pipeline = new Set<AbortController>();
     pipelines.set(socket, pipeline);
     socket.once('close', () => {

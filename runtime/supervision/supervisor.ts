@@ -168,6 +168,18 @@ export class Supervisor {
     if (this.#stopping) throw stopped();
   }
 
+  /**
+   * Gives an actor a new configuration without restarting it. Later incarnations start with it too.
+   * @throws ACTOR_UNKNOWN; the error with which a running actor rejects the configuration, and keeps the previous one
+   */
+  async reconfigure(name: string, config: unknown): Promise<void> {
+    const child = this.#child(name);
+    await this.#serial(async () => {
+      await child.thread?.reconfigure(config, child.spec.startTimeoutMs);
+      child.config = config;
+    });
+  }
+
   /** Sets the log level of all threads and makes them reopen the log file. */
   async renewLog(level: LogLevel): Promise<void> {
     // An actor that restarts in the meantime gets the new level too.

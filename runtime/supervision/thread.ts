@@ -92,6 +92,8 @@ export interface ActorThread {
   inject(fault: Exclude<Fault, 'terminate'>, timeoutMs: number): Promise<void>;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel, timeoutMs: number): Promise<void>;
+  /** Passes a new configuration to the actor. Rejects with the actor's error. */
+  reconfigure(config: unknown, timeoutMs: number): Promise<void>;
   /** Asks the actor to stop, then ends the thread. Never rejects. */
   stop(timeoutMs: number): Promise<void>;
   /**
@@ -159,6 +161,10 @@ export class WorkerThread implements ActorThread {
 
   renewLog(level: LogLevel, timeoutMs: number): Promise<void> {
     return this.#call('renewLog', () => this.#control.renewLog(level), timeoutMs);
+  }
+
+  reconfigure(config: unknown, timeoutMs: number): Promise<void> {
+    return this.#call('reconfigure', () => this.#control.reconfigure(config), timeoutMs);
   }
 
   async stop(timeoutMs: number): Promise<void> {

@@ -98,6 +98,8 @@ class VirtualThread implements ActorThread {
 
   async renewLog(): Promise<void> {}
 
+  async reconfigure(): Promise<void> {}
+
   async stop(timeoutMs: number): Promise<void> {
     this.#ordered = true;
     await this.#step('stop', timeoutMs).catch(() => undefined);

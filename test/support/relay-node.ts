@@ -99,6 +99,12 @@ export class StandInNode {
       return { validators: this.validatorUrls.map((serviceUrl) => ({ service_url: serviceUrl })), total_pages: 1 };
     }
     if (path === '/v1/query/apps') return { apps: [{ address: toHex(this.application.address) }], total_pages: 1 };
+    if (path === '/v1/query/app') {
+      const isStaked = JSON.parse(body).address === toHex(this.application.address);
+      return isStaked
+        ? { chains: ['0021'], gateways: [toHex(this.delegate.address)] }
+        : { error: true, code: 'ACTOR_NOT_FOUND', message: 'no' };
+    }
     if (path === '/v1/health') {
       return { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
     }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
+import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import {
   addressSchema,
   batchCallsSchema,
@@ -70,6 +71,9 @@ export const gatewayConfigSchema = z.strictObject({
     .describe(
       'Settings for single services, by service ID. A service that is not listed is relayed with the defaults.',
     ),
+  valkey_url: valkeyUrlSchema.describe(
+    'Valkey or Redis server or cluster on which several gateways share their rate limits. If empty, each has its own.',
+  ),
   cors_origins: z
     .array(
       z
@@ -94,7 +98,7 @@ export const gatewayConfigSchema = z.strictObject({
     .int()
     .min(0)
     .max(600_000)
-    .default(30_000)
+    .default(15_000)
     .describe('How long a gateway that is shutting down waits for the requests in progress.'),
   max_batch_calls: batchCallsSchema.default(1_000).describe('Maximum number of calls in a JSON-RPC batch.'),
   batch_wait_ms: z

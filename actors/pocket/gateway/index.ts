@@ -2,24 +2,35 @@ import { type Behaviour, type Context, defineActor } from '../../../runtime/acto
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { createRelayServer } from '../../../runtime/http/server.ts';
+import { SharedRateLimiter } from '../../../runtime/valkey/rate-limiter.ts';
+import { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { Admission } from './admission.ts';
-import type { GatewayStart } from './config.ts';
+import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
+import { FilterRelayer } from './filters/filter-relayer.ts';
+import { ApplicationMonitor } from './io/application-monitor.ts';
 import { BatchSender } from './io/batch-sender.ts';
+import { Fallbacks } from './io/fallback.ts';
 import { RateLimits } from './io/rate-limits.ts';
 import { SessionCache } from './io/session-cache.ts';
 import { TargetPolicy } from './io/target-policy.ts';
 import { gatewayMetrics } from './metrics.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
+import { Readiness } from './readiness.ts';
 import { Relayer } from './relayer.ts';
 import { RequestHandler } from './request-handler.ts';
 import { RoutePicker } from './route-picker.ts';
 
+interface OpenGateway {
+  reconfigure(config: GatewayConfig): void;
+  stop(): Promise<void>;
+}
+
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ stop(): Promise<void> }> {
+async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<OpenGateway> {
   const { clock, random, log, config } = context;
   const { gateway, nodeAddressFile, addressFile } = config;
   const metrics = gatewayMetrics(context.metrics);
@@ -35,26 +46,40 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<{ 
     guard: (address, port) => targets.isAllowed(address, port),
   });
   const settings = new Settings(gateway);
-  const admission = new Admission(settings, new RateLimits(clock));
+  const valkey = gateway.valkey_url === '' ? undefined : await Valkey.open(gateway.valkey_url, log);
+  const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });
-  const relayer = new Relayer({ picker, sender, settings, metrics, clock });
-  const front = new RequestHandler({ settings, admission, relayer, metrics, clock, log });
+  const fallbacks = new Fallbacks(settings, log);
+  const plainRelayer = new Relayer({ picker, sender, fallbacks, settings, metrics, clock });
+  const relayer = new FilterRelayer({ relayer: plainRelayer, settings, metrics, clock, random });
+  const gateways = keys.map(({ address }) => address);
+  const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
+  const readiness = new Readiness({ chain, monitor, picker, settings, clock });
+  metrics.watchReadiness(() => readiness.report());
+  const front = new RequestHandler({ settings, admission, relayer, readiness, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
-  log.info({ url, gateways: keys.map(({ address }) => address) }, 'gateway listening');
+  monitor.start();
+  log.info({ url, gateways }, 'gateway listening');
   return {
+    reconfigure(next) {
+      settings.replace(next);
+      monitor.start();
+    },
     async stop() {
+      monitor.stop();
       await drainHttp(server, gateway.drain_timeout_ms);
       chain.stop();
-      await Promise.all([sender.close(), api.close()]);
+      valkey?.close();
+      await Promise.all([sender.close(), fallbacks.close(), api.close()]);
     },
   };
 }
 
-function start(context: Context<GatewayProtocol, GatewayStart>): Behaviour<GatewayProtocol> {
-  const { ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
-  return { tell: {}, ask: {}, ready, stop };
+function start(context: Context<GatewayProtocol, GatewayStart>): Behaviour<GatewayProtocol, GatewayStart> {
+  const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
+  return { tell: {}, ask: {}, ready, stop, reconfigure: async ({ gateway }) => (await opened()).reconfigure(gateway) };
 }
 
 export default defineActor<GatewayProtocol, GatewayStart>({

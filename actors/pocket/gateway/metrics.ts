@@ -1,8 +1,23 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { STATES } from './core/reputation.ts';
+import type { ReadinessReport } from './readiness.ts';
 
 export function gatewayMetrics(registry: Registry) {
   const registers = [registry];
+  let countFilters = (): number => 0;
+  new Gauge({
+    name: 'potoroo_gateway_filters',
+    help: 'Ethereum filters that clients have installed.',
+    registers,
+    collect() {
+      this.set(countFilters());
+    },
+  });
   return {
+    watchFilters(count: () => number): void {
+      countFilters = count;
+    },
+    watchReadiness: readinessGauges(registry),
     requests: new Counter({
       name: 'potoroo_gateway_requests_total',
       help: 'Client requests, by service and response status.',
@@ -26,6 +41,29 @@ export function gatewayMetrics(registry: Registry) {
       name: 'potoroo_gateway_errors_total',
       help: 'Client requests that ended with an error of the gateway itself, by error code.',
       labelNames: ['code'] as const,
+      registers,
+    }),
+    units: new Counter({
+      name: 'potoroo_gateway_compute_units_total',
+      help: 'Compute units of the relays that servicers answered, by service. Retries, hedges, probes and filters are included.',
+      labelNames: ['service'] as const,
+      registers,
+    }),
+    probes: new Counter({
+      name: 'potoroo_gateway_probes_total',
+      help: 'Paid probes, by service and check: height or archival.',
+      labelNames: ['service', 'check'] as const,
+      registers,
+    }),
+    fallbacks: new Counter({
+      name: 'potoroo_gateway_fallbacks_total',
+      help: 'Requests sent to a fallback URL, by service and result: answered or failed.',
+      labelNames: ['service', 'result'] as const,
+      registers,
+    }),
+    localRateChecks: new Counter({
+      name: 'potoroo_gateway_local_rate_checks_total',
+      help: 'Rate limit checks that this gateway made by itself because Valkey was unavailable.',
       registers,
     }),
     hedges: new Counter({
@@ -60,3 +98,52 @@ export function gatewayMetrics(registry: Registry) {
   };
 }
 export type GatewayMetrics = ReturnType<typeof gatewayMetrics>;
+
+/** Returns the function that connects the gauges to their source. */
+function readinessGauges(registry: Registry): (source: () => Promise<ReadinessReport>) => void {
+  let report: (() => Promise<ReadinessReport>) | undefined;
+  const define = (
+    name: string,
+    help: string,
+    labelNames: string[],
+    fill: (gauge: Gauge, report: ReadinessReport) => void,
+  ): Gauge =>
+    new Gauge({
+      ...{ name, help, labelNames, registers: [registry] },
+      async collect() {
+        const current = await report?.();
+        this.reset();
+        if (current !== undefined) fill(this, current);
+      },
+    });
+  define(
+    'potoroo_gateway_service_ready',
+    '1 if a servicer or a fallback URL can serve the service.',
+    ['service'],
+    (gauge, { services }) => {
+      for (const [service, { ready }] of Object.entries(services)) gauge.set({ service }, Number(ready));
+    },
+  );
+  define(
+    'potoroo_gateway_servicers',
+    'Servicers in the current session, by service and state: healthy, slow, failing or behind.',
+    ['service', 'state'],
+    (gauge, { services }) => {
+      for (const [service, { servicers }] of Object.entries(services)) {
+        const states = Object.values(servicers).map(({ state }) => state);
+        for (const state of STATES) gauge.set({ service, state }, states.filter((one) => one === state).length);
+      }
+    },
+  );
+  define(
+    'potoroo_gateway_applications',
+    'Configured applications, by state: unknown, staked, unstaked, not_delegated, paused or unstaking.',
+    ['state'],
+    (gauge, { applications }) => {
+      for (const [state, count] of Object.entries(applications)) gauge.set({ state }, count);
+    },
+  );
+  return (source) => {
+    report = source;
+  };
+}

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../../runtime/clock.ts';
+import { hasCode } from '../../../runtime/errors.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
 import type { ParsedRequest } from './core/json-rpc.ts';
@@ -9,7 +10,10 @@ import { checkResponse } from './core/response-check.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import type { BatchSender } from './io/batch-sender.ts';
+import { Decompressor } from './io/compression.ts';
+import type { Fallbacks } from './io/fallback.ts';
 import type { GatewayMetrics } from './metrics.ts';
+import { Probes } from './probes.ts';
 import { type RoutePicker, SESSION_CODES, type Seat } from './route-picker.ts';
 import type { RelaySuccess } from './transport/types.ts';
 
@@ -18,10 +22,16 @@ const MAX_TRIES = 3;
 /** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
 const SESSION_RETRY_MS = 200;
 const MAX_SESSION_RETRIES = 15;
+/** With a fallback URL, the wait for an unreachable node, and the part of a read's time that servicers get. */
+const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
+const SERVICERS_TIME_SHARE = 2 / 3;
+/** Takes the place of a servicer's address for the fallback URL. */
+const FALLBACK = 'fallback';
 
 export interface RelayerOptions {
   readonly picker: RoutePicker;
   readonly sender: Pick<BatchSender, 'send'>;
+  readonly fallbacks: Pick<Fallbacks, 'send'>;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
@@ -42,7 +52,7 @@ export interface RelayCall {
 }
 
 export interface RelayResult extends RelaySuccess {
-  /** The address of the servicer that responded. */
+  /** The address of the servicer that responded, or `fallback`. */
   readonly servicer: string;
 }
 
@@ -51,6 +61,9 @@ interface Delivery {
   readonly call: RelayCall;
   readonly settings: ServiceSettings;
   readonly untilMs: number;
+  /** Earlier than `untilMs` if time is kept for the fallback URL. */
+  readonly servicersUntilMs: number;
+  readonly hasFallback: boolean;
   readonly isRead: boolean;
   /** Requests of one kind are expected to take about equally long. */
   readonly kind: string;
@@ -70,15 +83,19 @@ interface Delivery {
 export class Relayer {
   readonly #parts: RelayerOptions;
   readonly #latencies = new Latencies();
+  readonly #decompressor = new Decompressor();
+  readonly #probes: Probes;
 
   constructor(parts: RelayerOptions) {
     this.#parts = parts;
+    this.#probes = new Probes({ ...parts, relayer: this });
   }
 
   /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_CANCELLED */
   async relay(call: RelayCall): Promise<RelayResult> {
     const delivery = this.#begin(call);
-    const result = (await this.#askServicers(delivery)) ?? delivery.poorResult;
+    if (call.servicer === undefined) this.#probes.noteTraffic(call.application, call.service);
+    const result = (await this.#askServicers(delivery)) ?? (await this.#askFallback(delivery)) ?? delivery.poorResult;
     if (result !== undefined) return result;
     if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
     const warning = delivery.mayBeDone && !delivery.isRead ? ' The request may have been executed.' : '';
@@ -88,11 +105,17 @@ export class Relayer {
   #begin(call: RelayCall): Delivery {
     const { service, request } = call;
     const settings = this.#parts.settings.service(service);
+    const nowMs = this.#parts.clock.monotonicMs();
+    const untilMs = call.untilMs ?? nowMs + settings.timeout_ms;
+    const hasFallback = settings.fallback_url !== '' && (call.servicer ?? FALLBACK) === FALLBACK;
+    const canRepeat = isRead(request, settings.reads);
     return {
       call,
       settings,
-      untilMs: call.untilMs ?? this.#parts.clock.monotonicMs() + settings.timeout_ms,
-      isRead: isRead(request, settings.reads),
+      untilMs,
+      servicersUntilMs: hasFallback && canRepeat ? nowMs + (untilMs - nowMs) * SERVICERS_TIME_SHARE : untilMs,
+      hasFallback,
+      isRead: canRepeat,
       kind: `${service} ${kindOf(request)}`,
       payload: encodeHttpRequest(request),
       owners: new Set(),
@@ -103,13 +126,14 @@ export class Relayer {
   }
 
   async #askServicers(delivery: Delivery): Promise<RelayResult | undefined> {
-    const { call, settings, rejections } = delivery;
+    const { call, settings, owners, rejections } = delivery;
     let sessionRetries = 0;
-    while (this.#canTry(delivery)) {
+    while (call.servicer !== FALLBACK && this.#canTry(delivery)) {
       const seat = await this.#pick(delivery);
       if (seat === undefined) {
-        if (rejections.size === 0 || ++sessionRetries > MAX_SESSION_RETRIES) break;
-        rejections.clear();
+        if (rejections.size === 0 || owners.size > 0 || ++sessionRetries > MAX_SESSION_RETRIES) break;
+        // No session has this height, so they are all asked again.
+        for (const address of rejections.keys()) rejections.set(address, -1n);
         await sleep(Math.min(SESSION_RETRY_MS, this.#leftMs(delivery)));
         continue;
       }
@@ -120,32 +144,62 @@ export class Relayer {
     return undefined;
   }
 
-  #canTry(delivery: Delivery): boolean {
-    const { call, owners, isRead, mayBeDone } = delivery;
-    const maxTries = call.servicer === undefined ? MAX_TRIES : 1;
-    return owners.size < maxTries && (isRead || !mayBeDone) && this.#leftMs(delivery) > 0 && !call.signal?.aborted;
+  async #askFallback(delivery: Delivery): Promise<RelayResult | undefined> {
+    const { fallbacks, metrics, clock } = this.#parts;
+    const { service, request, signal } = delivery.call;
+    const timeoutMs = Math.floor(delivery.untilMs - clock.monotonicMs());
+    if (!delivery.hasFallback || !maySend(delivery) || timeoutMs <= 0) return undefined;
+    const outcome = await fallbacks.send(delivery.settings.fallback_url, request, { timeoutMs, signal });
+    const isAnswer = 'response' in outcome && checkResponse(request.rpc, outcome.response).isAnswer;
+    metrics.fallbacks.inc({ service, result: isAnswer ? 'answered' : 'failed' });
+    if ('response' in outcome) {
+      delivery.poorResult = { ...outcome, servicer: FALLBACK };
+      return isAnswer ? delivery.poorResult : undefined;
+    }
+    if (outcome.reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
+    delivery.mayBeDone ||= outcome.mayBeDone;
+    delivery.lastFailure += `, and ${outcome.reason} at the fallback URL`;
+    return undefined;
   }
 
-  #leftMs({ untilMs }: Delivery): number {
-    return Math.max(0, Math.floor(untilMs - this.#parts.clock.monotonicMs()));
+  #canTry(delivery: Delivery): boolean {
+    const { call, owners } = delivery;
+    const maxTries = call.servicer === undefined ? MAX_TRIES : 1;
+    return owners.size < maxTries && maySend(delivery) && this.#leftMs(delivery) > 0;
+  }
+
+  /** The time that is left for servicers. */
+  #leftMs({ servicersUntilMs }: Delivery): number {
+    return Math.max(0, Math.floor(servicersUntilMs - this.#parts.clock.monotonicMs()));
   }
 
   async #pick(delivery: Delivery): Promise<Seat | undefined> {
-    const { call, owners, rejections, untilMs } = delivery;
-    const { application, service, servicer, signal } = call;
+    const { picker, clock } = this.#parts;
+    const { call, owners, rejections, hasFallback } = delivery;
+    const { application, service, request, servicer, signal } = call;
     const isFirst = owners.size === 0 && rejections.size === 0;
-    const seat = await this.#parts.picker.pick(application, service, {
-      exclude: ({ address, owner, route }) =>
-        (servicer !== undefined && address !== servicer) ||
-        owners.has(owner) ||
-        rejections.get(address) === route.session.session_height,
-      trials: !isFirst ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
-      slowAboveMs: this.#latencies.slowAboveMs(delivery.kind),
-      untilMs,
-      signal,
-    });
-    if (seat === undefined && servicer !== undefined && rejections.size === 0)
-      throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
+    const waitMs = Math.min(
+      this.#leftMs(delivery),
+      hasFallback ? SESSION_WAIT_BEFORE_FALLBACK_MS : Number.POSITIVE_INFINITY,
+    );
+    let seat: Seat | undefined;
+    try {
+      seat = await picker.pick(application, service, {
+        exclude: ({ address, owner, route }) =>
+          (servicer !== undefined && address !== servicer) ||
+          owners.has(owner) ||
+          rejections.get(address) === route.session.session_height,
+        trials: !isFirst ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
+        slowAboveMs: this.#latencies.slowAboveMs(delivery.kind),
+        isArchival: this.#probes.isArchival(service, request.rpc),
+        untilMs: clock.monotonicMs() + waitMs,
+        signal,
+      });
+    } catch (error) {
+      if (!hasFallback || !hasCode(error, 'GATEWAY_NO_SESSION')) throw error;
+      delivery.lastFailure = 'GATEWAY_NO_SESSION';
+    }
+    if (seat === undefined && servicer !== undefined && isFirst) throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     // The wait for the session may have used up the time.
     return this.#canTry(delivery) ? seat : undefined;
   }
@@ -184,16 +238,18 @@ export class Relayer {
 
   /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
-    const { picker, sender, clock } = this.#parts;
-    const { request, wantsRecord } = delivery.call;
+    const { picker, sender, settings, metrics, clock } = this.#parts;
+    const { service, request, wantsRecord } = delivery.call;
     const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
     const units = countComputeUnits(request.body);
     const begunMs = clock.monotonicMs();
     delivery.owners.add(seat.owner);
     seat.reputation.begin(begunMs);
-    const outcome = await sender.send(seat.route, delivery.payload, units, { timeoutMs, signal, wantsRecord });
+    const sent = await sender.send(seat.route, delivery.payload, units, { timeoutMs, signal, wantsRecord });
     seat.reputation.end();
     const latencyMs = clock.monotonicMs() - begunMs;
+    if ('response' in sent) metrics.units.inc({ service }, Number(units));
+    const outcome = await this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
     const isSlow = latencyMs > this.#latencies.slowAboveMs(delivery.kind);
     if ('reason' in outcome) {
       if (isSlow || outcome.reason === 'HTTP_TIMEOUT') seat.reputation.recordLatency(latencyMs, true);
@@ -227,6 +283,11 @@ export class Relayer {
     delivery.owners.delete(seat.owner);
     delivery.rejections.set(seat.address, seat.route.session.session_height);
   }
+}
+
+/** A request that may have written something is never sent again. */
+function maySend({ call, isRead, mayBeDone }: Delivery): boolean {
+  return (isRead || !mayBeDone) && !call.signal?.aborted;
 }
 
 /** Clients choose method names, so only known ones are kept apart. */

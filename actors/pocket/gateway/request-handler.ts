@@ -10,12 +10,16 @@ import { formatRpcResponse, type ParsedRequest, parseRequest, parseRpcBody, type
 import { rebaseLinks } from './core/links.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
+import { compressResponse, Decompressor } from './io/compression.ts';
 import type { GatewayMetrics } from './metrics.ts';
-import type { Relayer, RelayResult } from './relayer.ts';
+import type { Readiness } from './readiness.ts';
+import type { RelayCall, Relayer } from './relayer.ts';
 
 /** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
 const MAX_UNADMITTED_BYTES = 2 ** 20;
 const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
+const STATUS_HEADERS = [...JSON_TYPE, 'cache-control', 'no-store'];
+const STATUS_ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;
 const ERROR_HEADERS: Readonly<Record<number, readonly string[]>> = {
   401: ['www-authenticate', 'Bearer'],
   415: ['accept-encoding', 'gzip, deflate, br'],
@@ -28,6 +32,7 @@ export interface RequestHandlerOptions {
   readonly settings: Settings;
   readonly admission: Admission;
   readonly relayer: Pick<Relayer, 'relay'>;
+  readonly readiness: Readiness;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly log: Logger;
@@ -36,25 +41,41 @@ export interface RequestHandlerOptions {
 /** Handles client requests. To a client, the gateway looks like the service itself. */
 export class RequestHandler implements Handler {
   readonly #parts: RequestHandlerOptions;
+  readonly #decompressor = new Decompressor();
 
   constructor(parts: RequestHandlerOptions) {
     this.#parts = parts;
   }
 
   async answer(incoming: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply> {
-    const { settings, admission } = this.#parts;
+    const { settings, admission, clock } = this.#parts;
+    const begunMs = clock.monotonicMs();
     let request: ParsedRequest | undefined;
     try {
       if (!isOriginAllowed(incoming, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
       if (isPreflight(incoming)) return this.#reply(incoming, 204, [], '');
-      if (incoming.url === '/v1/health') return this.#reply(incoming, 200, JSON_TYPE, '{"live":true}');
+      const [statusRoute, health, readyService] = STATUS_ROUTE.exec(incoming.url ?? '') ?? [];
+      if (health !== undefined) return this.#reply(incoming, 200, STATUS_HEADERS, '{"live":true}');
+      if (statusRoute !== undefined) return await this.#ready(incoming, readyService);
       const head = readClientHead(incoming);
       const client = settings.client(head.key);
-      request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body });
+      const plain = await this.#decompress(incoming, body, exchange);
+      request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body: plain });
       if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
       const application = await admission.admit(head.key, head.service, request);
       if (isEmptyBatch(request)) return this.#reply(incoming, 200, JSON_TYPE, EMPTY_BATCH_ERROR);
-      return await this.#relay(incoming, head, { application, request, signal: exchange.signal });
+      const { service, servicer } = head;
+      const untilMs = begunMs + settings.service(service).timeout_ms;
+      const call = {
+        application,
+        service,
+        request,
+        untilMs,
+        servicer,
+        wantsRecord: servicer !== undefined,
+        signal: exchange.signal,
+      };
+      return await this.#relay(incoming, head, call, begunMs);
     } catch (error) {
       return this.refuse(
         error,
@@ -73,20 +94,31 @@ export class RequestHandler implements Handler {
     return this.#reply(incoming, status, [...JSON_TYPE, ...(ERROR_HEADERS[status] ?? [])], text);
   }
 
-  async #relay(
-    incoming: IncomingMessage,
-    head: ClientHead,
-    call: { application: string; request: ParsedRequest; signal: AbortSignal },
-  ): Promise<ServerReply> {
+  async #ready(incoming: IncomingMessage, service: string | undefined): Promise<ServerReply> {
+    const report = await this.#parts.readiness.report(service);
+    return this.#reply(incoming, report.ready ? 200 : 503, STATUS_HEADERS, JSON.stringify(report));
+  }
+
+  /** Limits, method lists and prices apply to the plain body, so that is what is relayed. */
+  async #decompress({ headers }: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<Uint8Array> {
+    const coding = headers['content-encoding'];
+    if (coding === undefined || body.length === 0) return body;
+    const plain = await this.#decompressor.request(coding, body, this.#parts.settings.config.max_body_bytes);
+    exchange.reserve(Math.max(0, plain.length - body.length));
+    return plain;
+  }
+
+  async #relay(incoming: IncomingMessage, head: ClientHead, call: RelayCall, begunMs: number): Promise<ServerReply> {
     const { relayer, metrics, clock } = this.#parts;
-    const { service, servicer } = head;
-    const begunMs = clock.monotonicMs();
-    const result = await relayer.relay({ ...call, service, servicer, wantsRecord: servicer !== undefined });
-    const { status, body } = result.response;
+    const { response, servicer, record, stream } = await relayer.relay(call);
+    const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
+    // Clients can name any service, so it becomes a label only if somebody has served it.
+    const service = servicer === '' ? '' : call.service;
     metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);
     metrics.requests.inc({ service, status: String(status) });
-    const reply = this.#reply(incoming, status, responseHeaders(result, head), body);
-    return { ...reply, ...(result.stream && { stream: result.stream }) };
+    const list = rebaseLinks(headers, head).flatMap(({ name, value }) => [name, value]);
+    if (record !== undefined) list.push('relay-record', Buffer.from(record).toString('base64'));
+    return { ...this.#reply(incoming, status, list, body), ...(stream && { stream }) };
   }
 
   #reply(
@@ -110,10 +142,4 @@ function asJson(request: ParsedRequest): ParsedRequest {
 /** JSON-RPC defines the answer to an empty batch, so nobody is paid for it. */
 function isEmptyBatch({ method, path, rpc }: ParsedRequest): boolean {
   return method === 'POST' && path === '/' && rpc.form === 'json' && rpc.calls.length === 0;
-}
-
-function responseHeaders({ response, record }: RelayResult, head: ClientHead): string[] {
-  const headers = rebaseLinks(response.headers, head).flatMap(({ name, value }) => [name, value]);
-  if (record !== undefined) headers.push('relay-record', Buffer.from(record).toString('base64'));
-  return headers;
 }

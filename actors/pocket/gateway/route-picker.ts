@@ -10,7 +10,7 @@ import type { Session } from '../node-api/session-api.ts';
 import { penaltyFor, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
-import { gatewayError } from './errors.ts';
+import { GATEWAY_ERRORS } from './errors.ts';
 import type { Route } from './io/batch-sender.ts';
 import type { SessionCache } from './io/session-cache.ts';
 import type { GatewayMetrics } from './metrics.ts';
@@ -18,6 +18,8 @@ import type { GatewayMetrics } from './metrics.ts';
 /** With these codes a servicer claims that the gateway has the wrong session. */
 export const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 const NODE_RETRY_MS = 100;
+/** The wait for a session if the caller has no deadline. */
+const NODE_WAIT_MS = 2_000;
 /** Warnings for each service and reason. The metric counts every failure. */
 const WARNING_RATE = { perSecond: 1 / 60, burst: 3 };
 const MAX_WARNING_KEYS = 1_000;
@@ -76,7 +78,8 @@ export class RoutePicker {
 
   /** The seats of the current session. @throws GATEWAY_NO_SESSION */
   async seats(application: string, service: string, options: PickOptions = {}): Promise<readonly Seat[]> {
-    const session = await this.#session(application, service, options);
+    const session =
+      this.#parts.sessions.cached(application, service) ?? (await this.#fetchSession(application, service, options));
     const settings = this.#parts.settings.service(service);
     const cached = this.#seats.get(session);
     if (cached?.settings === settings) return cached.seats;
@@ -117,15 +120,23 @@ export class RoutePicker {
   }
 
   /** Retries while the node is unreachable, because it may be restarting. */
-  async #session(application: string, service: string, { untilMs = 0, signal }: PickOptions): Promise<Session> {
+  async #fetchSession(application: string, service: string, { untilMs, signal }: PickOptions): Promise<Session> {
     const { sessions, clock } = this.#parts;
     for (;;) {
       try {
-        return await sessions.current(application, service);
+        return await sessions.current(
+          application,
+          service,
+          untilMs === undefined ? NODE_WAIT_MS : untilMs - clock.monotonicMs(),
+        );
       } catch (error) {
         const { code, message } = toErrorRecord(error);
-        const canRetry = code.startsWith('HTTP_') && clock.monotonicMs() + NODE_RETRY_MS < untilMs && !signal?.aborted;
-        if (!canRetry) throw gatewayError('GATEWAY_NO_SESSION', `${code}: ${message}`);
+        const canRetry =
+          code.startsWith('HTTP_') && clock.monotonicMs() + NODE_RETRY_MS < (untilMs ?? 0) && !signal?.aborted;
+        if (!canRetry)
+          throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${code}: ${message}`, {
+            cause: code,
+          });
         await sleep(NODE_RETRY_MS);
       }
     }
@@ -142,6 +153,8 @@ export class RoutePicker {
       const position = preferred_servicers.findIndex(isNamed);
       const preference = position < 0 ? Number.POSITIVE_INFINITY : position;
       const reputation = this.#scoreboard.get(service, address);
+      // A reload may have turned the check off.
+      reputation.isBehind &&= settings.sync_check;
       return { route: { session, service, servicer, signer }, address, owner, preference, reputation };
     });
   }

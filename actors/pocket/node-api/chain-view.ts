@@ -49,6 +49,11 @@ export class ChainView {
     return this.#height;
   }
 
+  /** False while the latest query to the node has failed. */
+  get isReachable(): boolean {
+    return !this.#isUnreachable;
+  }
+
   /** The age of the latest block. */
   get ageMs(): number {
     return this.#clock.now() - this.#blockTimeMs;

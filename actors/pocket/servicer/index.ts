@@ -23,7 +23,7 @@ import { SocketServer } from './transport/socket-server.ts';
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
   context: Context<ServicerProtocol, ServicerStart>,
-): Promise<{ sessions: SessionCache; stop(): Promise<void> }> {
+): Promise<{ sessions: SessionCache; backends: Backends; stop(): Promise<void> }> {
   const { clock, log, config } = context;
   const { servicer, keys: directory, nodeAddressFile, addressFile } = config;
   const metrics = servicerMetrics(context.metrics);
@@ -70,6 +70,7 @@ async function open(
   log.info({ url, servicers: addresses, services: Object.keys(servicer.services) }, 'servicer listening');
   return {
     sessions,
+    backends,
     async stop() {
       await Promise.all([sockets.drain(servicer.drain_timeout_ms), drainHttp(server, servicer.drain_timeout_ms)]);
       chain.stop();
@@ -79,11 +80,12 @@ async function open(
   };
 }
 
-function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<ServicerProtocol> {
+function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<ServicerProtocol, ServicerStart> {
   const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
     ask: { underWay: async (place) => ({ batches: (await opened()).sessions.underWay(place) }) },
+    reconfigure: async ({ servicer }) => (await opened()).backends.replace(servicer.services),
     ...{ ready, stop },
   };
 }

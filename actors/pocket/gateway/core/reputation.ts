@@ -6,6 +6,7 @@ const TRIAL_REWARD = 15;
 /** The wait for the first trial. It doubles with each failed one. */
 const BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
+const DOWN_MS = 30_000;
 /** A trial that its client could notice is made once in this many requests, or after MAX_BACKOFF_MS. */
 const NOTICEABLE_TRIAL_EVERY = 250;
 /** A servicer is slow after three slow responses in a row, or two that took longer than VERY_SLOW_MS. */
@@ -24,6 +25,7 @@ export class Reputation {
   /** The results of the sync and archival checks. */
   isBehind = false;
   isArchival: boolean | undefined;
+  nextArchivalCheckMs = 0;
   #failures = 0;
   #slowStrikes = 0;
   /** True if the latest failure reached a client, which a retry could not hide. */
@@ -42,6 +44,11 @@ export class Reputation {
     // A backend that hangs is avoided long before its first request times out.
     const isStalled = this.#pending > 0 && nowMs - this.#silentSinceMs > slowAboveMs + VERY_SLOW_MS;
     return isStalled || this.#slowStrikes >= SLOW_STRIKES ? 'slow' : 'healthy';
+  }
+
+  /** True if the latest try failed, and recently. A gateway that a load balancer has taken out must become ready again without traffic. */
+  isDown(nowMs: number): boolean {
+    return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS;
   }
 
   /**

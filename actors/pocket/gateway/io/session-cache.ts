@@ -11,6 +11,8 @@ import { fetchSession, type Session } from '../../node-api/session-api.ts';
 const MAX_SESSIONS = 20_000;
 /** A session that the node refused is not requested again for this long. */
 const FAILURE_CACHE_MS = 1_000;
+/** A request waits this long for the node to confirm or refute that its session has ended. */
+const CLAIM_CHECK_MS = 500;
 /** Lookups per application of services that it is not known to be staked for. Clients can name any service. */
 const UNKNOWN_SERVICE_RATE = { perSecond: 10, burst: 50 };
 
@@ -39,17 +41,22 @@ export class SessionCache {
     this.#clock = clock;
   }
 
-  /** @param application 40 hex digits. @throws GATEWAY_RATE_EXCEEDED, and the errors of fetchSession */
-  async current(application: string, service: string): Promise<Session> {
-    const key = `${service} ${application}`;
-    const cached = this.#cached.get(key);
+  /** Returns the current session if that takes no wait. @param application 40 hex digits */
+  cached(application: string, service: string): Session | undefined {
+    const cached = this.#cached.get(`${service} ${application}`);
     const { height } = this.#chain;
-    if (cached !== undefined && height < cached.lastHeight) return cached.session;
-    const next = this.#pending.get(key) ?? this.#fetch(key, application, service);
-    if (cached === undefined || height > cached.lastHeight) return next;
+    if (cached === undefined || height > cached.lastHeight) return undefined;
     // Servicers still serve a session in the block after its end, so no request has to wait for the next one.
-    next.catch(() => undefined);
+    if (height === cached.lastHeight) this.#fetchOnce(application, service).catch(() => undefined);
     return cached.session;
+  }
+
+  /** @throws GATEWAY_RATE_EXCEEDED, HTTP_TIMEOUT, and the errors of fetchSession */
+  async current(application: string, service: string, timeoutMs?: number): Promise<Session> {
+    const cached = this.cached(application, service);
+    if (cached !== undefined) return cached;
+    const fetching = this.#fetchOnce(application, service);
+    return timeoutMs === undefined ? fetching : this.#within(timeoutMs, fetching);
   }
 
   /** Checks a servicer's claim that a session is not the current one. The cached session stays if the node does not answer. */
@@ -57,8 +64,23 @@ export class SessionCache {
     const application = toHex(session.application.address);
     const key = `${service} ${application}`;
     if (this.#cached.get(key)?.session.session_height !== session.session_height) return true;
-    const current = await (this.#pending.get(key) ?? this.#fetch(key, application, service)).catch(() => session);
+    const current = await this.#within(CLAIM_CHECK_MS, this.#fetchOnce(application, service)).catch(() => session);
     return current.session_height !== session.session_height;
+  }
+
+  /** The lookup continues after the timeout, for the requests that follow. */
+  #within(timeoutMs: number, fetching: Promise<Session>): Promise<Session> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.#clock.after(Math.max(0, timeoutMs), () =>
+        reject(new CodedError('HTTP_TIMEOUT', 'The node did not respond in time.')),
+      );
+      fetching.then(resolve, reject).finally(cancel);
+    });
+  }
+
+  #fetchOnce(application: string, service: string): Promise<Session> {
+    const key = `${service} ${application}`;
+    return this.#pending.get(key) ?? this.#fetch(key, application, service);
   }
 
   async #fetch(key: string, application: string, service: string): Promise<Session> {

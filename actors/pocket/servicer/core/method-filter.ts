@@ -1,5 +1,5 @@
+import { splitAtQuery, unescapeBytes } from '../../../../runtime/http/upstream/backend-url.ts';
 import type { HttpRequest } from '../../chain/relays/relay.ts';
-import { splitAtQuery, unescapeBytes } from './backend-url.ts';
 import { childrenOf, parseJson, toByteText } from './json-spans.ts';
 
 /** No real method is longer, and the patterns need not run on megabytes. */

@@ -7,10 +7,10 @@ import { WebSocket } from 'ws';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { CONNECT_TIMEOUT_MS, type HttpCall, type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
 import { decodeBody, decodeStream } from '../../../../runtime/http/content-coding.ts';
+import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
 import { filterRequestHeaders, normalizeHeaderName } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
-import { BackendUrl } from '../core/backend-url.ts';
 import { RequestSlots } from './request-slots.ts';
 
 /** A request as the backend gets it. */

@@ -1,11 +1,11 @@
 import { pipeline, type Readable, Transform } from 'node:stream';
 import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
+import type { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
+import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
 import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
-import { findSecrets } from '../core/backend-secrets.ts';
-import type { BackendUrl } from '../core/backend-url.ts';
-import { Redactor } from '../core/redactor.ts';
 
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
 /** One entry of a `link` header: its target and its parameters. */

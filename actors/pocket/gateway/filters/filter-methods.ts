@@ -1,0 +1,178 @@
+import * as z from 'zod';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import type { Random } from '../../../../runtime/random.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { RpcCall } from '../core/json-rpc.ts';
+import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
+import { createCursor, type LogCriteria, pollBlocks, pollLogs } from './chain-cursor.ts';
+import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';
+
+const PENDING_FILTER = 'eth_newPendingTransactionFilter';
+export const FILTER_METHODS: ReadonlySet<string | null> = new Set([
+  ...['eth_newFilter', 'eth_newBlockFilter', PENDING_FILTER],
+  ...['eth_getFilterChanges', 'eth_getFilterLogs', 'eth_uninstallFilter'],
+]);
+/** A poll starts over with another servicer if its servicer fails between two of its calls. */
+const MAX_POLL_TRIES = 3;
+const ID_BYTES = 16;
+/** geth's limits. */
+const MAX_ALTERNATIVES = 1_000;
+const MAX_TOPICS = 4;
+
+const oneOrMany = (digits: number) => {
+  const hex = z.string().regex(new RegExp(`^0x[0-9a-fA-F]{${digits}}$`));
+  return z.union([hex, z.array(hex.nullable()).max(MAX_ALTERNATIVES)]).nullish();
+};
+const blockTagSchema = z
+  .string()
+  .regex(/^(?:0x[0-9a-fA-F]{1,16}|earliest|latest|safe|finalized|pending)$/)
+  .nullish();
+const criteriaSchema = z
+  .object({
+    address: oneOrMany(40),
+    topics: z.array(oneOrMany(64)).max(MAX_TOPICS).nullish(),
+    fromBlock: blockTagSchema,
+    toBlock: blockTagSchema,
+    blockHash: z.null().optional(),
+  })
+  .refine(({ address, topics }) => [address, topics].flat(2).length <= MAX_ALTERNATIVES + MAX_TOPICS);
+
+/** The request that a filter call is part of. */
+export interface FilterContext extends FilterOwner {
+  /** Returns a client for paid calls. @param servicer by default, any good one */
+  connect(servicer?: string): RpcClient;
+}
+
+/** Returns a call's result, and moves its filter on. It runs only if the client is still there to get the result. */
+export type Commit = () => unknown;
+
+/** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */
+export class FilterMethods {
+  readonly #store = new FilterStore();
+  readonly #clock: Clock;
+  readonly #random: Random;
+
+  constructor(clock: Clock, random: Random) {
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  get count(): number {
+    return this.#store.count(this.#clock.monotonicMs());
+  }
+
+  /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Relayer.relay` */
+  async run({ method, params: given }: RpcCall, context: FilterContext): Promise<Commit> {
+    const params: unknown[] = Array.isArray(given) ? given : [];
+    if (method!.startsWith('eth_new')) {
+      const filter = await createFilter(method!, params, context);
+      return () => this.#add(filter, context);
+    }
+    const id = typeof params[0] === 'string' ? params[0].toLowerCase() : '';
+    const filter = this.#store.use(id, context, this.#clock.monotonicMs());
+    if (method === 'eth_uninstallFilter') {
+      if (filter !== undefined) this.#store.delete(id);
+      return () => filter !== undefined;
+    }
+    if (filter === undefined || (method === 'eth_getFilterLogs' && filter.kind === 'blocks')) throw filterNotFound();
+    if (filter.kind === 'remote') return callRemote(method!, filter, context);
+    if (method === 'eth_getFilterChanges' || filter.kind === 'blocks') return poll(filter, context);
+    const logs = await context.connect().call('eth_getLogs', [filter.criteria]);
+    return () => logs;
+  }
+
+  #add(filter: Filter, owner: FilterOwner): string {
+    // Some clients treat the id as a number, and would drop a leading zero.
+    const id = `0x1${toHex(this.#random.bytes(ID_BYTES)).slice(1)}`;
+    if (this.#store.add(id, owner, filter, this.#clock.monotonicMs())) return id;
+    throw rpcError(-32_005, 'too many filters: uninstall some, or use eth_getLogs');
+  }
+}
+
+async function createFilter(method: string, params: unknown[], context: FilterContext): Promise<Filter> {
+  const criteria = method === 'eth_newFilter' ? parseCriteria(params[0]) : undefined;
+  const rpc = context.connect();
+  try {
+    if (method !== PENDING_FILTER) {
+      const cursor = await createCursor(rpc);
+      return criteria === undefined ? { kind: 'blocks', cursor } : { kind: 'logs', cursor, criteria };
+    }
+  } catch (error) {
+    // A backend that does not serve blocks may still have filters of its own.
+    if (!hasCode(error, SERVICE_ERROR)) throw error;
+  }
+  return {
+    kind: 'remote',
+    method,
+    wantsTransactions: params[0] === true,
+    ...(await createRemote(rpc, method, params)),
+  };
+}
+
+async function createRemote(
+  rpc: RpcClient,
+  method: string,
+  params: unknown[],
+): Promise<{ id: string; servicer: string }> {
+  const id = await rpc.call(method, params);
+  if (typeof id !== 'string' || id.length > 100) throw rpcError(-32_603, 'the backend returned an invalid filter id');
+  return { id, servicer: rpc.servicer! };
+}
+
+function parseCriteria(value: unknown): LogCriteria {
+  const { data } = criteriaSchema.safeParse(value);
+  if (data !== undefined) return data;
+  throw rpcError(
+    -32_602,
+    `invalid filter: use fromBlock, toBlock, address and topics, with at most ${MAX_ALTERNATIVES} values`,
+  );
+}
+
+async function poll(filter: Exclude<Filter, { kind: 'remote' }>, context: FilterContext): Promise<Commit> {
+  const { cursor } = filter;
+  for (let tries = 1; ; tries++) {
+    const rpc = context.connect();
+    try {
+      const next = await (filter.kind === 'logs' ? pollLogs(rpc, cursor, filter.criteria) : pollBlocks(rpc, cursor));
+      return () => {
+        // A concurrent poll has delivered these events already.
+        if (filter.cursor !== cursor) return [];
+        filter.cursor = next.cursor;
+        return next.events;
+      };
+    } catch (error) {
+      if (tries === MAX_POLL_TRIES || rpc.servicer === undefined || !isServicerLost(error)) throw error;
+    }
+  }
+}
+
+async function callRemote(
+  method: string,
+  filter: Extract<Filter, { kind: 'remote' }>,
+  context: FilterContext,
+): Promise<Commit> {
+  try {
+    const result = await context.connect(filter.servicer).call(method, [filter.id]);
+    return () => result;
+  } catch (error) {
+    if (filter.method !== PENDING_FILTER) throw isServicerLost(error) ? filterNotFound() : error;
+    if (!isServicerLost(error) && !hasCode(error, SERVICE_ERROR)) throw error;
+    // Each backend has its own view of pending transactions, so there is nothing to catch up on.
+    Object.assign(filter, await createRemote(context.connect(), filter.method, filter.wantsTransactions ? [true] : []));
+    return () => [];
+  }
+}
+
+function isServicerLost(error: unknown): boolean {
+  return hasCode(error, 'GATEWAY_NO_ANSWER') || hasCode(error, 'GATEWAY_SERVICER_UNKNOWN');
+}
+
+/** Client libraries recognise geth's wording, and create the filter again. */
+function filterNotFound(): CodedError {
+  return rpcError(-32_000, 'filter not found');
+}
+
+function rpcError(code: number, message: string): CodedError {
+  return new CodedError(SERVICE_ERROR, message, { error: { code, message } });
+}

@@ -1,0 +1,114 @@
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { Random } from '../../../../runtime/random.ts';
+import { toErrorResponse } from '../core/error-response.ts';
+import { formatRpcResponse, parseRequest, type RpcCall } from '../core/json-rpc.ts';
+import { decodeText, splitJson } from '../core/json-text.ts';
+import { checkResponse } from '../core/response-check.ts';
+import type { Settings } from '../core/settings.ts';
+import { gatewayError } from '../errors.ts';
+import type { GatewayMetrics } from '../metrics.ts';
+import type { RelayCall, Relayer, RelayResult } from '../relayer.ts';
+import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
+import { type Commit, FILTER_METHODS, FilterMethods } from './filter-methods.ts';
+
+const JSON_HEADERS = [{ name: 'content-type', value: 'application/json' }];
+
+export interface FilterRelayerOptions {
+  readonly relayer: Pick<Relayer, 'relay'>;
+  readonly settings: Settings;
+  readonly metrics: GatewayMetrics;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** A relayer that answers filter calls itself, also within a batch, and relays all other calls. */
+export class FilterRelayer {
+  readonly #parts: FilterRelayerOptions;
+  readonly #methods: FilterMethods;
+
+  constructor(parts: FilterRelayerOptions) {
+    this.#parts = parts;
+    this.#methods = new FilterMethods(parts.clock, parts.random);
+    parts.metrics.watchFilters(() => this.#methods.count);
+  }
+
+  relay(call: RelayCall): Promise<RelayResult> {
+    const { method, rpc } = call.request;
+    const hasFilters = method === 'POST' && call.servicer === undefined && rpc.calls.some(isFilterCall);
+    return hasFilters ? this.#answer(call) : this.#parts.relayer.relay(call);
+  }
+
+  async #answer(call: RelayCall): Promise<RelayResult> {
+    const { relayer, settings, clock } = this.#parts;
+    const { application, service, request, signal } = call;
+    const untilMs = call.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms;
+    const clients: RpcClient[] = [];
+    const connect = (servicer?: string): RpcClient => {
+      clients.push(new RpcClient(relayer, { application, service, signal, untilMs, servicer }, request.path));
+      return clients.at(-1)!;
+    };
+    // A filter call without an id has no effect that its sender could see.
+    const own = request.rpc.calls.filter((one) => isFilterCall(one) && one.id !== undefined);
+    const [others, commits] = await Promise.all([
+      this.#relayOthers({ ...call, untilMs }),
+      Promise.all(own.map((one) => this.#methods.run(one, { application, service, connect }).catch(toFailingCommit))),
+    ]);
+    if (signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
+    const answers = own.map((one, i) => respond(one, commits[i]!, request.rpc.isBatch));
+    // Responses stay in the order of their calls, as far as the backend keeps it.
+    const ordered = request.rpc.calls.flatMap((one) =>
+      one.id === undefined ? [] : ((isFilterCall(one) ? answers : others).shift() ?? []),
+    );
+    const text = [...ordered, ...others].join(',');
+    const body = Buffer.from(request.rpc.isBatch && text !== '' ? `[${text}]` : text);
+    const response = { status: text === '' ? 204 : 200, headers: JSON_HEADERS, body };
+    return { response, servicer: clients.find(({ servicer }) => servicer !== undefined)?.servicer ?? '' };
+  }
+
+  /** Returns the responses to the other calls of a batch. Their failure must not fail the batch, which would lose its events. */
+  async #relayOthers(call: RelayCall): Promise<string[]> {
+    const others = call.request.rpc.calls.filter((one) => !isFilterCall(one));
+    if (others.length === 0) return [];
+    const request = parseRequest({
+      ...call.request,
+      body: Buffer.from(`[${others.map(({ text }) => text).join(',')}]`),
+    });
+    const hasIds = others.some(({ id }) => id !== undefined);
+    try {
+      const { response, stream } = await this.#parts.relayer.relay({ ...call, request });
+      stream?.destroy();
+      const text = decodeText(response.body);
+      if (text.startsWith('[') && checkResponse(request.rpc, response).isAnswer) return splitJson(text, others.length);
+      throw gatewayError(
+        'GATEWAY_NO_ANSWER',
+        `The response to the batch has status ${response.status} and is not a batch.`,
+      );
+    } catch (error) {
+      const { text } = toErrorResponse(error, request.rpc);
+      return hasIds && text.startsWith('[') ? splitJson(text, others.length) : [];
+    }
+  }
+}
+
+function isFilterCall({ method, isAmbiguous }: RpcCall): boolean {
+  return FILTER_METHODS.has(method) && !isAmbiguous;
+}
+
+function toFailingCommit(error: unknown): Commit {
+  return () => {
+    throw error;
+  };
+}
+
+/** @throws the gateway's error for a single call, so that it gets its HTTP status */
+function respond(call: RpcCall, commit: Commit, isBatch: boolean): string {
+  try {
+    return formatRpcResponse(call.id!, { result: commit() });
+  } catch (error) {
+    const { code, data } = toErrorRecord(error);
+    if (code === SERVICE_ERROR) return formatRpcResponse(call.id!, { error: data.error });
+    if (!isBatch || !(error instanceof CodedError)) throw error;
+    return toErrorResponse(error, { form: 'json-rpc', isBatch: false, calls: [call], callCount: 1 }).text;
+  }
+}

@@ -1,0 +1,100 @@
+import type { Logger } from 'pino';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
+import { decodeBody } from '../../../../runtime/http/content-coding.ts';
+import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
+import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
+import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
+import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
+import { toClientResponse } from '../core/client-response.ts';
+import type { Settings } from '../core/settings.ts';
+import type { RelayOutcome, SendOptions } from '../transport/types.ts';
+
+const CONNECTIONS = 64;
+const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location']);
+/** The body is decompressed here, and `link` would reveal the endpoint's path. */
+const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link', 'via']);
+
+/** The operator's own endpoints, which are called without a relay. Their addresses and credentials never reach a client. */
+export class Fallbacks {
+  readonly #settings: Settings;
+  readonly #log: Logger;
+  /** By URL. One that a reload has removed only keeps its idle pool. */
+  readonly #endpoints = new Map<string, Endpoint>();
+
+  constructor(settings: Settings, log: Logger) {
+    this.#settings = settings;
+    this.#log = log;
+  }
+
+  /** Never rejects. */
+  send(url: string, request: HttpRequest, options: SendOptions): Promise<RelayOutcome> {
+    const endpoint = this.#endpoints.get(url) ?? new Endpoint(url, this.#settings.config.max_answer_bytes, this.#log);
+    this.#endpoints.set(url, endpoint);
+    return endpoint.send(request, options);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#endpoints.values()].map((endpoint) => endpoint.close()));
+  }
+}
+
+class Endpoint {
+  readonly #url: BackendUrl;
+  readonly #http: HttpClient;
+  readonly #maxBytes: number;
+  /** For headers and errors. A result is not searched for short credentials, which may occur in it by chance. */
+  readonly #strict: Redactor;
+  readonly #results: Redactor;
+  readonly #log: Logger;
+  /** Ensures that an outage is logged once. */
+  #isDown = false;
+
+  constructor(url: string, maxBytes: number, log: Logger) {
+    const { credentials, shortCredentials, addresses } = findSecrets([url], {});
+    this.#url = new BackendUrl(url);
+    this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes });
+    this.#maxBytes = maxBytes;
+    this.#strict = new Redactor([...credentials, ...shortCredentials, ...addresses]);
+    this.#results = new Redactor([...credentials, ...addresses]);
+    this.#log = log;
+  }
+
+  async send({ method, path, headers, body }: HttpRequest, { timeoutMs, signal }: SendOptions): Promise<RelayOutcome> {
+    const { authorization } = this.#url;
+    const login = authorization === null ? [] : ['authorization', authorization];
+    try {
+      const result = await this.#http.call({
+        ...{ method, timeoutMs, signal, path: this.#url.toTarget(path), body: body.length === 0 ? null : body },
+        headers: [...headers.flatMap(({ name, value }) => [name, value]), ...login],
+      });
+      this.#isDown = false;
+      return await this.#toOutcome(result, path);
+    } catch (error) {
+      const { code, data } = toErrorRecord(error);
+      if (code === 'HTTP_TOO_LARGE') return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
+      if (code !== 'HTTP_ABORTED' && !this.#isDown) {
+        this.#isDown = true;
+        this.#log.warn({ origin: this.#url.origin, code, cause: data.cause }, 'a fallback URL failed');
+      }
+      return { reason: code, mayBeDone: code !== 'HTTP_UNREACHABLE' };
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#http.close();
+  }
+
+  async #toOutcome({ status, headers: received, body: raw }: HttpCallResult, path: string): Promise<RelayOutcome> {
+    const coding = raw.length === 0 ? '' : String(received['content-encoding'] ?? '');
+    const body = (status >= 300 ? this.#strict : this.#results).bytes(await decodeBody(coding, raw, this.#maxBytes));
+    const headers = Object.entries(received).flatMap(([name, values]): HttpHeader[] =>
+      [values ?? []].flat().flatMap((text) => {
+        const value = LINK_HEADERS.has(name) ? this.#url.toClientLink(text, path) : text;
+        return value === null || DROPPED_HEADERS.has(name) ? [] : { name, value: this.#strict.text(value) };
+      }),
+    );
+    const response = toClientResponse({ status, headers, body });
+    return response === null ? { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true } : { response };
+  }
+}

@@ -1,0 +1,110 @@
+import type { Clock } from '../../../runtime/clock.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import type { ChainView } from '../node-api/chain-view.ts';
+import type { ServicerState } from './core/reputation.ts';
+import type { Settings } from './core/settings.ts';
+import type { ApplicationMonitor, ApplicationStatus } from './io/application-monitor.ts';
+import type { RoutePicker, Seat } from './route-picker.ts';
+
+export interface ReadinessOptions {
+  readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
+  readonly monitor: Pick<ApplicationMonitor, 'applications'>;
+  readonly picker: Pick<RoutePicker, 'seats'>;
+  readonly settings: Settings;
+  readonly clock: Clock;
+}
+
+interface ServiceReport {
+  readonly ready: boolean;
+  /** Why no servicer can be used; empty if one can. */
+  readonly cause: string;
+  readonly has_fallback: boolean;
+  readonly session_height: number | null;
+  readonly servicers: Readonly<
+    Record<string, { state: ServicerState; score: number; last_failure: string; archival: boolean | null }>
+  >;
+}
+
+/** The body of `/v1/ready`. Anyone can read it, so it contains no API key and no fallback URL. */
+export interface ReadinessReport {
+  readonly ready: boolean;
+  readonly node: { readonly ready: boolean; readonly height: number; readonly block_age_ms: number | null };
+  readonly services: Readonly<Record<string, ServiceReport>>;
+  /** The number of configured applications in each state. */
+  readonly applications: Partial<Record<ApplicationStatus['state'], number>>;
+}
+
+/** Reports which services the gateway can serve. It sends no relays, so it costs nothing. */
+export class Readiness {
+  readonly #parts: ReadinessOptions;
+
+  constructor(parts: ReadinessOptions) {
+    this.#parts = parts;
+  }
+
+  /** @param only a service ID. By default, all services that are configured or that an application is staked for. */
+  async report(only?: string): Promise<ReadinessReport> {
+    const { chain, monitor, settings } = this.#parts;
+    const applications: ReadinessReport['applications'] = {};
+    /** For each service, the first application that can pay for it. */
+    const payers = new Map<string, string | undefined>(
+      Object.keys(settings.config.services).map((id) => [id, undefined]),
+    );
+    for (const [address, { state, services }] of monitor.applications) {
+      applications[state] = (applications[state] ?? 0) + 1;
+      for (const id of services) payers.set(id, payers.get(id) ?? (state === 'staked' ? address : undefined));
+    }
+    const ids = only === undefined ? [...payers.keys()] : [only];
+    const services = await Promise.all(
+      ids.map(async (id) => [id, await this.#reportService(id, payers.get(id))] as const),
+    );
+    const isKnown = chain.height >= 0n;
+    return {
+      ready: services.length > 0 && services.every(([, { ready }]) => ready),
+      node: {
+        ready: isKnown && chain.isReachable,
+        height: Number(chain.height),
+        block_age_ms: isKnown ? Math.max(0, Math.round(chain.ageMs)) : null,
+      },
+      services: Object.fromEntries(services),
+      applications,
+    };
+  }
+
+  async #reportService(service: string, application: string | undefined): Promise<ServiceReport> {
+    const { settings, clock } = this.#parts;
+    const { seats, cause: sessionCause } = await this.#findSeats(service, application);
+    const nowMs = clock.monotonicMs();
+    const cause =
+      sessionCause || (seats.every(({ reputation }) => reputation.isDown(nowMs)) ? 'NO_USABLE_SERVICER' : '');
+    const hasFallback = settings.service(service).fallback_url !== '';
+    const servicers = seats.map(({ address, reputation }) => {
+      const { score, lastFailure, isArchival = null } = reputation;
+      return [
+        address,
+        { state: reputation.state(nowMs), score, last_failure: lastFailure, archival: isArchival },
+      ] as const;
+    });
+    return {
+      ready: cause === '' || hasFallback,
+      cause,
+      has_fallback: hasFallback,
+      session_height: seats[0] === undefined ? null : Number(seats[0].route.session.session_height),
+      servicers: Object.fromEntries(servicers),
+    };
+  }
+
+  async #findSeats(
+    service: string,
+    application: string | undefined,
+  ): Promise<{ seats: readonly Seat[]; cause: string }> {
+    const { chain, picker } = this.#parts;
+    if (!chain.isReachable) return { seats: [], cause: 'NODE_UNREACHABLE' };
+    if (application === undefined) return { seats: [], cause: 'NO_APPLICATION' };
+    try {
+      return { seats: await picker.seats(application, service), cause: '' };
+    } catch (error) {
+      return { seats: [], cause: String(toErrorRecord(error).data.cause ?? 'NOT_DELEGATED') };
+    }
+  }
+}
