@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type * as z from 'zod';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type GatewayConfig, gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
+import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
 import gateway from '../../actors/pocket/gateway/index.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import miner from '../../actors/pocket/miner/index.ts';
@@ -23,6 +23,14 @@ export interface TestServicer {
   /** Directory of the logs. */
   readonly logs: string;
   stop(): Promise<void>;
+}
+
+type GatewayInput = z.input<typeof gatewayConfigSchema>;
+
+export interface TestGateway {
+  readonly url: string;
+  /** Replaces the configuration, as SIGHUP does. */
+  reload(config: GatewayInput): Promise<void>;
 }
 
 /** A node, a backend, and servicers in this thread. Everything listens on loopback, and ends with `stop`. */
@@ -88,21 +96,25 @@ export class RelayWorld {
   }
 
   /** Starts a gateway for the node's application, and returns its URL. */
-  async gateway(config: Partial<GatewayConfig> = {}): Promise<string> {
+  async gateway(config: GatewayInput = {}): Promise<string> {
+    return (await this.startGateway(config)).url;
+  }
+
+  async startGateway(config: GatewayInput = {}): Promise<TestGateway> {
     const home = mkdtempSync(join(this.folder, 'gateway-'));
     const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
     await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
     const applications = [{ address: toHex(this.node.application.address) }];
-    const section = gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...config });
-    const running = await startActor(gateway, {
-      gateway: section,
-      nodeAddressFile: '',
-      keys,
-      addressFile,
-      isBesideNode: false,
+    const toStart = (input: GatewayInput) => ({
+      gateway: gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...input }),
+      ...{ nodeAddressFile: '', keys, addressFile, isBesideNode: false },
     });
+    const running = await startActor(gateway, toStart(config));
     this.ending(async () => running.stop());
-    return readFileSync(addressFile, 'utf8').trim();
+    return {
+      url: readFileSync(addressFile, 'utf8').trim(),
+      reload: async (next) => running.reconfigure?.(toStart(next)),
+    };
   }
 
   /** Has something stopped with the rest. */

@@ -3,7 +3,6 @@ import type { RequestListener } from 'node:http';
 import { after, before, test } from 'node:test';
 import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { gatewayConfigSchema } from './config.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
 
@@ -38,10 +37,7 @@ before(async () => {
   const address = toHex(world.node.application.address);
   url = await world.gateway({
     ...{ timeout_ms: 30_000, try_timeout_ms: 10_000, max_body_bytes: 10_000 },
-    applications: gatewayConfigSchema.shape.applications.parse([
-      { address },
-      { address, api_keys: [API_KEY], requests_per_s: 1 },
-    ]),
+    applications: [{ address }, { address, api_keys: [API_KEY], requests_per_s: 1 }],
   });
 });
 after(() => world.stop());
