@@ -1,6 +1,6 @@
 /**
- * The baseline for relays, run as separate processes. `backend` returns a fixed response, and `proxy URL` only
- * forwards calls. Each prints its URL once it is listening.
+ * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns a fixed result, and with a URL
+ * a proxy that only forwards calls. Each prints its URL once it is listening.
  */
 
 import { HttpClient } from '../../runtime/http/client.ts';
@@ -10,16 +10,21 @@ import { createLog } from '../../runtime/logging/logging.ts';
 
 const LIMITS = { max_connections: 4_096, max_body_bytes: 2 ** 20, max_buffered_bytes: 2 ** 28 };
 const JSON_TYPE = ['content-type', 'application/json'];
-const ANSWER = Buffer.from('{"jsonrpc":"2.0","id":1,"result":"0x1b4f3c2"}');
 
 const [target] = process.argv.slice(2);
 const origin = target === undefined ? undefined : new HttpClient(target, { connections: 64, maxBytes: 2 ** 20 });
 
 async function answer(body: Uint8Array): Promise<ServerReply> {
-  if (origin === undefined) return { status: 200, headers: JSON_TYPE, body: ANSWER };
+  if (origin === undefined) return { status: 200, headers: JSON_TYPE, body: answerCalls(body) };
   const call = { method: 'POST', path: '/', headers: JSON_TYPE, body, timeoutMs: 10_000 };
   const { status, body: received } = await origin.call(call);
   return { status, headers: JSON_TYPE, body: received };
+}
+
+function answerCalls(body: Uint8Array): Uint8Array {
+  const json = JSON.parse(Buffer.from(body).toString() || '{}');
+  const answerOne = ({ id }: { id?: unknown }) => ({ jsonrpc: '2.0', id, result: '0x1b4f3c2' });
+  return Buffer.from(JSON.stringify(Array.isArray(json) ? json.map(answerOne) : answerOne(json)));
 }
 
 const refuse = (error: unknown): ServerReply => ({ status: 500, headers: [], body: Buffer.from(String(error)) });

@@ -1,0 +1,74 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { BIN, until } from '../../test/support/command.ts';
+import { StandInNode, testKey } from '../../test/support/relay-node.ts';
+
+export type Role = 'proxy' | 'servicer' | 'gateway';
+
+export interface Server {
+  readonly url: string;
+  readonly pid: number;
+}
+
+export interface Deployment extends Readonly<Record<Role, Server>> {
+  readonly node: StandInNode;
+}
+
+export const SERVICER_KEY = testKey(1);
+const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
+
+/**
+ * Runs a backend, a plain proxy, and the real servicer and gateway commands, each as a process of its own.
+ * @param profiles if set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when they exit
+ */
+export async function withDeployment<T>(use: (deployment: Deployment) => Promise<T>, profiles?: string): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+  const children: ChildProcess[] = [];
+  const node = await StandInNode.start();
+  // Keep the node's only block from becoming stale.
+  node.ageMs = -3_600_000;
+  const run = (...parameters: string[]): ChildProcess => {
+    children.unshift(spawn(process.execPath, parameters, { stdio: ['ignore', 'pipe', 'inherit'] }));
+    return children[0]!;
+  };
+  const startPlain = async (...parameters: string[]): Promise<Server> => {
+    const { stdout, pid } = run(PLAIN, ...parameters);
+    return { url: String((await once(stdout!, 'data'))[0]).trim(), pid: pid! };
+  };
+  const start = async (role: 'servicer' | 'gateway', seed: Uint8Array, section: object): Promise<Server> => {
+    const layout = homeLayout(join(folder, role));
+    const [keys, addressFile] =
+      role === 'servicer' ? [layout.servicerKeys, layout.relaysAddress] : [layout.gatewayKeys, layout.gatewayAddress];
+    await createKey(keys, { seed, unencrypted: true });
+    mkdirSync(layout.run, { recursive: true });
+    writeFileSync(
+      layout.config,
+      JSON.stringify({ log: { level: 'error' }, [role]: { port: 0, node_url: node.url, ...section } }),
+    );
+    const profiling = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, role)}`];
+    const { pid } = run(...profiling, BIN, role, 'start', '--home', layout.home);
+    const url = await until(addressFile, () => existsSync(addressFile) && readFileSync(addressFile, 'utf8').trim());
+    return { url, pid: pid! };
+  };
+  try {
+    const backend = await startPlain();
+    const proxy = await startPlain(backend.url);
+    const servicer = await start('servicer', SERVICER_KEY.seed, { services: { '0021': { url: backend.url } } });
+    node.stake_servicer(SERVICER_KEY, servicer.url);
+    const gateway = await start('gateway', node.delegate.seed, {
+      applications: [{ address: toHex(node.application.address) }],
+    });
+    return await use({ node, proxy, servicer, gateway });
+  } finally {
+    for (const child of children) if (child.kill()) await once(child, 'exit');
+    await node.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,145 @@
+import { once } from 'node:events';
+import { WebSocket } from 'ws';
+import {
+  decodeAnswers,
+  decodeFrame,
+  encodeFrame,
+  FRAME,
+  RELAYS_PATH,
+  SUBPROTOCOL,
+} from '../../actors/pocket/chain/relays/frames.ts';
+import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
+import { HttpClient } from '../../runtime/http/client.ts';
+import { signedBatchOf } from '../../test/support/relay-transport.ts';
+import { type Deployment, type Role, SERVICER_KEY } from './deployment.ts';
+
+/** Concurrent requests or batches, typical of a moderately loaded gateway. */
+export const AT_ONCE = 32;
+/** A batched relay costs less, so more of them are needed for the same precision. */
+const BATCHED_FACTOR = 3;
+const JSON_TYPE = { name: 'content-type', value: 'application/json' };
+const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
+
+/** Requests that are signed in advance, so that the client takes little CPU time during the measurement. */
+export interface Load {
+  readonly relays: number;
+  /** Returns the latency of each request in ms. @throws if a relay is not served */
+  run(): Promise<number[]>;
+}
+
+export interface Workload {
+  readonly name: string;
+  /** The processes whose CPU time counts. */
+  readonly roles: readonly Role[];
+  prepare(deployment: Deployment, count: number): Load;
+}
+
+/** The servicer joins calls of `eth_getBalance` into JSON-RPC batches, and sends each `eth_call` alone. */
+export const WORKLOADS: readonly Workload[] = [
+  clientCalls('plain proxy', 'proxy', 'eth_getBalance'),
+  relays('WebSocket', 1, 'eth_getBalance'),
+  relays('WebSocket', 32, 'eth_getBalance'),
+  relays('WebSocket', 1, 'eth_call'),
+  relays('WebSocket', 32, 'eth_call'),
+  relays('POST', 1, 'eth_getBalance'),
+  relays('POST', 32, 'eth_getBalance'),
+  clientCalls('client to gateway to servicer, `eth_getBalance`', 'gateway', 'eth_getBalance'),
+];
+
+function callOf(method: string): Uint8Array {
+  return Buffer.from(`{"jsonrpc":"2.0","id":1,"method":"${method}","params":${PARAMS}}`);
+}
+
+function clientCalls(name: string, role: 'proxy' | 'gateway', method: string): Workload {
+  const check = (body: Uint8Array): boolean => Buffer.from(body).includes('"result"');
+  return {
+    name,
+    roles: role === 'proxy' ? ['proxy'] : ['gateway', 'servicer'],
+    prepare(deployment, count) {
+      const bodies = new Array<Uint8Array>(count).fill(callOf(method));
+      return { relays: count, run: () => post(deployment[role].url, '/v1/0021', bodies, check) };
+    },
+  };
+}
+
+function relays(transport: 'WebSocket' | 'POST', size: number, method: string): Workload {
+  const payload = encodeHttpRequest({ method: 'POST', path: '/', headers: [JSON_TYPE], body: callOf(method) });
+  const check = (body: Uint8Array): boolean =>
+    decodeRelayAnswers(body).answers.filter(({ code }) => code === ANSWER.SERVED).length === size;
+  return {
+    name: `${transport}, ${size === 1 ? 'singly' : `${size} in a batch`}, \`${method}\``,
+    roles: ['servicer'],
+    prepare(deployment, count) {
+      const { url } = deployment.servicer;
+      const batches = Array.from({ length: size === 1 ? count : Math.ceil((count * BATCHED_FACTOR) / size) }, () =>
+        signedBatchOf(deployment, SERVICER_KEY, new Array<Uint8Array>(size).fill(payload)),
+      );
+      const run = () =>
+        transport === 'POST' ? post(url, RELAYS_PATH, batches, check) : sendFrames(url, batches, size);
+      return { relays: batches.length * size, run };
+    },
+  };
+}
+
+async function post(
+  url: string,
+  path: string,
+  bodies: readonly Uint8Array[],
+  check: (body: Uint8Array) => boolean,
+): Promise<number[]> {
+  const client = new HttpClient(url, { connections: AT_ONCE, maxBytes: 2 ** 24 });
+  const headers = [JSON_TYPE.name, JSON_TYPE.value];
+  try {
+    return await timeEach(bodies.length, async (i) => {
+      const { status, body } = await client.call({
+        method: 'POST',
+        path,
+        headers,
+        body: bodies[i]!,
+        timeoutMs: 30_000,
+      });
+      if (status !== 200 || !check(body)) throw new Error(`not served (status ${status}): ${Buffer.from(body)}`);
+    });
+  } finally {
+    await client.close();
+  }
+}
+
+/** Sends the batches over one WebSocket, as a gateway does. A batch ends with its last answer. */
+async function sendFrames(url: string, batches: readonly Uint8Array[], size: number): Promise<number[]> {
+  const socket = new WebSocket(url + RELAYS_PATH, SUBPROTOCOL);
+  await once(socket, 'open');
+  const waiting = new Map<number, { left: number; resolve(): void }>();
+  const failed = new Promise<never>((_resolve, reject) => {
+    socket.once('close', () => reject(new Error('the servicer closed the WebSocket')));
+    socket.on('message', (bytes: Buffer) => {
+      const frame = decodeFrame(bytes);
+      if (frame.type !== FRAME.ANSWERS) return reject(new Error(`not served: ${frame.data}`));
+      for (const { id, code } of decodeAnswers(frame).answers) {
+        const batch = waiting.get(Math.floor(id / size))!;
+        if (code !== ANSWER.SERVED) reject(new Error(`not served: code ${code}`));
+        if (--batch.left === 0) batch.resolve();
+      }
+    });
+  });
+  const send = (i: number): Promise<void> =>
+    new Promise((resolve) => {
+      waiting.set(i, { left: size, resolve });
+      socket.send(encodeFrame(FRAME.BATCH, i * size, size, batches[i]));
+    });
+  return Promise.race([failed, timeEach(batches.length, send)]).finally(() => socket.close());
+}
+
+async function timeEach(count: number, request: (index: number) => Promise<void>): Promise<number[]> {
+  const latenciesMs: number[] = [];
+  let next = 0;
+  const client = async (): Promise<void> => {
+    while (next < count) {
+      const begunMs = performance.now();
+      await request(next++);
+      latenciesMs.push(performance.now() - begunMs);
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, client));
+  return latenciesMs;
+}
