@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { vrfOutput, vrfVerify } from '../../actors/pocket/chain/consensus/ecvrf.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { compareBytes, fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { leafSignature, signBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
@@ -10,6 +9,7 @@ import {
   encodeRelayMeta,
   encodeRelayResult,
 } from '../../actors/pocket/chain/relays/relay.ts';
+import { proveRelaySecret, verifyRelaySecret } from '../../actors/pocket/chain/relays/relay-secret.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Tally } from './tally.ts';
@@ -92,10 +92,9 @@ function checkBatch({ gateway_seed, servicer_seed, session_id, relays, expected 
   assert.equal(toHex(response.tree.at(-1)!), expected.response_root);
   assert.equal(toHex(response.signature), expected.response_signature);
   const secret = fromHex(expected.session_secret);
-  const drawn = new TextEncoder().encode('potoroo/relay/session/1\n');
-  const output = vrfVerify(servicerKey, Buffer.concat([drawn, sessionId]), fromHex(expected.session_proof));
-  assert.deepEqual(output?.slice(0, 32), secret);
-  assert.deepEqual(output, vrfOutput(fromHex(expected.session_proof)));
+  assert.deepEqual(verifyRelaySecret(servicerKey, sessionId, fromHex(expected.session_proof)), secret);
+  const own = proveRelaySecret(fromHex(servicer_seed), sessionId);
+  assert.deepEqual([own.proof, own.secret].map(toHex), [expected.session_proof, expected.session_secret]);
   for (const [i, relay] of relays.entries()) {
     assert.equal(toHex(metas[i]!), relay.expected.meta);
     assert.equal(toHex(results[i]!), relay.expected.result);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { minAmount } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
-import { claimCap, priceOfUnits, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
+import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { decodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { readUnitSum, relayAt, verifyRelayPath } from '../../actors/pocket/chain/relays/relay-path.ts';
 import {
@@ -203,6 +203,7 @@ function checkPayment({ expected, ...vector }: SessionVectors['payments'][number
   assert.equal(String(amount), expected.amount);
   const { dao, proposer, owner, servicer } = splitPayment(amount);
   assert.deepEqual([dao, proposer, owner].map(String), [expected.dao, expected.proposer, expected.service_owner]);
-  // The report card of a servicer, which divides this, comes with fishermen.
-  assert.equal(servicer, BigInt(expected.servicer) + BigInt(expected.burned));
+  const card = { service: '0001', reports: [{ samples: 1_000_000, correct: vector.report_card_ppm }] };
+  const kept = splitEarnings(servicer, card, [], new Uint8Array(20))[0]!.amount;
+  assert.deepEqual([kept, servicer - kept].map(String), [expected.servicer, expected.burned]);
 }

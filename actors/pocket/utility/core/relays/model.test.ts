@@ -2,238 +2,258 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { seededRandom } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { sessionId } from '../../../chain/relays/session.ts';
-import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { isProtocolState } from '../../../chain/governance/protocol-state.ts';
+import { lowestPrice } from '../../../chain/relays/price.ts';
+import { decodeTarget } from '../../../chain/relays/relay-mining.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
+import { ALL_POOLS } from '../../../chain/state/pools.ts';
+import { cardScore } from '../../../chain/state/report-cards.ts';
+import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
+import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../testing/chain.ts';
-import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { PlainRelays, type Verdict } from '../../testing/relay-model.ts';
-import { claimOf, type Served, serve } from '../../testing/relays.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
+import { scoreOf } from '../../testing/model/plain-relays.ts';
+import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
+import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
+import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
-const BALANCE = 30_000_000n;
-const SERVICES = ['0001', '0002'];
-const [validator, ...keys] = [1, 2, 3, 4, 5, 6].map(testKey) as [TestKey, ...TestKey[]];
-/** Sessions of four blocks, claims in the two after them, proofs three blocks later; every fine is twice the amount. */
-const TIMES = {
-  blocks_per_session: '4',
-  session_grace: '0',
-  claim_window_open_offset: '0',
-  claim_window_close_offset: '1',
-  proof_window_open_offset: '2',
-  proof_window_close_offset: '1',
-  app_unstaking_blocks: '10',
-  servicer_unstaking_blocks: '10',
-  app_minimum_pause_blocks: '1',
-  servicer_minimum_pause_blocks: '1',
-  app_max_pause_blocks: '3',
-  servicer_max_pause_blocks: '3',
-};
-const GENESIS = genesisText(
-  [validator],
-  keys.map((key): [TestKey, bigint] => [key, BALANCE]),
-  {
-    relays_from_height: 0,
-    params: {
-      ...TIMES,
-      servicers_per_session: '2',
-      app_minimum_stake: '1000000',
-      servicer_minimum_stake: '1000000',
-      app_max_gateways: '1',
+const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
+const FIRST_STAKES = [ACTOR_APP, ACTOR_APP, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_FISHERMAN];
+const BLOCKS = 70;
+
+/** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
+function genesisOf(version: 1 | 2): string {
+  const types = TYPE_NAMES.slice(1, version === 1 ? 5 : 6);
+  const staking = {
+    minimum_stake: '1000000',
+    unstaking_blocks: '16',
+    minimum_pause_blocks: '1',
+    max_pause_blocks: '5',
+  };
+  const params = {
+    ...Object.fromEntries(
+      types.flatMap((type) => Object.entries(staking).map(([name, value]) => [`${type}_${name}`, value])),
+    ),
+    ...{ blocks_per_session: '4', session_grace: '0', servicers_per_session: '2', app_max_gateways: '1' },
+    ...{ claim_window_open_offset: '0', claim_window_close_offset: '1', proof_window_close_offset: '2' },
+    ...{
       proof_requirement_threshold: '100000',
       proof_missing_penalty: '200000',
       proof_request_probability_ppm: '400000',
     },
-  },
-);
-
-const who = fc.nat(keys.length - 1);
-const type = fc.constantFrom(ACTOR_APP, ACTOR_SERVICER);
-const chains = fc.subarray(SERVICES, { minLength: 1 });
-const amount = fc.constantFrom(999_999n, 1_000_000n, 3_000_000n, 9_000_000n);
-const orders = ['Unstake', 'Pause', 'Unpause'] as const;
-const gateways = ['Delegate', 'Undelegate'] as const;
-const anyAction = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('stake' as const), who, type, amount, chains, output: who }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constant('edit' as const), who, type, amount, chains }) },
-  {
-    weight: 2,
-    arbitrary: fc.record({ do: fc.constantFrom(...orders), who, type, signer: fc.option(who, { freq: 3 }) }),
-  },
-  { weight: 1, arbitrary: fc.record({ do: fc.constantFrom(...gateways), who, gateway: who }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('send' as const), who, to: who, amount }) },
-  {
-    weight: 14,
-    arbitrary: fc.record({
-      do: fc.constant('claim' as const),
-      // Mostly those that BEGINNING stakes.
-      ...{ who: fc.constantFrom(0, 2, 3, 4, 2, 3, 4), application: fc.constantFrom(0, 1, 0, 1, 4) },
-      service: fc.constantFrom(...SERVICES),
-      units: fc.constantFrom(1n, 2_000n, 900_000n),
-      late: fc.constantFrom(0n, 0n, 0n, 0n, 4n),
-      isHonest: fc.constantFrom(true, true, false),
-    }),
-  },
-  { weight: 10, arbitrary: fc.record({ do: fc.constant('prove' as const), which: fc.nat(7) }) },
-);
-type Action = typeof anyAction extends fc.Arbitrary<infer T> ? T : never;
-
-interface Made {
-  readonly served: Served;
-  readonly isHonest: boolean;
-  readonly by: TestKey;
+  };
+  const governed = {
+    ...{ acl_owner: KEYS[0]!.hex, target_num_relays: '2000', add_service_fee: '500000' },
+    fisherman_allow_list: KEYS.slice(2)
+      .map(({ hex }) => hex)
+      .sort()
+      .join(),
+  };
+  const rest =
+    version === 1 ? { relays_from_height: 0, params } : { protocol_version: 2, params: { ...params, ...governed } };
+  return genesisText(
+    KEYS.slice(0, 1),
+    KEYS.map((key): [TestKey, bigint] => [key, 60_000_000n]),
+    rest,
+  );
 }
 
 /** The real ledger and the model, side by side. */
 class Pair {
-  readonly source = new RelaySource(GENESIS);
-  readonly chain = new TestChain(GENESIS, this.source);
-  readonly plain = new PlainRelays(keys, BALANCE, this.chain.rules);
-  /** The claims that were made, and whether their records are valid. */
-  readonly #made: Made[] = [];
+  readonly plain: PlainLedger;
+  readonly #source: RelaySource;
+  readonly #chain: TestChain;
+  readonly #supply: bigint;
+  /** How often each outcome occurred. */
+  readonly #seen: Map<string, number>;
 
-  /** Executes one block with the actions that it may contain. */
-  next(actions: readonly Action[], seen: Map<string, number>): void {
-    const height = this.chain.height + 1n;
-    this.plain.begin(height, this.chain.hashOf(height - 1n));
+  constructor(genesis: string, seen: Map<string, number>) {
+    this.plain = new PlainLedger(parseGenesis(genesis), KEYS);
+    this.#source = new RelaySource(genesis);
+    this.#chain = new TestChain(genesis, this.#source);
+    this.#supply = this.#chain.supply;
+    this.#seen = seen;
+  }
+
+  /** Executes one block with those of the actions that are valid in it. */
+  next(count: number, actionAt: (index: number) => Action): void {
+    const height = this.#chain.height + 1n;
+    this.plain.begin(height, this.#chain.hashOf(height - 1n));
     const chosen: PreparedTransaction[] = [];
-    for (const action of actions) {
-      const { message, by, isSound, made } = this.#messageOf(action, height);
-      const one = this.chain.sign(message, by, height);
-      const verdict = this.#try([...chosen, one]);
-      assert.equal(verdict, this.plain.apply(message, by, isSound), `${message.type} at ${height}`);
-      if (verdict !== 'invalid') chosen.push(one);
-      if (verdict === 'done' && made !== undefined) this.#made.push(made);
-      const kind = `${message.type.slice('utility.Message'.length)} ${verdict}`;
-      seen.set(kind, (seen.get(kind) ?? 0) + 1);
+    const expected: Verdict[] = [];
+    for (let index = 0; index < count; index++) {
+      const { message, isSound, onDone } = actionAt(index);
+      const transaction = this.#sign(message, height);
+      const verdict = this.plain.apply(message, isSound);
+      this.#count(`${message.type.slice('utility.Message'.length)} ${verdict}`);
+      if (verdict === 'invalid') {
+        const transactions = [...chosen, transaction];
+        assert.throws(() => this.#chain.execute({ transactions }), CodedError, `${message.type} at ${height}`);
+        continue;
+      }
+      chosen.push(transaction);
+      expected.push(verdict);
+      if (verdict === 'done') onDone?.();
+      if (verdict === 'done' && 'vrfProof' in message) this.#count('mined Proof done');
     }
-    this.chain.next({ transactions: chosen });
-    this.plain.end(validator.hex);
-    this.#compare();
-  }
-
-  #try(transactions: readonly PreparedTransaction[]): Verdict {
-    try {
-      const { receipts } = this.chain.execute({ transactions }).result;
-      return receipts.at(-1)!.code === 0 ? 'done' : 'failed';
-    } catch (error) {
-      assert.ok(error instanceof CodedError, String(error));
-      return 'invalid';
-    }
-  }
-
-  #compare(): void {
-    const { view } = this.chain;
-    for (const { hex } of [...keys, validator])
-      assert.equal(view.accounts.get(hex) ?? 0n, this.plain.accounts.get(hex) ?? 0n);
-    const pool = (address: Uint8Array) => view.pools.get(toHex(address)) ?? 0n;
-    const { app, servicer, dao, reward } = this.plain.pools;
-    const pools = [POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_DAO, POOL_PROPOSER_REWARD].map(pool);
-    assert.deepEqual(pools, [app, servicer, dao, reward]);
-    const {
-      actors,
-      records: { claim: claims },
-    } = this.source.state;
-    const stakes = [...actors].map(([name, one]) => `${name} ${one.stakedAmount} ${one.unstakingHeight}`);
-    const plain = [...this.plain.actors].map(([name, one]) => `${name} ${one.stake} ${one.leaves ?? -1n}`);
-    assert.deepEqual(stakes.sort(), plain.sort());
-    assert.equal(claims.size, this.plain.claims.size);
-    const open = [...claims.values()].reduce((sum, claim) => sum + claim.amount, 0n);
-    const staked = [...actors.values()].filter((one) => one.type === ACTOR_APP);
-    assert.equal(
-      app,
-      staked.reduce((sum, { stakedAmount }) => sum + stakedAmount, open),
-      'stakes and open claims',
+    const receipts = this.#chain.next({ transactions: chosen });
+    const verdicts = receipts.map(({ code }) => (code === 0 ? 'done' : 'failed'));
+    assert.deepEqual(
+      verdicts,
+      expected,
+      `at ${height}: ${receipts.map((one) => one.error || one.messageType).join('; ')}`,
     );
-    assert.equal(this.chain.supply, SUPPLY - this.plain.burned, 'only a missing proof burns');
+    this.plain.end();
+    assert.deepEqual(this.#realState(), this.#plainState());
+    this.#checkSupply();
   }
 
-  #messageOf(action: Action, height: bigint): { message: Message; by: TestKey; isSound: boolean; made?: Made } {
-    const of = (message: Message, by: TestKey, isSound = true) => ({ message, by, isSound });
-    if (action.do === 'prove') {
-      // Those of the session whose proofs are due, and of the one after it.
-      const due = this.#made.filter(({ served }) => served.place.sessionHeight + 9n > height);
-      const made = due[action.which % Math.max(1, due.length)];
-      if (made === undefined) return this.#messageOf({ do: 'send', who: 0, to: 1, amount: 1_000_000n }, height);
-      const seed = this.chain.hashOf(made.served.place.sessionHeight + 6n);
-      return of(made.served.prove(seed, made.by), made.by, made.isHonest);
-    }
-    const key = keys[action.who]!;
-    const signer = key.address;
-    switch (action.do) {
-      case 'claim': {
-        const application = keys[action.application]!;
-        const sessionHeight = ((height > 4n ? height - 4n : 0n) / 4n) * 4n + action.late;
-        const seed = this.plain.sessions.get(sessionHeight)?.seed ?? new Uint8Array(32);
-        const id = sessionId({ height: sessionHeight, seed }, action.service, application.publicKey);
-        const place = { application: application.address, service: action.service, sessionHeight, sessionId: id };
-        // Relays that the application has not signed.
-        const gateway = action.isHonest ? application : validator;
-        const served = serve(place, { servicer: key, gateway }, [action.units, 1n]);
-        return { ...of(claimOf(served, key), key), made: { served, isHonest: action.isHonest, by: key } };
-      }
-      case 'stake': {
-        const serviceUrl = action.type === ACTOR_APP ? '' : 'localhost:1';
-        const rest = { chains: action.chains, amount: action.amount, serviceUrl, output: keys[action.output]!.address };
-        return of(
-          { type: 'utility.MessageStake', actorType: action.type, publicKey: key.publicKey, ...rest, signer },
-          key,
-        );
-      }
-      case 'edit': {
-        const rest = { chains: action.chains, amount: action.amount, serviceUrl: 'localhost:2' };
-        return of({ type: 'utility.MessageEditStake', actorType: action.type, address: signer, ...rest, signer }, key);
-      }
-      case 'send':
-        return of(
-          { type: 'utility.MessageSend', from: signer, to: keys[action.to]!.address, amount: action.amount },
-          key,
-        );
-      case 'Delegate':
-      case 'Undelegate': {
-        const gateway = keys[action.gateway]!.address;
-        return of({ type: `utility.Message${action.do}`, application: signer, gateway, signer }, key);
-      }
-      default: {
-        const by = keys[action.signer ?? action.who]!;
-        const on = { actorType: action.type, address: signer, signer: by.address };
-        return of({ type: `utility.Message${action.do}`, ...on }, by);
-      }
-    }
+  #sign(message: Message, height: bigint): PreparedTransaction {
+    if (message.type === 'utility.MessageDoubleSign')
+      return prepareTransaction(evidenceTransaction(message, NETWORK, 8n));
+    return this.#chain.sign(message, KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!, height);
+  }
+
+  #count(outcome: string): void {
+    this.#seen.set(outcome, (this.#seen.get(outcome) ?? 0) + 1);
+  }
+
+  #realState() {
+    const { view, params, height } = this.#chain;
+    const { actors, records } = this.#source.state;
+    const pools = ALL_POOLS.map(({ name, address }) => [name, view.pools.get(toHex(address)) ?? 0n] as const);
+    return {
+      height,
+      balances: lines([...view.accounts, ...pools].filter(([, amount]) => amount !== 0n)),
+      params: lines([...params].filter(([name]) => !isProtocolState(name))),
+      actors: lines(
+        [...actors.values(), ...view.validators.values()].map((one) => [
+          ...[`${one.type}/${toHex(one.address)}`, one.stakedAmount, one.pausedHeight, one.unstakingHeight, one.chains],
+          ...[
+            one.geoZone,
+            one.gateways.map(toHex),
+            one.revenueShares?.map((share) => [toHex(share.address), share.basisPoints]),
+          ],
+        ]),
+      ),
+      services: lines(
+        [...records.service.values()].map(({ id, owner, now, average, paid }) => [
+          id,
+          owner && toHex(owner),
+          now.computeUnits,
+          lowestPrice(now),
+          now.target && decodeTarget(now.target),
+          average,
+          paid,
+        ]),
+      ),
+      claims: lines([...records.claim].map(([key, one]) => [key, one.amount, one.proved, one.settleHeight])),
+      reports: lines([...records.report].map(([key, one]) => [key, one.proved, one.settleHeight])),
+      cards: lines(
+        [...records.card].flatMap(([servicer, { cards }]) =>
+          cards.map((card) => [`${servicer}/${card.service}`, cardScore(card)]),
+        ),
+      ),
+    };
+  }
+
+  #plainState() {
+    const { height, balances, params, actors, services, claims, reports, results } = this.plain.state;
+    return {
+      height,
+      balances: lines([...balances].filter(([, amount]) => amount !== 0n)),
+      params: lines([...params].filter(([name]) => !isProtocolState(name))),
+      actors: lines(
+        [...actors].map(([name, one]) => [
+          name,
+          one.stake,
+          one.paused ?? -1,
+          one.leaves ?? -1,
+          one.chains,
+          one.zone,
+          one.gateways,
+          one.shares,
+        ]),
+      ),
+      services: lines(
+        [...services].map(([id, one]) => [
+          id,
+          one.owner,
+          one.units,
+          one.lowestUnits,
+          one.target,
+          one.average,
+          one.paid,
+        ]),
+      ),
+      claims: lines([...claims].map(([key, one]) => [key, one.amount, one.proved, one.settles])),
+      reports: lines([...reports].map(([key, one]) => [key, one.proved, one.settles])),
+      cards: lines([...results].map(([name, rows]) => [name, scoreOf(rows)])),
+    };
+  }
+
+  /** Nothing is minted, and each stake pool holds exactly its stakes, plus the open claims for applications. */
+  #checkSupply(): void {
+    const { state } = this.plain;
+    assert.equal(this.#chain.supply, this.#supply - state.burned);
+    const held = STAKE_POOLS.map(() => 0n);
+    for (const { type, stake } of state.actors.values()) held[type]! += stake;
+    for (const { amount } of state.claims.values()) held[ACTOR_APP]! += amount;
+    assert.deepEqual(
+      STAKE_POOLS.map((pool) => state.balance(pool)),
+      held,
+    );
+    assert.ok(held[ACTOR_VALIDATOR]! > 0n);
   }
 }
 
-/** Two applications and three servicers of both services. */
-const BEGINNING = keys.map((_, i): Action => {
-  return {
-    do: 'stake',
-    who: i,
-    type: i < 2 ? ACTOR_APP : ACTOR_SERVICER,
-    amount: 9_000_000n,
-    chains: SERVICES,
-    output: 4 - i,
-  };
-});
-const SUPPLY = new TestChain(GENESIS, new RelaySource(GENESIS)).supply;
+function lines(rows: readonly (readonly unknown[])[]): string[] {
+  return rows.map((row) => row.join(' ')).sort();
+}
 
-test('the ledger matches a simple model for any actions of applications and servicers, in any order', () => {
+/** @returns how often each message type had each outcome */
+function compareWithModel(version: 1 | 2, numRuns: number): Map<string, number> {
   const seen = new Map<string, number>();
-  fc.assert(
-    fc.property(
-      fc.array(fc.array(anyAction, { minLength: 2, maxLength: 8 }), { minLength: 30, maxLength: 45 }),
-      (blocks) => {
-        const pair = new Pair();
-        pair.next(BEGINNING, seen);
-        for (const actions of blocks) pair.next(actions, seen);
-      },
-    ),
-    { numRuns: 14, seed: 14 },
-  );
-  const found = JSON.stringify(Object.fromEntries([...seen].sort()));
-  for (const kind of ['Stake done', 'Stake failed', 'Claim done', 'Claim invalid', 'Proof done', 'Proof invalid']) {
-    assert.ok((seen.get(kind) ?? 0) > 20, `${kind}: ${found}`);
-  }
+  const genesis = genesisOf(version);
+  const run = (seed: bigint): void => {
+    const pair = new Pair(genesis, seen);
+    const messages = new RandomMessages(seededRandom(seed), pair.plain.state, KEYS);
+    pair.next(KEYS.length, (i) => ({
+      message: messages.stake(KEYS[i]!, FIRST_STAKES[i]!, 9_000_000n, SERVICES),
+      isSound: true,
+    }));
+    for (let block = 1; block < BLOCKS; block++) pair.next(block % 10, () => messages.next());
+  };
+  fc.assert(fc.property(fc.noBias(fc.bigInt(0n, 2n ** 63n)), run), {
+    numRuns,
+    endOnFailure: true,
+  });
+  return seen;
+}
+
+function requireSeen(seen: ReadonlyMap<string, number>, types: readonly string[], verdicts: readonly Verdict[]): void {
+  const missing = types
+    .flatMap((type) => verdicts.map((verdict) => `${type} ${verdict}`))
+    .filter((one) => !seen.has(one));
+  assert.deepEqual(missing, [], JSON.stringify([...seen].sort()));
+}
+
+test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', () => {
+  const seen = compareWithModel(2, 12);
+  const staking = ['Send', 'Stake', 'EditStake', 'Unstake', 'Pause', 'Unpause', 'Delegate', 'Undelegate'];
+  const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
+  requireSeen(seen, [...staking, ...others], ['done', 'failed']);
+  requireSeen(seen, ['Claim', 'Proof', 'Report', 'ReportProof', 'DoubleSign'], ['done', 'invalid']);
+  requireSeen(seen, ['mined Proof'], ['done']);
+});
+
+test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {
+  const seen = compareWithModel(1, 4);
+  requireSeen(seen, ['Stake', 'Claim', 'Proof'], ['done', 'invalid']);
+  requireSeen(seen, ['Service', 'RevenueShare', 'Report', 'ChangeParameter'], ['invalid']);
 });

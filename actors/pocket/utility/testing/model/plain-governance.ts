@@ -1,0 +1,75 @@
+import { toHex } from '../../../chain/encoding/hex.ts';
+import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import { numberIn, type PlainState, windowsOf } from './plain-state.ts';
+
+/** Governance in the plain model, for the parameters that the random messages change and the feature `burn_fees`. */
+export class PlainGovernance {
+  burnsFees = false;
+  #switchHeight: bigint | null = null;
+  #upgradeHeight: bigint | null = null;
+  readonly #state: PlainState;
+
+  constructor(state: PlainState) {
+    this.#state = state;
+  }
+
+  begin(): void {
+    if (this.#switchHeight !== this.#state.height) return;
+    this.burnsFees = !this.burnsFees;
+    this.#switchHeight = null;
+  }
+
+  /** Returns false if the message fails. */
+  apply(message: GovernanceMessage): boolean {
+    const state = this.#state;
+    const isOwned = message.type === 'utility.MessageChangeParameter' && !message.name.endsWith('_owner');
+    if (state.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') !== toHex(message.signer)) return false;
+    switch (message.type) {
+      case 'utility.MessageChangeParameter':
+        if (!this.#isConsistent(message.name, new Map(state.params).set(message.name, message.value))) return false;
+        state.params.set(message.name, message.value);
+        return true;
+      case 'utility.MessageDaoTreasury':
+        return state.move('DAO', message.action === 'send' ? toHex(message.to) : null, message.amount);
+      case 'utility.MessageUpgrade':
+        if (
+          message.height === 0n ? this.#upgradeHeight === null : message.version <= 2 || !this.#isStart(message.height)
+        )
+          return false;
+        this.#upgradeHeight = message.height || null;
+        return true;
+      case 'utility.MessageFeature': {
+        const isUnchanged = message.enabled === this.burnsFees;
+        if (this.#switchHeight === null && (isUnchanged || message.height === 0n)) return false;
+        if (message.height !== 0n && !this.#isStart(message.height)) return false;
+        this.#switchHeight = isUnchanged ? null : message.height || null;
+        return true;
+      }
+    }
+  }
+
+  #isStart(height: bigint, params: ReadonlyMap<string, string> = this.#state.params): boolean {
+    const { next } = windowsOf(this.#state.sessions.at(-1)!);
+    return height >= next && (height - next) % numberIn(params, 'blocks_per_session') === 0n;
+  }
+
+  #isConsistent(name: string, params: ReadonlyMap<string, string>): boolean {
+    const { sessions, height } = this.#state;
+    const value = (of: string): bigint => numberIn(params, of);
+    const [blocks, ppm] = [value('blocks_per_session'), value('proof_request_probability_ppm')];
+    const { claimClose, last } = windowsOf({ height: 0n, params });
+    const current = windowsOf(sessions.at(-1)!);
+    const pending = [this.#switchHeight, this.#upgradeHeight].filter((at) => at !== null);
+    return [
+      value('proposer_percentage_of_fees') <= 100n && value('target_num_relays') > 0n,
+      claimClose < 2n * blocks,
+      value('proof_window_close_offset') >= value('claim_window_close_offset'),
+      value('proofs_per_block') >= value('claims_per_block'),
+      value('proof_missing_penalty') * ppm >= value('proof_requirement_threshold') * (1_000_000n - ppm),
+      value('app_unstaking_blocks') > last && value('servicer_unstaking_blocks') > last,
+      !/^(app|servicer)_unstaking/.test(name) || sessions.every((one) => windowsOf(one).last <= height + value(name)),
+      name !== 'blocks_per_session' ||
+        (current.claimClose < current.next + blocks && pending.every((at) => this.#isStart(at, params))),
+    ].every(Boolean);
+  }
+}

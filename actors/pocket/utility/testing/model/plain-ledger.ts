@@ -1,0 +1,252 @@
+import { toHex } from '../../../chain/encoding/hex.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+} from '../../../chain/state/actor.ts';
+import type { ClaimId } from '../../../chain/state/claim.ts';
+import type { Genesis } from '../../../chain/state/genesis.ts';
+import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import type { Message, MessageDoubleSign, MessageStake } from '../../../chain/transactions/messages.ts';
+import type { MessageService } from '../../../chain/transactions/service-messages.ts';
+import type { TestKey } from '../fixtures.ts';
+import { PlainGovernance } from './plain-governance.ts';
+import { beginSessions, claim, prove, report, settle } from './plain-relays.ts';
+import { isActive, numberIn, type PlainActor, PlainState, STAKE_POOLS, TYPE_NAMES } from './plain-state.ts';
+
+/** What becomes of a transaction: it makes its block invalid, it costs its fee and does nothing, or it succeeds. */
+export type Verdict = 'invalid' | 'failed' | 'done';
+
+const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shares: [] };
+
+/** The rules of the ledger, written as plainly as possible. The model test compares the real ledger with it. */
+export class PlainLedger {
+  readonly state: PlainState;
+  readonly #governance: PlainGovernance;
+  readonly #keys: ReadonlyMap<string, TestKey>;
+  /** The claims, reports and proofs of this block, by type and session. */
+  readonly #taken = new Map<string, bigint>();
+
+  /** @param genesis with accounts and validators only */
+  constructor({ params, accounts, validators }: Genesis, keys: readonly TestKey[]) {
+    this.state = new PlainState(params);
+    this.#governance = new PlainGovernance(this.state);
+    this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
+    for (const { address, amount } of accounts) this.state.balances.set(toHex(address), amount);
+    for (const validator of validators)
+      this.#add({ ...validator, actorType: ACTOR_VALIDATOR, amount: validator.stakedAmount });
+    this.state.balances.set(
+      'ValidatorStakePool',
+      validators.reduce((sum, one) => sum + one.stakedAmount, 0n),
+    );
+  }
+
+  begin(height: bigint, beacon: Uint8Array): void {
+    const { state } = this;
+    state.height = height;
+    state.inForce = new Map(state.params);
+    state.before = new Map([...state.actors].map(([name, actor]) => [name, { ...actor }]));
+    this.#taken.clear();
+    this.#governance.begin();
+    beginSessions(state, beacon);
+  }
+
+  /** @param isSound for a proof: true if its record was signed and priced as the session requires */
+  apply(message: Message, isSound: boolean): Verdict {
+    const { state } = this;
+    if (message.type === 'utility.MessageDoubleSign') return this.#slash(message) ? 'done' : 'invalid';
+    if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
+    if ('chains' in message && message.chains.length > 0) {
+      if (message.chains.length > state.param(`${TYPE_NAMES[message.actorType]}_max_chains`)) return 'invalid';
+    }
+    const signer = toHex('from' in message ? message.from : message.signer);
+    const fee = state.param(feeName(message));
+    if (state.balance(signer) < fee) return 'invalid';
+    if ('sessionHeight' in message && !this.#submit(message, isSound)) return 'invalid';
+    state.move(signer, 'FeeCollector', fee);
+    return 'sessionHeight' in message || this.#execute(message, signer) ? 'done' : 'failed';
+  }
+
+  end(): void {
+    const { state } = this;
+    const validators = [...state.before.values()].filter((one) => one.type === ACTOR_VALIDATOR && isActive(one));
+    const proposer = validators.map(({ key }) => key.hex).sort()[0]!;
+    state.move(
+      'FeeCollector',
+      proposer,
+      (state.balance('FeeCollector') * state.param('proposer_percentage_of_fees')) / 100n,
+    );
+    state.move('FeeCollector', this.#governance.burnsFees ? null : 'DAO', state.balance('FeeCollector'));
+    const blocks = numberIn(state.sessions.at(-1)!.params, 'blocks_per_session');
+    state.move('ProposerReward', proposer, state.balance('ProposerReward') / blocks);
+    settle(state);
+    for (const [name, actor] of state.actors) {
+      const { type, key, paused, leaves } = actor;
+      if (leaves === state.height) {
+        state.move(STAKE_POOLS[type]!, actor.output, actor.stake);
+        state.actors.delete(name);
+        for (const card of state.results.keys())
+          if (type === ACTOR_SERVICER && card.startsWith(key.hex)) state.results.delete(card);
+      } else if (
+        paused !== null &&
+        leaves === null &&
+        state.height - paused > state.param(`${TYPE_NAMES[type]}_max_pause_blocks`)
+      ) {
+        state.unstake(actor);
+      }
+    }
+  }
+
+  #submit(message: Extract<Message, ClaimId>, isSound: boolean): boolean {
+    const { state } = this;
+    const { type, sessionHeight } = message;
+    const limit = type.includes('Report') ? 'reports' : type === 'utility.MessageClaim' ? 'claims' : 'proofs';
+    const params = state.session(sessionHeight)?.params;
+    const quota = `${type} ${state.isVersion2 ? sessionHeight : 0}`;
+    const taken = this.#taken.get(quota) ?? 0n;
+    if (params === undefined || taken >= numberIn(params, `${limit}_per_block`)) return false;
+    const isAccepted =
+      type === 'utility.MessageClaim'
+        ? claim(state, message)
+        : type === 'utility.MessageReport'
+          ? report(state, message)
+          : prove(state, message, isSound);
+    if (isAccepted) this.#taken.set(quota, taken + 1n);
+    return isAccepted;
+  }
+
+  #execute(message: Exclude<Message, ClaimId | MessageDoubleSign>, signer: string): boolean {
+    const { state } = this;
+    if (isGovernanceMessage(message)) return this.#governance.apply(message);
+    if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
+    if (message.type === 'utility.MessageStake') return this.#stake(message, signer);
+    if (message.type === 'utility.MessageService') return this.#putService(message, signer);
+    const [type, address] =
+      'actorType' in message
+        ? [message.actorType, message.address]
+        : 'servicer' in message
+          ? [ACTOR_SERVICER, message.servicer]
+          : [ACTOR_APP, message.application];
+    const actor = state.actorFor(type, address, message.signer);
+    if (actor === undefined || actor.leaves !== null) return false;
+    const change = (isAllowed: boolean, fields: Partial<PlainActor>): boolean =>
+      isAllowed && Boolean(Object.assign(actor, fields));
+    switch (message.type) {
+      case 'utility.MessageEditStake': {
+        const { amount: stake, chains, geoZone: zone = '' } = message;
+        return change(stake >= actor.stake && state.move(signer, STAKE_POOLS[type]!, stake - actor.stake), {
+          stake,
+          chains,
+          zone,
+        });
+      }
+      case 'utility.MessageUnstake':
+        if (this.#isLastValidator(actor)) return false;
+        state.unstake(actor);
+        return true;
+      case 'utility.MessagePause':
+        return change(actor.paused === null && !this.#isLastValidator(actor), { paused: state.height });
+      case 'utility.MessageUnpause': {
+        const blocks = state.param(`${TYPE_NAMES[type]}_minimum_pause_blocks`);
+        return change(actor.paused !== null && state.height >= actor.paused + blocks, { paused: null });
+      }
+      case 'utility.MessageRevenueShare':
+        return change(signer === actor.output, {
+          shares: message.shares.map((one) => [toHex(one.address), one.basisPoints]),
+        });
+      default: {
+        const others = actor.gateways.filter((one) => one !== toHex(message.gateway));
+        if (message.type === 'utility.MessageUndelegate')
+          return change(others.length < actor.gateways.length, { gateways: others });
+        return change(others.length < state.param('app_max_gateways'), {
+          gateways: [...others, toHex(message.gateway)].sort(),
+        });
+      }
+    }
+  }
+
+  #stake(message: MessageStake, signer: string): boolean {
+    const { state } = this;
+    const { actorType: type, amount } = message;
+    const key = this.#keys.get(toHex(message.publicKey))!;
+    if (state.actor(type, key.address) !== undefined || amount < state.param(`${TYPE_NAMES[type]}_minimum_stake`))
+      return false;
+    if (type === ACTOR_FISHERMAN && !state.inForce.get('fisherman_allow_list')!.includes(key.hex)) return false;
+    if (!state.move(signer, STAKE_POOLS[type]!, amount)) return false;
+    this.#add(message);
+    return true;
+  }
+
+  #add({
+    actorType: type,
+    publicKey,
+    output,
+    amount,
+    chains,
+    geoZone = '',
+  }: Omit<MessageStake, 'type' | 'signer'>): void {
+    const key = this.#keys.get(toHex(publicKey))!;
+    this.state.actors.set(`${type}/${key.hex}`, {
+      ...NEW_ACTOR,
+      type,
+      key,
+      output: toHex(output),
+      stake: amount,
+      chains,
+      zone: geoZone,
+    });
+  }
+
+  #putService({ id, computeUnits, methods }: MessageService, signer: string): boolean {
+    const { state } = this;
+    const owner = state.services.get(id)?.owner ?? null;
+    if (owner === null) {
+      const isServed = [...state.before.values()].some(
+        ({ type, chains }) => type === ACTOR_SERVICER && chains.includes(id),
+      );
+      if (isServed && signer !== state.inForce.get('acl_owner')) return false;
+      if (!state.move(signer, 'DAO', state.param('add_service_fee'))) return false;
+    } else if (owner !== signer) return false;
+    const lowestUnits = BigInt(Math.min(...[computeUnits, ...methods.map(({ units }) => units)].map(Number)));
+    Object.assign(state.service(id), { owner: signer, units: computeUnits, lowestUnits });
+    return true;
+  }
+
+  #slash({ address, first }: MessageDoubleSign): boolean {
+    const { state } = this;
+    const actor = state.actor(ACTOR_VALIDATOR, address);
+    if (
+      actor === undefined ||
+      !state.before.has(`${ACTOR_VALIDATOR}/${toHex(address)}`) ||
+      actor.punished >= first.height
+    )
+      return false;
+    const burned = (actor.stake * state.param('double_sign_burn_percentage')) / 100n;
+    state.move('ValidatorStakePool', null, burned);
+    actor.stake -= burned;
+    actor.punished = first.height;
+    if (this.#isLastValidator(actor)) return true;
+    if (isActive(actor)) actor.paused = state.height;
+    if (actor.leaves === null && actor.stake < state.param('validator_minimum_stake')) state.unstake(actor);
+    return true;
+  }
+
+  #isLastValidator(actor: PlainActor): boolean {
+    const active = [...this.state.actors.values()].filter((one) => one.type === ACTOR_VALIDATOR && isActive(one));
+    return active.length === 1 && active[0] === actor;
+  }
+}
+
+function needsVersion2(message: Message): boolean {
+  if ('actorType' in message)
+    return 'geoZone' in message || [ACTOR_FISHERMAN, ACTOR_GATEWAY].includes(message.actorType);
+  return isGovernanceMessage(message) || /Service|Share|Report/.test(message.type);
+}
+
+function feeName(message: Message): string {
+  const words = message.type.slice('utility.Message'.length).split(/(?=[A-Z])/);
+  if ('actorType' in message) words.push(TYPE_NAMES[message.actorType]!);
+  return `message_${words.join('_').toLowerCase()}_fee`;
+}
