@@ -78,6 +78,9 @@ describe('configuration', () => {
   it('shows no password', () => {
     for (const config of [
       { database: { pasword: 'hunter2' } },
+      { servicer: { services: { '0021': { url: 'htps://node.example/hunter2?key=hunter2' } } } },
+      { servicer: { services: { '0021': 'https://node.example/?key=hunter2' } } },
+      { servicer: { valkey_url: 'valkey://:hunter2@a:6379,b:0' } },
       { databse: { url: 'postgres://me:hunter2@db/chain' } },
       { database: 'POSTGRES://me:hunter2@db/chain' },
       { database: { schema: 'postgres://me:1/hunter2@db/chain' } },

@@ -82,12 +82,15 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   };
 }
 
+/** A backend's URL may have a key anywhere in it. */
+const SECRET_KEY = /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$/;
+
 /** Builds an error that names the key and its value, with the schema's description as advice. */
 function invalid(schema: z.ZodType, name: string, parsed: ParsedText, issue: z.core.$ZodIssue): CodedError {
   const unknownKey = issue.code === 'unrecognized_keys' ? issue.keys[0]! : null;
   const path = unknownKey === null ? issue.path : [...issue.path, unknownKey];
   const key = path.map(String).join('.') || '(file)';
-  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null);
+  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null && !SECRET_KEY.test(key));
   const line = parsed.lineOf(path);
   const described = schemaAt(schema, issue.path);
   const fix =

@@ -37,6 +37,7 @@ export interface TestGateway {
 export class RelayWorld {
   readonly node: StandInNode;
   readonly folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
+  readonly #staked = new Set<number>();
   readonly #ends: (() => Promise<unknown>)[] = [];
 
   private constructor(node: StandInNode) {
@@ -55,14 +56,14 @@ export class RelayWorld {
     return listenHttp(server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
   }
 
-  /** A servicer for service 0021. */
+  /** A servicer for service 0021. A second one with the same number is another relayer of the same key. */
   async servicer(
     number: number,
     backend: string,
     config: z.input<typeof servicerConfigSchema> = {},
   ): Promise<TestServicer> {
     const key = testKey(number);
-    const home = join(this.folder, `servicer-${number}`);
+    const home = mkdtempSync(join(this.folder, `servicer-${number}-`));
     const keys = join(home, 'keys');
     await createKey(keys, { seed: key.seed, unencrypted: true });
     const section = servicerConfigSchema.parse({
@@ -83,7 +84,8 @@ export class RelayWorld {
       { miner: mining as unknown as Behaviour<Protocol> },
     );
     const url = readFileSync(addressFile, 'utf8').trim();
-    this.node.stake_servicer(key, url);
+    if (!this.#staked.has(number)) this.node.stake_servicer(key, url);
+    this.#staked.add(number);
     let isStopped = false;
     const stop = async (): Promise<void> => {
       if (isStopped) return;

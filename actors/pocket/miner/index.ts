@@ -81,6 +81,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   };
 
   let isBusy = false;
+  let isStopped = false;
   const follow = async (height: bigint): Promise<void> => {
     if (isBusy || chain.params === undefined) return;
     isBusy = true;
@@ -93,11 +94,12 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     } finally {
       isBusy = false;
     }
+    // A block that arrived in the meantime may be the last of a window.
+    if (chain.height !== height && !isStopped) void follow(chain.height);
   };
   const chain = new ChainView({ api, clock, log, onHeight: (height) => void follow(height) });
 
   let cancel = (): void => undefined;
-  let isStopped = false;
   const keep = async (): Promise<void> => {
     try {
       await logs.sync();

@@ -222,3 +222,15 @@ test('no relays are served beyond what the stake pays for', async () => {
   const codes = answers.map(({ code }) => code);
   assert.deepEqual(codes, [ANSWER.SERVED, ANSWER.SERVED, ANSWER.ALLOWANCE_SPENT]);
 });
+
+test('readiness is reported by service without naming a backend, and HEAD is answered like GET', async () => {
+  const statusOf = async (path: string, method: string) => (await fetch(servicer.url + path, { method })).status;
+  for (const method of ['GET', 'HEAD']) {
+    const paths = ['/v1/health', '/v1/ready', '/v1/ready/0021', '/v1/ready/0099', '/v1/ready/0077'];
+    assert.deepEqual(await Promise.all(paths.map((path) => statusOf(path, method))), [200, 503, 200, 503, 503]);
+  }
+  const text = await (await fetch(`${servicer.url}/v1/ready`)).text();
+  const backend = { state: 'down', cause: 'ECONNREFUSED', calls: 0, streams: 0 };
+  assert.deepEqual(JSON.parse(text).services['0099'], { ready: false, backend });
+  assert.doesNotMatch(text, /127\.0\.0\.1|secret/);
+});

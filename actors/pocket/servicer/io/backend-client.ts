@@ -19,6 +19,7 @@ export type SendOptions = Omit<HttpCall, keyof BackendRequest>;
 
 /** Headers of the client's own WebSocket handshake. Nodes reject an unknown `origin`, which the gateway has already checked. */
 const HANDSHAKE_HEADER = /^(?:sec-websocket-|origin$)/i;
+const TOKENS = /[\w!#$%&'*+.^`|~-]+/g;
 
 /** The connections to one backend, with its credentials and limits. All methods throw the errors of `HttpClient.call`. */
 export class BackendClient {
@@ -98,7 +99,7 @@ export class BackendClient {
     const url = this.#socketUrl;
     // The HTTP login applies to a ws_url without one only on the same host.
     const isSameHost = new URL(url.origin).hostname === new URL(this.url.origin).hostname;
-    const socket = new WebSocket(url.origin + url.toTarget(path), {
+    const socket = new WebSocket(url.origin + url.toTarget(path), subprotocolsOf(headers), {
       headers: {
         ...Object.fromEntries(forwarded.map(({ name, value }) => [name, value])),
         ...this.#configuredHeaders(url.authorization ?? (isSameHost ? this.url.authorization : null)),
@@ -167,6 +168,11 @@ export class BackendClient {
       ...Object.fromEntries(Object.entries(this.#config.headers).map(([name, value]) => [name.toLowerCase(), value])),
     };
   }
+}
+
+function subprotocolsOf(headers: readonly HttpHeader[]): string[] {
+  const offers = headers.filter(({ name }) => name.toLowerCase() === 'sec-websocket-protocol');
+  return [...new Set(offers.flatMap(({ value }) => value.match(TOKENS) ?? []))];
 }
 
 function unreachable(error: unknown): CodedError {

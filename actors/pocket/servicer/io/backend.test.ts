@@ -134,11 +134,13 @@ test('credentials and the address are masked wherever the backend echoes them', 
       .end(gzipSync(`${echo} abc 0xabc mainnet-archive`));
   });
   const url = `http://user:long-password@${host}/${KEY}?apikey=abc&network=mainnet-archive`;
-  const { call } = open(t, { url, headers: { 'x-token': 'Bearer a/b+c/secret' } });
+  const { call, backend } = open(t, { url, headers: { 'x-token': 'Bearer a/b+c/secret' } });
   const [failed, served] = [await call({ path: '/fail' }), await call()];
   for (const secret of [KEY, host, encodeURIComponent(host), 'apikey=abc', btoa('user:long-password'), 'c/secret'])
     assert.ok(!JSON.stringify([failed, served]).includes(secret), secret);
   assert.match(failed.body, / \*\*\* 0xabc mainnet-archive$/);
+  const rpcError = backend.redact(Buffer.from('{"id":1,"error":{"message":"unknown key abc"}}'));
+  assert.match(Buffer.from(rpcError).toString(), /unknown key \*\*\*"/);
   assert.match(served.body, / abc 0xabc mainnet-archive$/, 'a result is not changed by a coincidence');
 });
 
@@ -180,7 +182,11 @@ test('an untrusted certificate counts as down and is logged once; ca_file makes 
 
   const { call, backend } = open(t, { url, ca_file: certFile });
   assert.equal((await call()).body, 'ok');
-  const { socket } = await backend.dial({ path: '/sub?key=mine', headers: [] });
+  const { socket } = await backend.dial({
+    path: '/sub?key=mine',
+    headers: [{ name: 'Sec-WebSocket-Protocol', value: 'graphql-ws, b, b' }],
+  });
+  assert.equal(socket?.protocol, 'graphql-ws');
   const message = once(socket!, 'message');
   socket!.resume();
   assert.equal(

@@ -6,6 +6,7 @@ import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
 import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
+import { toByteText } from '../core/json-spans.ts';
 
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
 /** One entry of a `link` header: its target and its parameters. */
@@ -20,6 +21,8 @@ const BYTE_HEADERS: ReadonlySet<string> = new Set([
 ]);
 /** These name the backend's machines by addresses that the configuration does not contain. */
 const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
+/** The `error` member of a JSON-RPC response follows only its version and id. */
+const ERROR_START_BYTES = 96;
 const EMPTY = new Uint8Array();
 
 /** Turns a backend's response into one for the client, without the backend's address and credentials. */
@@ -42,7 +45,7 @@ export class ResponseFilter {
   response({ method, path }: HttpRequest, result: HttpCallResult): HttpResponse {
     const { status } = result;
     const hasNoBody = method === 'HEAD' || status === 204 || status === 304;
-    const body = hasNoBody ? EMPTY : (status >= 300 ? this.#strict : this.#results).bytes(result.body);
+    const body = hasNoBody ? EMPTY : this.#redactorFor(status, result.body).bytes(result.body);
     const isDecoded = result.headers['content-encoding'] !== undefined;
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
     const headers: HttpHeader[] = [];
@@ -71,12 +74,18 @@ export class ResponseFilter {
   }
 
   message(message: Uint8Array): Uint8Array {
-    return this.#results.bytes(message);
+    return this.#redactorFor(200, message).bytes(message);
   }
 
   /** The operator's log may contain the backend's address, but not its credentials. */
   logText(text: string): string {
     return this.#credentials.text(text);
+  }
+
+  /** JSON-RPC sends its errors with status 200. */
+  #redactorFor(status: number, body: Uint8Array): Redactor {
+    const start = toByteText(body.subarray(0, ERROR_START_BYTES));
+    return status >= 300 || (start.includes('"error"') && !start.includes('"result"')) ? this.#strict : this.#results;
   }
 
   #rewriteLinks(name: string, value: string, path: string): string | null {

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { StakeMonitor } from './stake-monitor.ts';
+
+test('an unstaked key and a staked service without backend are each logged once, and an outage is not', async () => {
+  let isAway = true;
+  const ask = async (_path: string, { address }: { address: string }) => {
+    if (isAway) throw new CodedError('HTTP_UNREACHABLE', 'away');
+    if (address === 'new') throw new CodedError('ACTOR_NOT_FOUND', 'unknown');
+    return { chains: ['0021', '0022'], paused_height: -1, unstaking_height: -1 };
+  };
+  const { log, lines } = recordLog();
+  const monitor = new StakeMonitor({
+    ...{ api: { ask: ask as never }, clock: new VirtualClock(), log },
+    ...{ addresses: ['new', 'staked'], backends: new Map([['0021', {}]]) },
+  });
+  await monitor.start();
+  assert.equal(lines.length, 0);
+  isAway = false;
+  await monitor.start();
+  await monitor.start();
+  assert.deepEqual(
+    lines.map(({ servicer, service }) => servicer ?? service),
+    ['new', '0022'],
+  );
+  assert.deepEqual(
+    [...monitor.keys.values()].map(({ state }) => state),
+    ['unstaked', 'staked'],
+  );
+});
