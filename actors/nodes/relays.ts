@@ -74,9 +74,9 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
     };
     return backoffGroup(config, part, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
   }
-  const { node_url, password_file, claim_below_fee } = servicer;
+  const { node_url, password_file, claim_below_fee, valkey_url } = servicer;
   const common = { ...place, keys: layout.servicerKeys };
-  const miner: MinerStart = { node_url, password_file, claim_below_fee, ...common, logs: layout.relays };
+  const miner: MinerStart = { node_url, password_file, claim_below_fee, valkey_url, ...common, logs: layout.relays };
   const intake: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
   const intakeSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', intake), servicer);
   return backoffGroup(config, part, [

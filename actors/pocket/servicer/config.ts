@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 
 const httpUrl = z
   .string()
@@ -127,6 +128,9 @@ export const servicerConfigSchema = z.strictObject({
     .record(serviceIdSchema, backendSchema)
     .default({})
     .describe('The backend of each service, by service ID: {"0021": {"url": "http://127.0.0.1:8545"}}.'),
+  valkey_url: valkeyUrlSchema.describe(
+    'URL of a Valkey server or cluster through which several relayers serve the same keys. If empty, relays are logged to files, and only one process may serve a key.',
+  ),
   max_connections: z.int().min(1).max(100_000).default(4_096).describe('Maximum number of incoming connections.'),
   max_body_bytes: z
     .int()

@@ -3,6 +3,7 @@ import { openResources } from '../../../runtime/actor/resources.ts';
 import { ByteBudget } from '../../../runtime/http/byte-budget.ts';
 import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { createRelayServer } from '../../../runtime/http/server.ts';
+import { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';
 import { ChainView } from '../node-api/chain-view.ts';
@@ -12,6 +13,7 @@ import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
 import { Backends } from './io/backends.ts';
 import { SessionCache } from './io/session-cache.ts';
+import { SharedRelayStore } from './io/shared-relay-store.ts';
 import { StakeMonitor } from './io/stake-monitor.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
@@ -32,7 +34,8 @@ async function open(
   const chain = new ChainView({ api, clock, log });
   const miner = context.peer(minerProtocol);
   const backends = new Backends(servicer.services, metrics, log);
-  const store = new LocalRelayStore(miner);
+  const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
+  const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);
   const stakes = new StakeMonitor({ api, addresses, backends: backends.byService, clock, log });
   const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, store };
@@ -75,6 +78,7 @@ async function open(
       await Promise.all([sockets.drain(servicer.drain_timeout_ms), drainHttp(server, servicer.drain_timeout_ms)]);
       chain.stop();
       stakes.stop();
+      valkey?.close();
       await Promise.all([api.close(), backends.close()]);
     },
   };
