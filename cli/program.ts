@@ -61,7 +61,7 @@ Exit codes: 0 success, 1 failure, 2 usage error. Every error message begins with
   for (const command of commands) potoroo.addCommand(command);
   inheritAll(potoroo);
   addFieldOptions(potoroo);
-  potoroo.hook('preAction', (_, command) => setOutputField(command.opts<{ field?: string }>().field));
+  potoroo.hook('preAction', (_, command) => setOutputField(command.optsWithGlobals<{ field?: string }>().field));
   return potoroo;
 }
 

@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict';
 import { Registry } from 'prom-client';
+import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
+import type { Tip } from '../../actors/pocket/persistence/protocol.ts';
 import { silent, startActor, type TestActor } from '../../actors/pocket/persistence/testing/harness.ts';
 import { type UtilityStart, utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import type { Behaviour, Context, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { systemRandom } from '../../runtime/random.ts';
+
+const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
 type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & { genesis: string };
 
@@ -19,21 +25,28 @@ type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & { genesis: s
 export class RealLedger {
   readonly persistence: TestActor;
   readonly #utility: Behaviour<UtilityProtocol>;
+  readonly #start: UtilityStart;
 
-  private constructor(persistence: TestActor, behaviour: Behaviour<UtilityProtocol>) {
+  private constructor(persistence: TestActor, behaviour: Behaviour<UtilityProtocol>, start: UtilityStart) {
+    this.#start = start;
     this.persistence = persistence;
     this.#utility = behaviour;
   }
 
   static async start(url: string, options: StartOptions): Promise<RealLedger> {
-    const { genesis, relaysFrom = null } = options;
+    const { genesis, relaysFrom = null, upgradeV2 } = options;
     const persistence = await startActor(url, options);
     const asks = persistence.ask as unknown as Record<string, (body: unknown) => Promise<unknown>>;
     const peer = { tell: () => true, ask: (name: string, body: unknown) => asks[name]!(body), ready: true };
     const context: Context<UtilityProtocol, UtilityStart> = {
       name: 'utility',
       incarnation: 1,
-      config: { utility: utilityConfigSchema.parse({ verify_threads: 0 }), genesis: parseGenesis(genesis), relaysFrom },
+      config: {
+        utility: utilityConfigSchema.parse({ verify_threads: 0 }),
+        genesis: parseGenesis(genesis),
+        relaysFrom,
+        upgradeV2,
+      },
       clock: systemClock,
       random: systemRandom,
       log: silent,
@@ -47,7 +60,7 @@ export class RealLedger {
     };
     const behaviour = await utility.start(context);
     await behaviour.ready?.();
-    return new RealLedger(persistence, behaviour);
+    return new RealLedger(persistence, behaviour, context.config);
   }
 
   async stop(): Promise<void> {
@@ -67,6 +80,7 @@ export class RealLedger {
         timestamp_ms: tip.timestamp_ms + 500n,
         proposer: tip.validators[0]!.address,
         quorumCertificate: tip.commitQc ?? new Uint8Array(),
+        ...this.#beaconAfter(tip),
       },
       envelope(),
     );
@@ -78,6 +92,16 @@ export class RealLedger {
     await this.persistence.ask.commit({ blockHash, commitQc });
     await this.#utility.rebound?.('persistence');
     return block;
+  }
+
+  /** From protocol version 2 on, the proposer must be one of the first test keys. */
+  #beaconAfter(tip: Tip) {
+    const { genesis, upgradeV2 } = this.#start;
+    const [from, height] = [firstBeaconHeight(genesis.params, upgradeV2), tip.height + 1n];
+    if (from === null || height < from) return {};
+    const { seed } = KEYS.find(({ address }) => equalBytes(address, tip.validators[0]!.address))!;
+    const previous = tip.beacon ?? tip.blockHash;
+    return { beacon: { previous, proof: proveBeacon(seed, { networkId: genesis.networkId, height, previous }) } };
   }
 
   execute(block: Uint8Array): Promise<{ blockHash: Uint8Array }> {

@@ -4,18 +4,27 @@ import { after, before, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
+import { type ExportedState, exportGenesis } from '../../actors/pocket/chain/state/export-genesis.ts';
+import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
+import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
+import { exportState } from '../../actors/pocket/persistence/io/export-state.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
+import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
+import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
+import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';
 
 interface OlderChain {
@@ -145,5 +154,82 @@ test("an earlier release's blocks lead to the same states, whether relays are ac
     await ledger.stop();
     await origin.stop();
   }
+  await sql.end();
+});
+
+test('a chain from an earlier release crosses into version 2, is governed, and stops before an unknown version', async () => {
+  const old = connect(server.url, 'potoroo');
+  await old`drop schema if exists potoroo cascade`;
+  await old.end();
+  await restore('potoroo');
+  const genesis = parseGenesis(older.genesis);
+  const config = { upgrade_v2: { height: Number(BEGIN), owner: owner.hex } };
+  const options = { genesis: older.genesis, ...scheduleOf(genesis, config), interval: 62 };
+  let ledger = await RealLedger.start(server.url, options);
+  const tip = () => ledger.persistence.ask.tip({});
+  const signer = owner.address;
+  const sign = (message: Message, nonce = message.type as string): Uint8Array =>
+    signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: BEGIN + 10n }, owner.seed).bytes;
+  const change = (name: string, value: string) =>
+    sign({ type: 'utility.MessageChangeParameter', name, value, signer }, name);
+  await assert.rejects(ledger.advance([change('message_send_fee', '5')]), /needs protocol version 2/);
+  while ((await tip()).height < BEGIN) await ledger.advance();
+  await assert.rejects(ledger.advance([change('blocks_per_session', '10')]), /PARAM_CONFLICT/);
+  await ledger.advance([
+    change('message_send_fee', '5'),
+    sign({ type: 'utility.MessageUpgrade', version: 3, height: 2n * BEGIN, signer }),
+    sign({ type: 'utility.MessageFeature', name: 'burn_fees', enabled: true, height: 2n * BEGIN, signer }),
+    sign({ type: 'utility.MessageDaoTreasury', action: 'send', to: testKey(40).address, amount: 7n, signer }),
+  ]);
+  await ledger.advance();
+  const transfer = await ledger.advance([sign({ type: 'utility.MessageSend', from: signer, to: signer, amount: 1n })]);
+  assert.equal((await ledger.balances(testKey(40)))[0], 7n);
+  assert.deepEqual(await toldToJoiners(), { relays_from_height: Number(BEGIN), ...config });
+
+  const sql = connect(server.url, 'potoroo');
+  const rows = async (query: Promise<readonly object[]>) => (await query).map((row) => Object.values(row).join());
+  assert.deepEqual(await rows(sql`select * from v_protocol`), ['2,3,120']);
+  assert.deepEqual(await rows(sql`select * from v_features`), ['burn_fees,false,120']);
+  const history = sql`select height, value from v_param_history where name = 'message_send_fee' order by height`;
+  assert.deepEqual(await rows(history), ['0,10000', '61,5']);
+  assert.deepEqual(await rows(sql`select name from v_params where value = ${DEFAULT_OWNER}`), []);
+
+  // A snapshot has the changed fee and the pending upgrade.
+  const { ask } = ledger.persistence;
+  const restored = await RealLedger.start(server.url, { ...options, schema: 'restored' });
+  const manifest = await until('the snapshot', async () => (await ask.manifest({ height: 62n })).manifest ?? false);
+  for (const index of (await restored.persistence.ask.restoreBegin({ manifest })).missing) {
+    await restored.persistence.ask.restoreChunk({ index, chunk: (await ask.chunk({ height: 62n, index })).chunk! });
+  }
+  await restored.persistence.ask.restoreEnd({});
+  await restored.follow(transfer);
+  await restored.stop();
+
+  while ((await tip()).height < 2n * BEGIN - 1n) await ledger.advance();
+  await ledger.stop();
+  for (const upgradeV2 of [undefined, { height: 120, owner: owner.hex }, { height: 60, owner: leaver.hex }]) {
+    await assert.rejects(RealLedger.start(server.url, { ...options, upgradeV2 }), { code: 'UPGRADE_MISMATCH' });
+  }
+  ledger = await RealLedger.start(server.url, options);
+  await assert.rejects(ledger.advance(), { code: 'UPGRADE_NEEDED', message: /Block 120 needs protocol version 3/ });
+  await ledger.stop();
+
+  const database = new Database({
+    ...{ url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined },
+  });
+  const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
+  assert.deepEqual(faults, []);
+  // Height 57 is in version 1 and has no relays. Both have an unstaking actor.
+  for (const height of [HEIGHT, 63n]) {
+    const { state } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => exportState(tx, height));
+    const exported = exportGenesis(genesis, state, { networkId: 'test-2' });
+    const supply = ({ accounts, pools }: Pick<ExportedState, 'accounts' | 'pools'>) =>
+      [...accounts, ...pools].reduce((sum, { amount }) => sum + amount, 0n);
+    assert.equal(supply(exported), supply(state));
+    assert.equal(ledgerRules(exported).fees.get('message_send_fee'), height === HEIGHT ? 10_000n : 5n);
+  }
+  await rollBack(database, { blocks: BEGIN, genesis });
+  await database.close();
+  assert.deepEqual(await rows(sql`select * from v_protocol`), ['1,,']);
   await sql.end();
 });

@@ -1,11 +1,8 @@
-import { writeFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
-import { hasCode } from '../../../runtime/errors.ts';
-import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
-import { genesisValidator, hashGenesisText } from '../init/genesis.ts';
+import { note, usageError } from '../../terminal/terminal.ts';
+import { genesisValidator } from '../init/genesis.ts';
 import {
   DEFAULT_VERSION,
   networkParams,
@@ -15,6 +12,8 @@ import {
   RECOMMENDED_STAKE,
 } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
+import { exportCommand } from './export-command.ts';
+import { writeGenesisFile } from './write-file.ts';
 
 interface Flags {
   chainId: string;
@@ -26,16 +25,15 @@ interface Flags {
   json: boolean;
 }
 
-const NO_OWNER =
-  'No --owner was given, so nobody can change a parameter, schedule an upgrade or spend DAO funds on this network.';
+const REQUIRED = ['chain-id', 'validator', 'account'];
 
 export function genesisCommand(): Command {
   return new Command('genesis')
     .description('Create the genesis file of a new network, with its first validators and funded accounts')
     .argument('<file>', 'output file; must not exist')
-    .requiredOption('--chain-id <id>', 'unique ID of the network')
-    .requiredOption('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable', collect)
-    .requiredOption('--account <address=amount>', 'account and its balance in uPOKT; repeatable', collect)
+    .option('--chain-id <id>', 'unique ID of the network (required)')
+    .option('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable (required)', collect)
+    .option('--account <address=amount>', 'account and its balance in uPOKT; repeatable (required)', collect)
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
     .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
     .addOption(protocolVersionOption().default(String(DEFAULT_VERSION)))
@@ -52,7 +50,19 @@ Example:
       --validator KEY1@node1.example.org:42069 --validator KEY2@node2.example.org:42069
 `,
     )
-    .action(write);
+    .action((file: string, flags: Flags, self: Command) => {
+      requireOptions(self);
+      write(file, flags);
+    })
+    .addCommand(exportCommand());
+}
+
+/** Commander would demand required options of the subcommand too. */
+function requireOptions(command: Command): void {
+  for (const option of command.options) {
+    if (!REQUIRED.includes(option.name()) || command.getOptionValue(option.attributeName()) !== undefined) continue;
+    command.error(`error: required option '${option.flags}' not specified`);
+  }
 }
 
 function collect(one: string, before: string[] = []): string[] {
@@ -83,18 +93,7 @@ function write(file: string, { chainId, validator, account, stake, owner, protoc
   };
   // Parsing validates the entries, and serializing writes out every default.
   const genesis = parseGenesisFile(JSON.stringify(entries), file);
-  const text = genesisJson(genesis);
-  try {
-    writeFileSync(file, text, { flag: 'wx' });
-  } catch (error) {
-    if (hasCode(error, 'EEXIST'))
-      throw usageError(`${file} already exists. The genesis file of a network must not change`);
-    throw error;
-  }
+  writeGenesisFile(file, genesis, json);
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
-  if (owner === undefined) note(NO_OWNER);
-  const made = { file, genesis_sha256: hashGenesisText(text) };
-  if (json) printJson(made);
-  else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
 }

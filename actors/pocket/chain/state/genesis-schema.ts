@@ -115,10 +115,10 @@ function addressText(input: unknown): string {
   return toHex(addressOf((input as { public_key: Uint8Array }).public_key));
 }
 
-const NOT_STARTED = 'expected -1: genesis validators cannot be paused or unstaking';
-const validator = actor(ACTOR_VALIDATOR)
-  .refine((entry) => entry.pausedHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['paused_height'] })
-  .refine((entry) => entry.unstakingHeight === NO_HEIGHT, { error: NOT_STARTED, path: ['unstaking_height'] });
+const validator = actor(ACTOR_VALIDATOR).refine((entry) => entry.unstakingHeight === NO_HEIGHT, {
+  error: 'expected -1: genesis validators cannot be unstaking',
+  path: ['unstaking_height'],
+});
 
 /** Values are texts in the state; the earlier node's file has numbers for some. */
 const paramValue = z.union(

@@ -5,7 +5,7 @@ import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from './account.ts';
-import type { Actor } from './actor.ts';
+import { type Actor, isActive } from './actor.ts';
 import { actorOptionsJson } from './actor-options.ts';
 import { type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
@@ -88,7 +88,9 @@ function checkWhole(genesis: Genesis): void {
     const fix = `expected at least block_interval_ms (${genesis.blockInterval_ms})`;
     throw invalid('empty_block_interval_ms', genesis.emptyBlockInterval_ms, fix);
   }
-  if (genesis.voteWeight === 'stake' && validators.every(({ stakedAmount }) => stakedAmount === 0n)) {
+  const active = validators.filter(isActive);
+  if (active.length === 0) throw invalid('validators', 'all paused', 'expected at least one with paused_height -1');
+  if (genesis.voteWeight === 'stake' && active.every(({ stakedAmount }) => stakedAmount === 0n)) {
     throw invalid(
       'validators',
       '0 uPOKT staked',
@@ -133,6 +135,11 @@ const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exi
 const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
 
 function requireV1State(file: GenesisFile): void {
+  const paused = file.validators.findIndex((actor) => !isActive(actor));
+  if (paused >= 0) {
+    const fix = 'expected -1: genesis validators cannot be paused in protocol version 1';
+    throw invalid(`validators[${paused}].paused_height`, Number(file.validators[paused]!.pausedHeight), fix);
+  }
   for (const name of ['gateways', 'services', 'report_cards'] as const) {
     if (file[name].length > 0) throw invalid(name, `${file[name].length} entries`, NOT_V2);
   }

@@ -22,6 +22,7 @@ import {
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { UpgradeV2 } from '../../chain/governance/activation.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
@@ -139,6 +140,7 @@ export async function startActor(
     snapshots?: string;
     interval?: number;
     relaysFrom?: number | null;
+    upgradeV2?: UpgradeV2 | undefined;
   } = {},
 ): Promise<TestActor> {
   const committed: bigint[] = [];
@@ -161,6 +163,7 @@ export async function startActor(
       },
       genesis: parseGenesis(options.genesis ?? testGenesis()),
       relaysFrom: options.relaysFrom ?? null,
+      upgradeV2: options.upgradeV2,
       snapshots,
     },
     clock: systemClock,

@@ -94,7 +94,7 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
   }
 }
 
-function balancesAt(sql: Sql, table: 'account' | 'pool', height: bigint): AsyncIterable<AccountRow[]> {
+export function balancesAt(sql: Sql, table: 'account' | 'pool', height: bigint): AsyncIterable<AccountRow[]> {
   return sql<AccountRow[]>`
     select k.address, l.amount from ${sql(`${table}_latest`)} k cross join lateral (
       select b.amount from ${sql(table)} b where b.address = k.address and b.height <= ${height}
@@ -102,7 +102,7 @@ function balancesAt(sql: Sql, table: 'account' | 'pool', height: bigint): AsyncI
     order by k.address`.cursor(SLICE_ROWS);
 }
 
-function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
+export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
   return sql<ParamRow[]>`
     select name, value, height from (
       select distinct on (name) name, value, height from param where height <= ${height}

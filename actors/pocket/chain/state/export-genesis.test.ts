@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
+import { equalBytes } from '../encoding/hex.ts';
+import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
+import type { Account } from './account.ts';
+import { exportGenesis } from './export-genesis.ts';
+import { parseGenesis } from './parse-genesis.ts';
+import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from './pools.ts';
+import { defaultService } from './service.ts';
+
+const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
+  TestKey,
+  TestKey,
+  TestKey,
+  TestKey,
+  TestKey,
+  TestKey,
+];
+const amountOf = (list: readonly Account[], address: Uint8Array) =>
+  list.find((one) => equalBytes(one.address, address))?.amount;
+
+test('an export refunds open claims, pays out unstaking actors, and keeps what does not depend on a height', () => {
+  const revenue_shares = [{ address: owner.hex, basis_points: 100 }];
+  const previous = parseGenesis(
+    genesisText([active, paused], [[leaver, 1n]], {
+      protocol_version: 2,
+      applications: [{ ...stakedEntry(app, 1_000n), gateways: [owner.hex], geo_zone: 'eu' }],
+      servicers: [
+        { ...stakedEntry(leaver, 500n), unstaking_height: 900 },
+        { ...stakedEntry(servicer, 700n), revenue_shares },
+      ],
+    }),
+  );
+  const claim = { servicer: leaver.address, application: app.address, service: '0001', sessionHeight: 60n };
+  const cards = [{ service: '0001', reports: [{ samples: 2, correct: 1 }] }];
+  const service = { ...defaultService('0001'), name: 'Example', owner: owner.address, average: 9n };
+  const pending = {
+    upgrade_version: '3',
+    upgrade_height: '600',
+    'feature.burn_fees': 'off@600',
+    'feature.next': 'on@600',
+  };
+  const exported = exportGenesis(
+    previous,
+    {
+      ...{ timestamp_ms: 5_000n, accounts: previous.accounts, pools: previous.pools, services: [service] },
+      actors: [
+        previous.validators[0]!,
+        { ...previous.validators[1]!, pausedHeight: 77n },
+        { ...previous.applications[0]!, stakedAmount: 900n },
+        ...previous.servicers,
+      ],
+      params: new Map([...previous.params, ...Object.entries(pending), ['message_send_fee', '5']]),
+      claims: [{ ...claim, root: new Uint8Array(), amount: 100n, proved: true, settleHeight: 200n }],
+      reportCards: [leaver, servicer].map(({ address }) => ({ servicer: address, cards })),
+    },
+    { networkId: 'again', owner: owner.hex },
+  );
+  assert.deepEqual(exported.applications, previous.applications);
+  assert.deepEqual(exported.servicers, previous.servicers.slice(1));
+  assert.deepEqual(
+    exported.validators.map(({ pausedHeight }) => pausedHeight),
+    [-1n, 0n],
+  );
+  assert.equal(amountOf(exported.accounts, leaver.address), 501n);
+  assert.deepEqual(
+    [POOL_APP_STAKE, POOL_SERVICER_STAKE].map((pool) => amountOf(exported.pools, pool)),
+    [1_000n, 700n],
+  );
+  assert.deepEqual([exported.services, exported.reportCards], [[service], [{ servicer: servicer.address, cards }]]);
+  const { params } = exported;
+  assert.deepEqual(
+    [params.get('message_send_fee'), params.get('message_send_fee_owner'), pendingUpgrade(params)],
+    ['5', owner.hex, null],
+  );
+  assert.deepEqual(listFeatures(params), [{ name: 'burn_fees', isEnabled: true, switchHeight: null }]);
+});

@@ -1,0 +1,125 @@
+import { fromHex, toHex } from '../encoding/hex.ts';
+import {
+  featureEntry,
+  isProtocolState,
+  listFeatures,
+  type Params,
+  PROTOCOL_VERSION,
+  protocolVersion,
+} from '../governance/protocol-state.ts';
+import { LATEST_VERSION } from '../governance/versions.ts';
+import { type Account, amountsByAddress } from './account.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+  type Actor,
+  NO_HEIGHT,
+} from './actor.ts';
+import type { Claim } from './claim.ts';
+import { type Genesis, genesisJson } from './genesis.ts';
+import { addedByRelays, isOwnerParam } from './params.ts';
+import { parseGenesis } from './parse-genesis.ts';
+import {
+  POOL_APP_STAKE,
+  POOL_FISHERMAN_STAKE,
+  POOL_GATEWAY_STAKE,
+  POOL_SERVICER_STAKE,
+  POOL_VALIDATOR_STAKE,
+} from './pools.ts';
+import type { ReportCards } from './report-cards.ts';
+import type { Service } from './service.ts';
+
+/** The part of a state that a new chain can start from. */
+export interface ExportedState {
+  readonly timestamp_ms: bigint;
+  readonly accounts: readonly Account[];
+  readonly pools: readonly Account[];
+  readonly actors: readonly Actor[];
+  readonly params: Params;
+  readonly claims: readonly Claim[];
+  readonly services: readonly Service[];
+  readonly reportCards: readonly ReportCards[];
+}
+
+const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
+  [ACTOR_APP, POOL_APP_STAKE],
+  [ACTOR_SERVICER, POOL_SERVICER_STAKE],
+  [ACTOR_FISHERMAN, POOL_FISHERMAN_STAKE],
+  [ACTOR_VALIDATOR, POOL_VALIDATOR_STAKE],
+  [ACTOR_GATEWAY, POOL_GATEWAY_STAKE],
+]);
+
+/**
+ * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing may stay
+ * pending: open claims return to their applications, and unstaking actors are paid out.
+ * @param previous supplies the settings that are not state, such as the block interval
+ * @param owner replaces all owners
+ * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
+ */
+export function exportGenesis(
+  previous: Genesis,
+  state: ExportedState,
+  { networkId, owner }: { readonly networkId: string; readonly owner?: string | undefined },
+): Genesis {
+  const [accounts, pools] = [new Map(amountsByAddress(state.accounts)), new Map(amountsByAddress(state.pools))];
+  const staying: Actor[] = [];
+  for (const actor of refundClaims(state)) {
+    if (actor.unstakingHeight === NO_HEIGHT) {
+      staying.push({ ...actor, pausedHeight: actor.pausedHeight === NO_HEIGHT ? NO_HEIGHT : 0n });
+    } else {
+      add(pools, STAKE_POOLS.get(actor.type)!, -actor.stakedAmount);
+      add(accounts, actor.output, actor.stakedAmount);
+    }
+  }
+  const ofType = (type: number): Actor[] => staying.filter((actor) => actor.type === type);
+  const servicers = new Set(ofType(ACTOR_SERVICER).map(({ address }) => toHex(address)));
+  const draft: Genesis = {
+    ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true },
+    accounts: toAccounts(accounts),
+    pools: toAccounts(pools),
+    validators: ofType(ACTOR_VALIDATOR),
+    applications: ofType(ACTOR_APP),
+    servicers: ofType(ACTOR_SERVICER),
+    fishermen: ofType(ACTOR_FISHERMAN),
+    gateways: ofType(ACTOR_GATEWAY),
+    services: [...state.services],
+    reportCards: state.reportCards.filter(({ servicer }) => servicers.has(toHex(servicer))),
+    params: exportParams(state.params, owner),
+  };
+  // Parsing validates the result, sorts it, and adds the parameters of later versions.
+  return parseGenesis(genesisJson(draft));
+}
+
+/** The actors, with each open claim added to its application's stake. The amount is still in the stake pool. */
+function refundClaims({ actors, claims }: ExportedState): Actor[] {
+  const claimed = new Map<string, bigint>();
+  for (const { application, amount } of claims) add(claimed, application, amount);
+  return actors.map((actor) => {
+    const refund = actor.type === ACTOR_APP ? (claimed.get(toHex(actor.address)) ?? 0n) : 0n;
+    return { ...actor, stakedAmount: actor.stakedAmount + refund };
+  });
+}
+
+function exportParams(params: Params, owner: string | undefined): Params {
+  const values = [...params, ...addedByRelays(params)].filter(([name]) => !isProtocolState(name));
+  const enabled = listFeatures(params).filter(({ isEnabled }) => isEnabled);
+  return new Map([
+    ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),
+    [PROTOCOL_VERSION, String(Math.max(LATEST_VERSION, protocolVersion(params)))],
+    ...enabled.map((feature) => featureEntry({ ...feature, switchHeight: null })),
+  ]);
+}
+
+function add(balances: Map<string, bigint>, address: Uint8Array, amount: bigint): void {
+  const key = toHex(address);
+  balances.set(key, (balances.get(key) ?? 0n) + amount);
+}
+
+function toAccounts(balances: ReadonlyMap<string, bigint>): Account[] {
+  return [...balances]
+    .filter(([, amount]) => amount > 0n)
+    .map(([address, amount]) => ({ address: fromHex(address), amount }));
+}

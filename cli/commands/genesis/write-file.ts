@@ -1,0 +1,25 @@
+import { writeFileSync } from 'node:fs';
+import { type Genesis, genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
+import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
+import { hasCode } from '../../../runtime/errors.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { hashGenesisText } from '../init/genesis.ts';
+
+const NO_OWNER =
+  'No --owner was given, so nobody governs this network: no parameter can change, and no upgrade can be scheduled.';
+
+/** Writes a new genesis file, and prints its hash followed by `facts`. @throws USAGE if the file exists */
+export function writeGenesisFile(file: string, genesis: Genesis, json: boolean, facts: object = {}): void {
+  const text = genesisJson(genesis);
+  try {
+    writeFileSync(file, text, { flag: 'wx' });
+  } catch (error) {
+    if (hasCode(error, 'EEXIST'))
+      throw usageError(`${file} already exists. The genesis file of a network must not change`);
+    throw error;
+  }
+  if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
+  const made = { file, genesis_sha256: hashGenesisText(text), ...facts };
+  if (json) printJson(made);
+  else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
+}
