@@ -1,10 +1,10 @@
 import { Command } from 'commander';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { genesisValidator } from '../init/genesis.ts';
 import {
-  DEFAULT_VERSION,
   networkParams,
   ownerParams,
   parseOwner,
@@ -36,7 +36,7 @@ export function genesisCommand(): Command {
     .option('--account <address=amount>', 'account and its balance in uPOKT; repeatable (required)', collect)
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
     .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
-    .addOption(protocolVersionOption().default(String(DEFAULT_VERSION)))
+    .addOption(protocolVersionOption().default(String(LATEST_VERSION)))
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',

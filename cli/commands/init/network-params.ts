@@ -36,9 +36,6 @@ export const NETWORK_PARAMS: Readonly<Record<string, number>> = {
   proof_window_close_offset: 8 * MINUTE,
 };
 
-/** The protocol version of a new network. */
-export const DEFAULT_VERSION = 1;
-
 export function networkParams(version: number): Readonly<Record<string, number>> {
   if (!hasRule(version, 'stakedGateways')) return NETWORK_PARAMS;
   return { ...NETWORK_PARAMS, gateway_unstaking_blocks: 3 * WEEK, gateway_max_pause_blocks: WEEK };

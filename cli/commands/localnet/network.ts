@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
+import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
 import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
@@ -21,7 +21,6 @@ import { withoutPassword } from '../../../runtime/logging/secrets.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { loadAccounts } from '../../load/accounts.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
-import { DEFAULT_VERSION } from '../init/network-params.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
@@ -76,7 +75,7 @@ export interface NetworkOptions {
   readonly databaseUrl: string | undefined;
   /** A file of genesis entries that override the defaults of a new network. */
   readonly genesis?: string | undefined;
-  /** Undefined keeps the existing network, or means the default version for a new one. */
+  /** Undefined keeps the existing network, or means the latest version for a new one. */
   readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID, in addition to the network's own API. */
   readonly services?: Readonly<Record<string, string>> | undefined;
@@ -169,7 +168,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
   const serving = options.relays === false ? undefined : await planServing(validators, ports, options.services);
-  const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? DEFAULT_VERSION);
+  const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
   const owner = hasRule(version, 'governance') ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,

@@ -63,7 +63,9 @@ function staticConditions(params: Params, next: RelayRules): Condition[] {
   return [
     ...actors.map((actor) => atMost(`${actor}_minimum_pause_blocks`, `${actor}_max_pause_blocks`)),
     // An unstaking actor must stay slashable for as long as evidence is accepted.
-    ...['validator', ...RELAY_ACTORS].map((actor) => atMost('validator_max_evidence_age_in_blocks', `${actor}_unstaking_blocks`)),
+    ...['validator', ...RELAY_ACTORS].map((actor) =>
+      atMost('validator_max_evidence_age_in_blocks', `${actor}_unstaking_blocks`),
+    ),
     {
       names: ['blocks_per_session', ...WINDOWS],
       holds: lastSettlement < MAX_OPEN_SESSIONS * next.blocksPerSession,

@@ -1,10 +1,10 @@
-import type { AccountRow } from '../protocol.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import { decodeClaim } from '../../chain/state/claim.ts';
 import type { ExportedState } from '../../chain/state/export-genesis.ts';
 import { decodeReportCards } from '../../chain/state/report-cards.ts';
 import { decodeService } from '../../chain/state/service.ts';
+import type { AccountRow } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt } from './load-state.ts';
 import { readExtent } from './read-chain.ts';
