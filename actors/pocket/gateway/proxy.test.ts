@@ -156,7 +156,8 @@ describe('tries', () => {
     const leave = new AbortController();
     three.reset(() => leave.abort());
     await assert.rejects(post(url, callOf('eth_call'), { signal: leave.signal }));
-    await once(three.received[0]!.response, 'close');
+    const { response } = three.received[0]!;
+    if (!response.destroyed) await once(response, 'close');
     await reload({ services: { '0021': { timeout_ms: 100 } } });
     const late = await post(url, [callOf('eth_call', [], 'a'), callOf('eth_call', [], 'b')]);
     assert.deepEqual([late.status, late.json.map(({ id }: { id: string }) => id)], [502, ['a', 'b']]);

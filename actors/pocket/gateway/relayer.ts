@@ -98,6 +98,9 @@ export class Relayer {
     const result = (await this.#askServicers(delivery)) ?? (await this.#askFallback(delivery)) ?? delivery.poorResult;
     if (result !== undefined) return result;
     if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
+    if (delivery.lastFailure === 'RELAY_REQUEST_FORBIDDEN' && !delivery.mayBeDone) {
+      throw gatewayError('GATEWAY_METHOD_DENIED', 'The servicers do not serve it.');
+    }
     const warning = delivery.mayBeDone && !delivery.isRead ? ' The request may have been executed.' : '';
     throw gatewayError('GATEWAY_NO_ANSWER', `Last failure: ${delivery.lastFailure}.${warning}`);
   }

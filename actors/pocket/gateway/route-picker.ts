@@ -7,7 +7,7 @@ import { RateLimiter } from '../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../node-api/session-api.ts';
-import { penaltyFor, Scoreboard } from './core/scoreboard.ts';
+import { blame, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
@@ -101,11 +101,8 @@ export class RoutePicker {
     const { sessions, metrics, clock } = this.#parts;
     const { session, service } = seat.route;
     if (reason !== 'RELAY_CANCELLED') metrics.failures.inc({ reason });
-    const penalty = penaltyFor(reason);
-    if (penalty === 0) return;
     if (SESSION_CODES.has(reason) && (await sessions.hasEnded(session, service))) return;
-    seat.reputation.recordFailure(clock.monotonicMs(), { reason, penalty, wasNoticed });
-    this.#warn(seat, reason);
+    if (blame(seat.reputation, clock.monotonicMs(), reason, wasNoticed)) this.#warn(seat, reason);
   }
 
   #warn({ route, address }: Seat, reason: string): void {

@@ -1,5 +1,5 @@
 /**
- * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest. Letter case
+ * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest, so `*` is every method and `/*` every path. Letter case
  * is ignored, because some servers ignore it.
  */
 export class NamePatterns {
@@ -17,6 +17,6 @@ export class NamePatterns {
   /** @param name a method, or a path from `parseTarget` */
   has(name: string): boolean {
     const lower = name.toLowerCase();
-    return this.#exact.has(lower) || this.#prefixes.some((prefix) => lower.startsWith(prefix));
+    return this.#exact.has(lower) || this.#prefixes.some((prefix) => lower.startsWith(prefix) && (prefix !== '' || !lower.startsWith('/')));
   }
 }

@@ -6,6 +6,7 @@ const TRIAL_REWARD = 15;
 /** The wait for the first trial. It doubles with each failed one. */
 const BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
+const MAX_EXCUSES = 10;
 const DOWN_MS = 30_000;
 /** A trial that its client could notice is made once in this many requests, or after MAX_BACKOFF_MS. */
 const NOTICEABLE_TRIAL_EVERY = 250;
@@ -27,6 +28,7 @@ export class Reputation {
   isArchival: boolean | undefined;
   nextArchivalCheckMs = 0;
   #failures = 0;
+  #excuses = 0;
   #slowStrikes = 0;
   /** True if the latest failure reached a client, which a retry could not hide. */
   #wasNoticed = false;
@@ -83,8 +85,14 @@ export class Reputation {
     const isOnTrial = this.#failures > 0 || this.score < PROBATION_SCORE;
     this.score = Math.min(MAX_SCORE, this.score + (isOnTrial ? TRIAL_REWARD : SUCCESS_REWARD));
     this.#failures = 0;
+    this.#excuses = 0;
     this.#wasNoticed = false;
     this.#silentSinceMs = nowMs;
+  }
+
+  /** Returns false if the servicer has blamed too many requests in a row. */
+  acceptExcuse(): boolean {
+    return ++this.#excuses <= MAX_EXCUSES;
   }
 
   recordFailure(nowMs: number, failure: { reason: string; penalty: number; wasNoticed: boolean }): void {

@@ -111,6 +111,12 @@ test('no spelling of a request gets past a method list', () => {
   }
 });
 
+test('an allow list of methods admits no other kind of body', () => {
+  const policy = new MethodPolicy({ allowed_methods: ['*'], denied_methods: ['admin_*'] });
+  assert.notEqual(policy.findViolation(requestOf('POST /', { action: 'send' })), null);
+  assert.notEqual(policy.findViolation(requestOf('POST /any', '{"method":"admin_peers"} x')), null);
+});
+
 test('the calls of a batch are counted even if it is not valid JSON', () => {
   const counts = ['', '{}', '[]', '[{"a":"x,y"},[1,2]]', '[{},{},{}] and more', `[${'1,'.repeat(50_000)}1]`];
   assert.deepEqual(
@@ -139,6 +145,7 @@ test("a service's error is an answer, and a refusal or a wrong response is not",
     [many, 200, [{ id: 1 }], false, 'ANSWER_FAULTY'],
     [requestOf('POST /', { method: 'notified' }), 204, '', true, null],
     [rest, 404, '', true, null],
+    [rest, 401, '', true, 'BACKEND_REFUSED'],
     [rest, 500, '', true, null],
     [rest, 503, '', false, 'ANSWER_FAULTY'],
   ];

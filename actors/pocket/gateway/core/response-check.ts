@@ -16,18 +16,23 @@ export interface Verdict {
 
 const ANSWER: Verdict = { isAnswer: true, fault: null };
 const REFUSED: Verdict = { isAnswer: false, fault: 'BACKEND_REFUSED' };
+const DELIVERED_REFUSAL: Verdict = { isAnswer: true, fault: 'BACKEND_REFUSED' };
 const FAULTY: Verdict = { isAnswer: false, fault: 'ANSWER_FAULTY' };
 
 /** Decides whether a response answers a request. An error of the service does. Never throws. */
 export function checkResponse(rpc: RpcBody, { status, body }: HttpResponse): Verdict {
   const failure = REFUSALS.has(status) ? REFUSED : FAULTY;
   const ids = rpc.form === 'json-rpc' ? rpc.calls.flatMap(({ id }) => toIdKey(id && JSON.parse(id))) : [];
-  if (ids.length === 0) return OUTAGES.has(status) ? failure : ANSWER;
+  if (ids.length === 0) {
+    if (OUTAGES.has(status)) return failure;
+    // Clients cannot send credentials to a backend, so these probably reject the servicer's.
+    return status === 401 || status === 403 ? DELIVERED_REFUSAL : ANSWER;
+  }
   const text = decodeText(body);
   const json = parseJson(text);
   if (hasIds(json, ids)) {
     // A provider that rejects the servicer's key may do so in JSON-RPC. Bitcoin Core sends "method not found" with 404.
-    return REFUSALS.has(status) && status !== 404 ? { isAnswer: true, fault: 'BACKEND_REFUSED' } : ANSWER;
+    return REFUSALS.has(status) && status !== 404 ? DELIVERED_REFUSAL : ANSWER;
   }
   if (REFUSALS.has(status) || status >= 500) return failure;
   // A service may redirect or reject a request in any format, and one error may answer a whole batch.

@@ -9,16 +9,17 @@ const MAJOR_FAULTS: ReadonlySet<string> = new Set([
   ...['BACKEND_REFUSED', 'ANSWER_FAULTY', 'RELAY_ANSWER_INVALID'],
   ...['RELAY_SESSION_OVER', 'HTTP_ADDRESS_BLOCKED'],
 ]);
-/** Failures that the request or the gateway caused. */
-const NO_FAULTS: ReadonlySet<string> = new Set([
-  ...['RELAY_CANCELLED', 'RELAY_ANSWER_TOO_LARGE', 'RELAY_TOO_LARGE', 'RELAY_NO_ROOM', 'GATEWAY_FULL'],
-  ...['RELAY_STREAMS_UNSUPPORTED', 'RELAY_REQUEST_FORBIDDEN'],
-]);
+/** Failures that say nothing about the servicer. */
+const NO_FAULTS: ReadonlySet<string> = new Set(['RELAY_CANCELLED', 'GATEWAY_FULL', 'RELAY_STREAMS_UNSUPPORTED']);
+/** With these a servicer blames the request. That is believed unless it does so again and again. */
+const EXCUSES: ReadonlySet<string> = new Set(['RELAY_ANSWER_TOO_LARGE', 'RELAY_TOO_LARGE', 'RELAY_NO_ROOM', 'RELAY_REQUEST_FORBIDDEN']);
 
-/** The points that a failure costs its servicer. 0 if the servicer is not at fault. */
-export function penaltyFor(reason: string): number {
-  if (NO_FAULTS.has(reason)) return 0;
-  return MAJOR_FAULTS.has(reason) ? MAJOR_PENALTY : MINOR_PENALTY;
+/** Counts a failure against a servicer. Returns false if it is not at fault. @param wasNoticed true if no retry hid the failure */
+export function blame(reputation: Reputation, nowMs: number, reason: string, wasNoticed: boolean): boolean {
+  if (NO_FAULTS.has(reason) || (EXCUSES.has(reason) && reputation.acceptExcuse())) return false;
+  const penalty = MAJOR_FAULTS.has(reason) ? MAJOR_PENALTY : MINOR_PENALTY;
+  reputation.recordFailure(nowMs, { reason, penalty, wasNoticed: wasNoticed || reason === 'RELAY_ANSWER_TOO_LARGE' });
+  return true;
 }
 
 /** The reputation of each servicer for each service. It outlives sessions. */

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { seededRandom } from '../../../../runtime/random.ts';
 import { Latencies } from './latency.ts';
 import { Reputation } from './reputation.ts';
+import { blame } from './scoreboard.ts';
 import { type SelectionOptions, selectServicer } from './selection.ts';
 
 type Behaviour = 'good' | 'refusing' | 'refusing visibly' | 'flaky' | 'slow';
@@ -65,6 +66,14 @@ test('a servicer that hangs is avoided before its requests time out', () => {
   const { servicers, select } = createServicers(2);
   servicers[0]!.reputation.begin(0);
   assert.deepEqual([select(1_000, { chance: 0 }), select(1_200, { chance: 0 })], [0, 1]);
+});
+
+test('a servicer is not blamed for large answers unless it has no others', () => {
+  const reputation = new Reputation();
+  const excuse = (): boolean => blame(reputation, 0, 'RELAY_ANSWER_TOO_LARGE', false);
+  assert.ok(!Array.from({ length: 10 }, excuse).includes(true));
+  reputation.recordSuccess(0);
+  assert.equal(Array.from({ length: 11 }, excuse).indexOf(true), 10);
 });
 
 test('preference, archives and the last resort', () => {

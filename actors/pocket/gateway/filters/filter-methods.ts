@@ -50,6 +50,7 @@ export type Commit = () => unknown;
 /** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */
 export class FilterMethods {
   readonly #store = new FilterStore();
+  readonly #polling = new Set<Filter>();
   readonly #clock: Clock;
   readonly #random: Random;
 
@@ -77,9 +78,16 @@ export class FilterMethods {
     }
     if (filter === undefined || (method === 'eth_getFilterLogs' && filter.kind === 'blocks')) throw filterNotFound();
     if (filter.kind === 'remote') return callRemote(method!, filter, context);
-    if (method === 'eth_getFilterChanges' || filter.kind === 'blocks') return poll(filter, context);
+    if (method === 'eth_getFilterChanges' || filter.kind === 'blocks') return this.#pollOnce(filter, context);
     const logs = await context.connect().call('eth_getLogs', [filter.criteria]);
     return () => logs;
+  }
+
+  /** Concurrent polls of one filter would pay for the same events. All but the first get none. */
+  async #pollOnce(filter: Exclude<Filter, { kind: 'remote' }>, context: FilterContext): Promise<Commit> {
+    if (this.#polling.has(filter)) return () => [];
+    this.#polling.add(filter);
+    return poll(filter, context).finally(() => this.#polling.delete(filter));
   }
 
   #add(filter: Filter, owner: FilterOwner): string {

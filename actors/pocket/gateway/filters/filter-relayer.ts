@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
@@ -43,6 +44,8 @@ export class FilterRelayer {
     const { relayer, settings, clock } = this.#parts;
     const { application, service, request, signal } = call;
     const untilMs = call.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms;
+    // Many paid calls may wait on the client's signal at once.
+    if (signal !== undefined) setMaxListeners(0, signal);
     const clients: RpcClient[] = [];
     const connect = (servicer?: string): RpcClient => {
       clients.push(new RpcClient(relayer, { application, service, signal, untilMs, servicer }, request.path));
