@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { EventEmitter, once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
@@ -113,5 +116,43 @@ describe('relays on a real chain', () => {
     const findExited = () => shells.find(({ child }) => child.exitCode !== null);
     await network.until('a relay through the new gateway', async () => findExited() !== undefined || isServed());
     assert.equal(findExited()?.stderr, undefined);
+    const gatewayShell = shells[1]!;
+    const file = join(folder, 'gateway', 'config.json');
+    const { gateway } = JSON.parse(readFileSync(file, 'utf8'));
+    writeFileSync(file, JSON.stringify({ gateway: { ...gateway, cors_origins: 5 } }));
+    gatewayShell.child.kill('SIGHUP');
+    await network.until('the reason in the log', () =>
+      /gateway.cors_origins is 5.*keeping the previous/.test(gatewayShell.stderr),
+    );
+    assert.ok(await isServed());
+    writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [] } }));
+    gatewayShell.child.kill('SIGHUP');
+    await network.until('the reload', async () => (await fetch(url)).status === 401);
+  });
+
+  it('follow a reload of their node, and are finished before it stops', async (t) => {
+    const { home, pid } = network.node(1);
+    const held = new EventEmitter();
+    const backend = createServer(({ method }, response) =>
+      method === 'POST' ? held.emit('write', response) : response.end('new backend'),
+    );
+    t.after(() => closeHttp(backend));
+    const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+    const { config: file, gatewayAddress } = homeLayout(home);
+    const config = JSON.parse(readFileSync(file, 'utf8'));
+    config.servicer.services['0001'] = { url: backendUrl, timeout_ms: 60_000 };
+    config.gateway.services = { '0001': { denied_methods: ['/private'] } };
+    writeFileSync(file, JSON.stringify(config));
+    process.kill(pid!, 'SIGHUP');
+    const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/0001`;
+    await network.until('the new method list', async () => (await fetch(`${url}/private`)).status === 403);
+    await network.until('the new backend', async () => (await (await fetch(url)).text()) === 'new backend');
+    const write = fetch(url, { method: 'POST' });
+    const response = (await once(held, 'write'))[0] as ServerResponse;
+    process.kill(pid!, 'SIGTERM');
+    // Longer than a node without requests may take to stop.
+    await sleep(4_000);
+    response.end('written');
+    assert.equal(await (await write).text(), 'written');
   });
 });

@@ -43,6 +43,11 @@ export class ManagedProcess {
     this.#process?.kill('SIGCONT');
   }
 
+  /** Makes it read its configuration again. */
+  reload(): void {
+    this.#process?.kill('SIGHUP');
+  }
+
   async end(signal: NodeJS.Signals): Promise<void> {
     const child = this.#process;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;

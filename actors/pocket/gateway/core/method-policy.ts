@@ -24,7 +24,8 @@ export class MethodPolicy {
     const isPathListed = path !== '/' && this.#allowed.has(path);
     if (rpc.form === 'opaque' && !isPathListed) return 'The body must be JSON of at most two million values.';
     if (rpc.calls.some(({ isAmbiguous }) => isAmbiguous)) return 'Each call must have exactly one plain "method".';
-    if (rpc.form === 'json' && rpc.calls.length > 0 && !isPathListed && !this.#allowed.isEmpty) return 'The body must be a JSON-RPC call.';
+    if (rpc.form === 'json' && rpc.calls.length > 0 && !isPathListed && !this.#allowed.isEmpty)
+      return 'The body must be a JSON-RPC call.';
     const methods = [...rpc.calls.flatMap(({ method }) => method ?? []), ...queryMethods];
     // CometBFT and others also take the method from the path.
     const isPathAllowed = path === '/' || isPathListed || this.#allows(segments.length === 1 ? segments[0]! : path);

@@ -17,6 +17,9 @@ export class NamePatterns {
   /** @param name a method, or a path from `parseTarget` */
   has(name: string): boolean {
     const lower = name.toLowerCase();
-    return this.#exact.has(lower) || this.#prefixes.some((prefix) => lower.startsWith(prefix) && (prefix !== '' || !lower.startsWith('/')));
+    return (
+      this.#exact.has(lower) ||
+      this.#prefixes.some((prefix) => lower.startsWith(prefix) && (prefix !== '' || !lower.startsWith('/')))
+    );
   }
 }

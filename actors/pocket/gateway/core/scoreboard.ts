@@ -12,7 +12,12 @@ const MAJOR_FAULTS: ReadonlySet<string> = new Set([
 /** Failures that say nothing about the servicer. */
 const NO_FAULTS: ReadonlySet<string> = new Set(['RELAY_CANCELLED', 'GATEWAY_FULL', 'RELAY_STREAMS_UNSUPPORTED']);
 /** With these a servicer blames the request. That is believed unless it does so again and again. */
-const EXCUSES: ReadonlySet<string> = new Set(['RELAY_ANSWER_TOO_LARGE', 'RELAY_TOO_LARGE', 'RELAY_NO_ROOM', 'RELAY_REQUEST_FORBIDDEN']);
+const EXCUSES: ReadonlySet<string> = new Set([
+  'RELAY_ANSWER_TOO_LARGE',
+  'RELAY_TOO_LARGE',
+  'RELAY_NO_ROOM',
+  'RELAY_REQUEST_FORBIDDEN',
+]);
 
 /** Counts a failure against a servicer. Returns false if it is not at fault. @param wasNoticed true if no retry hid the failure */
 export function blame(reputation: Reputation, nowMs: number, reason: string, wasNoticed: boolean): boolean {
