@@ -108,6 +108,12 @@ export const gatewayConfigSchema = z.strictObject({
     .default(1)
     .describe('Relays for the same servicer that arrive within this time are sent as one signed batch.'),
   max_connections: z.int().min(1).max(100_000).default(4_096).describe('Maximum number of client connections.'),
+  max_subscriptions: z
+    .int()
+    .min(0)
+    .max(10_000)
+    .default(100)
+    .describe('Maximum number of Ethereum subscriptions on one client WebSocket.'),
   max_body_bytes: z
     .int()
     .min(1_024)

@@ -23,6 +23,7 @@ import { Readiness } from './readiness.ts';
 import { Relayer } from './relayer.ts';
 import { RequestHandler } from './request-handler.ts';
 import { RoutePicker } from './route-picker.ts';
+import { ClientSocketServer } from './subscriptions/socket-server.ts';
 
 interface OpenGateway {
   reconfigure(config: GatewayConfig): void;
@@ -58,6 +59,17 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   metrics.watchReadiness(() => readiness.report());
   const front = new RequestHandler({ settings, admission, relayer, readiness, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);
+  const sockets = new ClientSocketServer(server, {
+    settings,
+    admission,
+    picker,
+    relayer,
+    sender,
+    metrics,
+    clock,
+    random,
+    log,
+  });
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
   monitor.start();
@@ -69,7 +81,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     },
     async stop() {
       monitor.stop();
-      await drainHttp(server, gateway.drain_timeout_ms);
+      await Promise.all([drainHttp(server, gateway.drain_timeout_ms), sockets.drain(gateway.drain_timeout_ms)]);
       chain.stop();
       valkey?.close();
       await Promise.all([sender.close(), fallbacks.close(), api.close()]);

@@ -1,0 +1,196 @@
+import { isUtf8 } from 'node:buffer';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { ClientHead } from '../core/client-request.ts';
+import { toErrorResponse } from '../core/error-response.ts';
+import { formatRpcResponse, type ParsedRequest, type RpcBody, type RpcCall, toRpcRequest } from '../core/json-rpc.ts';
+import { decodeText } from '../core/json-text.ts';
+import { checkResponse } from '../core/response-check.ts';
+import { gatewayError } from '../errors.ts';
+import type { SocketMessage } from '../transport/types.ts';
+import type { BackendDialer, BackendSocket } from './backend-dialer.ts';
+import type { ClientSocket } from './client-socket.ts';
+import { CLOSE, toClientCloseCode } from './core/close-code.ts';
+import { classifyMessage, hasValidParams, isManagedCall, MAX_CALL_LENGTH } from './core/message-kind.ts';
+import type { SocketParts } from './parts.ts';
+import { SubscriptionSet } from './subscription-set.ts';
+import { Tunnel } from './tunnel.ts';
+
+/** A client that is silent for this long may be waiting for the backend to send the first message. */
+const SILENCE_MS = 1_000;
+const INVALID_PARAMS = {
+  code: -32_602,
+  message: `The params must be a list that begins with a string, in a call of at most ${MAX_CALL_LENGTH} characters.`,
+};
+
+export interface AcceptedClient {
+  readonly head: ClientHead;
+  readonly application: string;
+  readonly socket: ClientSocket;
+  readonly dialer: BackendDialer;
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal;
+  /** If set, every message goes to this backend. */
+  readonly backend: BackendSocket | undefined;
+}
+
+/** Serves the messages of one WebSocket client. */
+export class ClientConnection {
+  readonly socket: ClientSocket;
+  readonly #parts: SocketParts;
+  readonly #client: AcceptedClient;
+  readonly #subscriptions: SubscriptionSet;
+  #tunnel: Promise<Tunnel> | undefined;
+  #isEthereum = false;
+  /** When a client that has not sent anything yet gets a tunnel. */
+  #silentUntilMs: number;
+  /** Messages are admitted one at a time, which keeps them in order. */
+  #admissions: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: SocketParts, client: AcceptedClient) {
+    this.#parts = parts;
+    this.#client = client;
+    this.socket = client.socket;
+    this.#silentUntilMs = parts.clock.monotonicMs() + SILENCE_MS;
+    this.#subscriptions = new SubscriptionSet(parts, client.dialer, {
+      onEvent: (id, event) => this.#sendEvent(id, event),
+      onLost: (error) => this.#close(CLOSE.TRY_AGAIN_LATER, error),
+    });
+    if (client.backend !== undefined) this.#tunnel = Promise.resolve(this.#toTunnel(client.backend));
+    this.socket.onMessage((message) => this.#handle(message));
+  }
+
+  get subscriptionCount(): number {
+    return this.#subscriptions.size;
+  }
+
+  /** Call this about once a second. */
+  check(): void {
+    const { settings, clock } = this.#parts;
+    try {
+      // A reload may have revoked the key, or given it to another application.
+      if (settings.client(this.#client.head.key).application !== this.#client.application) {
+        throw gatewayError('GATEWAY_KEY_UNKNOWN');
+      }
+    } catch (error) {
+      this.#close(CLOSE.POLICY_VIOLATION, error);
+      return;
+    }
+    this.#subscriptions.check();
+    if (clock.monotonicMs() < this.#silentUntilMs) return;
+    this.#silentUntilMs = Number.POSITIVE_INFINITY;
+    this.#openTunnel().catch(() => undefined);
+  }
+
+  async #handle(message: SocketMessage): Promise<void> {
+    const { head, backend } = this.#client;
+    const request = toRpcRequest(message.data);
+    this.#silentUntilMs = Number.POSITIVE_INFINITY;
+    try {
+      const admitted = this.#admissions.then(() =>
+        this.#parts.admission.admit(head.key, head.service, { ...request, path: head.path }),
+      );
+      this.#admissions = admitted.catch(() => undefined);
+      await admitted;
+      const kind = backend === undefined ? classifyMessage(request.rpc, this.#isEthereum) : 'tunnel';
+      this.#parts.metrics.socketMessages.inc({ kind });
+      if (kind === 'tunnel') return await (await this.#openTunnel()).send(message);
+      this.#becomeEthereum();
+      if (kind === 'managed') await this.#answerManaged(request.rpc);
+      else this.#reply(await this.#relay(request));
+    } catch (error) {
+      // A client of another protocol would not understand a JSON-RPC error, and must not miss that its message was dropped.
+      if (request.rpc.form === 'json-rpc' || this.#isEthereum) this.#reply(this.#errorText(error, request.rpc));
+      else this.#close(CLOSE.TRY_AGAIN_LATER, error);
+    }
+  }
+
+  /** An Ethereum client does not need the tunnel that its silence may have opened. */
+  #becomeEthereum(): void {
+    if (this.#isEthereum) return;
+    this.#isEthereum = true;
+    this.#tunnel?.then((tunnel) => tunnel.isUsed || tunnel.close()).catch(() => undefined);
+  }
+
+  /** Returns the text of the answer, which is empty for notifications. */
+  async #relay(request: ParsedRequest): Promise<string> {
+    const { application, head, signal } = this.#client;
+    const { service, servicer } = head;
+    const { response, stream } = await this.#parts.relayer.relay({ application, service, servicer, request, signal });
+    stream?.destroy();
+    if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
+    if (checkResponse(request.rpc, response).isAnswer && stream === undefined) return decodeText(response.body);
+    throw gatewayError('GATEWAY_NO_ANSWER', `The backend responded with status ${response.status}.`);
+  }
+
+  async #answerManaged({ calls, isBatch }: RpcBody): Promise<void> {
+    let announce = (): void => undefined;
+    const announced = new Promise<void>((resolve) => {
+      announce = resolve;
+    });
+    const texts = (await Promise.all(calls.map((call) => this.#answerCall(call, announced)))).filter(Boolean);
+    if (texts.length > 0) this.#reply(isBatch ? `[${texts.join(',')}]` : texts[0]!);
+    announce();
+  }
+
+  async #answerCall(call: RpcCall, announced: Promise<void>): Promise<string> {
+    const request = toRpcRequest(Buffer.from(call.text));
+    const { id, method, params } = call;
+    try {
+      if (!isManagedCall(call)) return await this.#relay(request);
+      if (id === undefined) return '';
+      if (!hasValidParams(call)) return formatRpcResponse(id, { error: INVALID_PARAMS });
+      const answer =
+        method === 'eth_subscribe'
+          ? await this.#subscriptions.subscribe(params, announced)
+          : { result: await this.#subscriptions.unsubscribe((params as string[])[0]!) };
+      return formatRpcResponse(id, answer);
+    } catch (error) {
+      return this.#errorText(error, request.rpc);
+    }
+  }
+
+  #sendEvent(subscription: string, result: unknown): void {
+    this.#parts.metrics.subscriptionEvents.inc();
+    this.#reply(JSON.stringify({ jsonrpc: '2.0', method: 'eth_subscription', params: { subscription, result } }));
+  }
+
+  #openTunnel(): Promise<Tunnel> {
+    if (this.#tunnel !== undefined) return this.#tunnel;
+    this.#tunnel = this.#client.dialer.dial(async (backend) => this.#toTunnel(backend));
+    this.#tunnel.catch(() => {
+      this.#tunnel = undefined;
+    });
+    return this.#tunnel;
+  }
+
+  #toTunnel(backend: BackendSocket): Tunnel {
+    const tunnel: Tunnel = new Tunnel(backend, {
+      onMessage: ({ data, isBinary }, onWritten) => this.socket.send(data, isBinary || !isUtf8(data), onWritten),
+      onEnd: ({ reason, closeCode }) => {
+        this.#tunnel = undefined;
+        if (tunnel.isUsed || this.#client.backend !== undefined)
+          this.socket.close(toClientCloseCode(closeCode), reason);
+      },
+    });
+    return tunnel;
+  }
+
+  #reply(text: string): void {
+    if (text !== '') this.socket.send(text);
+  }
+
+  #errorText(error: unknown, rpc: RpcBody): string {
+    const { metrics, log } = this.#parts;
+    const { status, code, text } = toErrorResponse(error, rpc);
+    if (status === 500) log.error({ err: error }, 'WebSocket message failed with an internal error');
+    metrics.errors.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
+    return text;
+  }
+
+  #close(closeCode: number, error: unknown): void {
+    if (this.#client.signal.aborted) return;
+    const { code, message } = toErrorRecord(error);
+    this.#parts.metrics.errors.inc({ code });
+    this.socket.close(closeCode, `${code}: ${message}`);
+  }
+}

@@ -1,0 +1,82 @@
+import type { Socket } from 'node:net';
+import type { WebSocket } from 'ws';
+import type { SocketMessage } from '../transport/types.ts';
+
+/** A client with this many unanswered messages is not read until one is answered. */
+const MAX_IN_PROGRESS = 256;
+/** The header of a masked control frame. */
+const CONTROL_HEADER_BYTES = 6;
+const MAX_REASON_BYTES = 123;
+const MAX_MISSED_PINGS = 2;
+
+/** A client's WebSocket, with flow control, a heartbeat, and a count of the memory that it holds. */
+export class ClientSocket {
+  readonly #webSocket: WebSocket;
+  #inProgress = 0;
+  #inProgressBytes = 0;
+  /** Of a message that has not arrived completely. */
+  #partialBytes = 0;
+  #missedPings = 0;
+  #onIdle: (() => void) | undefined;
+
+  constructor(webSocket: WebSocket, socket: Socket) {
+    this.#webSocket = webSocket;
+    socket.prependListener('data', (chunk: Buffer) => {
+      this.#partialBytes += chunk.length;
+      this.#missedPings = 0;
+    });
+    const onControlFrame = (data: Buffer): void => {
+      this.#partialBytes = Math.max(0, this.#partialBytes - data.length - CONTROL_HEADER_BYTES);
+    };
+    // After an error the library closes the socket, with the fitting close code.
+    webSocket
+      .on('ping', onControlFrame)
+      .on('pong', onControlFrame)
+      .on('error', () => undefined);
+  }
+
+  get heldBytes(): number {
+    return this.#partialBytes + this.#inProgressBytes + this.#webSocket.bufferedAmount;
+  }
+
+  /** @param handle resolves when the message has been answered, and never rejects */
+  onMessage(handle: (message: SocketMessage) => Promise<void>): void {
+    this.#webSocket.on('message', (data: Buffer, isBinary) => {
+      this.#partialBytes = 0;
+      if (this.#onIdle !== undefined || this.#webSocket.readyState !== this.#webSocket.OPEN) return;
+      this.#inProgressBytes += data.length;
+      if (++this.#inProgress === MAX_IN_PROGRESS) this.#webSocket.pause();
+      void handle({ data, isBinary }).then(() => {
+        this.#inProgressBytes -= data.length;
+        if (this.#inProgress-- === MAX_IN_PROGRESS) this.#webSocket.resume();
+        if (this.#inProgress === 0) this.#onIdle?.();
+      });
+    });
+  }
+
+  send(data: string | Uint8Array, isBinary = false, onWritten?: () => void): void {
+    this.#webSocket.send(data, { binary: isBinary }, onWritten);
+  }
+
+  /** Drops a client that has sent nothing since the last two pings. */
+  ping(): void {
+    if (this.#missedPings++ < MAX_MISSED_PINGS || this.#webSocket.isPaused) this.#webSocket.ping();
+    else this.terminate();
+  }
+
+  /** @param reason cut to the length that a close frame can carry */
+  close(code: number, reason: string): void {
+    this.#webSocket.resume();
+    this.#webSocket.close(code, reason.replace(/[^ -~]/g, '?').slice(0, MAX_REASON_BYTES));
+  }
+
+  /** Ignores further messages, and closes once those in progress are answered. */
+  closeWhenIdle(code: number, reason: string): void {
+    this.#onIdle = () => this.close(code, reason);
+    if (this.#inProgress === 0) this.#onIdle();
+  }
+
+  terminate(): void {
+    this.#webSocket.terminate();
+  }
+}

@@ -1,0 +1,32 @@
+import type { RpcBody, RpcCall } from '../../core/json-rpc.ts';
+import { isShallow } from './ethereum.ts';
+
+/**
+ * How a client's WebSocket message is served:
+ * - `managed`: it contains `eth_subscribe` or `eth_unsubscribe`, which the gateway handles itself;
+ * - `stateless`: any servicer can answer it, so it is relayed like an HTTP request;
+ * - `tunnel`: it may depend on earlier messages, so it goes to one backend WebSocket.
+ */
+export type MessageKind = 'managed' | 'stateless' | 'tunnel';
+
+/** The gateway keeps the params of each subscription. This is room for a filter of a thousand addresses. */
+export const MAX_CALL_LENGTH = 65_536;
+const ETHEREUM_METHOD = /^(?:eth|net|web3|debug|trace|txpool)_/;
+const STATEFUL_METHOD = /subscri|watch|follow/i;
+
+/** @param isEthereum true if the client has called Ethereum methods before. Chains add namespaces of their own to those. */
+export function classifyMessage({ form, calls }: RpcBody, isEthereum: boolean): MessageKind {
+  if (form !== 'json-rpc') return 'tunnel';
+  if (calls.some(isManagedCall)) return 'managed';
+  const methods = calls.flatMap(({ method }) => method ?? []);
+  if (methods.some((method) => STATEFUL_METHOD.test(method))) return 'tunnel';
+  return isEthereum || methods.some((method) => ETHEREUM_METHOD.test(method)) ? 'stateless' : 'tunnel';
+}
+
+export function isManagedCall({ method }: RpcCall): boolean {
+  return method === 'eth_subscribe' || method === 'eth_unsubscribe';
+}
+
+export function hasValidParams({ params, text }: RpcCall): boolean {
+  return Array.isArray(params) && typeof params[0] === 'string' && text.length <= MAX_CALL_LENGTH && isShallow(params);
+}

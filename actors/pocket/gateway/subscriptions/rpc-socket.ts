@@ -1,0 +1,90 @@
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { decodeText, isObject, parseJson } from '../core/json-text.ts';
+import type { Seat } from '../route-picker.ts';
+import type { BackendSocket } from './backend-dialer.ts';
+import { isShallow } from './core/ethereum.ts';
+
+export type RpcAnswer = { readonly result: unknown } | { readonly error: unknown };
+/** @param bytes the size of the message that carried the event */
+export type EventListener = (event: unknown, bytes: number) => void;
+
+/** A JSON-RPC client on a backend's WebSocket. The backend is not trusted. */
+export class RpcSocket {
+  /** Resolves to the reason why the socket ended. */
+  readonly closed: Promise<string>;
+  readonly #backend: BackendSocket;
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+  readonly #calls = new Map<number, (outcome: RpcAnswer | CodedError) => void>();
+  /** By the backend's subscription id. */
+  readonly #listeners = new Map<unknown, EventListener>();
+  #lastId = 0;
+
+  constructor(backend: BackendSocket, clock: Clock, timeoutMs: number) {
+    this.#backend = backend;
+    this.#clock = clock;
+    this.#timeoutMs = timeoutMs;
+    backend.socket.onMessage(({ data }) => this.#receive(data));
+    this.closed = backend.socket.closed.then(({ reason }) => {
+      for (const settle of this.#calls.values()) settle(new CodedError(reason, 'The WebSocket has ended.'));
+      return reason;
+    });
+  }
+
+  get seat(): Seat {
+    return this.#backend.seat;
+  }
+
+  /** @throws HTTP_TIMEOUT, or the reason why the socket ended */
+  call(method: string, params: unknown): Promise<RpcAnswer> {
+    return this.#call(method, params, () => undefined);
+  }
+
+  /** The result is the backend's subscription id. @throws as `call` does */
+  subscribe(params: unknown, listener: EventListener): Promise<RpcAnswer> {
+    // The first event can follow the answer before a promise would resolve.
+    return this.#call('eth_subscribe', params, (id) => this.#listeners.set(id, listener));
+  }
+
+  unsubscribe(id: unknown): void {
+    if (this.#listeners.delete(id)) this.call('eth_unsubscribe', [id]).catch(() => this.close());
+  }
+
+  close(): void {
+    this.#listeners.clear();
+    this.#backend.socket.close();
+  }
+
+  #call(method: string, params: unknown, onResult: (result: unknown) => void): Promise<RpcAnswer> {
+    const id = ++this.#lastId;
+    return new Promise((resolve, reject) => {
+      const data = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id, method, params }));
+      const settle = (outcome: RpcAnswer | CodedError): void => {
+        cancelTimer();
+        this.#calls.delete(id);
+        if ('result' in outcome) onResult(outcome.result);
+        if (outcome instanceof CodedError) reject(outcome);
+        else resolve(outcome);
+      };
+      const cancelTimer = this.#clock.after(this.#timeoutMs, () =>
+        settle(new CodedError('HTTP_TIMEOUT', `The backend did not answer ${method} in time.`)),
+      );
+      this.#calls.set(id, settle);
+      void this.#backend.send({ data, isBinary: false }).then((failure) => {
+        if (failure !== null) settle(new CodedError(failure.reason, 'The call could not be sent.'));
+      });
+    });
+  }
+
+  #receive(data: Uint8Array): void {
+    const message = parseJson(decodeText(data));
+    if (!isObject(message) || !isShallow(message)) return;
+    const { id, method, params, result = null, error = null } = message;
+    if (method === 'eth_subscription' && isObject(params)) {
+      this.#listeners.get(params.subscription)?.(params.result, data.length);
+    } else if (typeof id === 'number') {
+      this.#calls.get(id)?.(error === null ? { result } : { error });
+    }
+  }
+}

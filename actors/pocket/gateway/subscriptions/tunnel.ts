@@ -1,0 +1,44 @@
+import type { SocketEnd, SocketMessage } from '../transport/types.ts';
+import type { BackendSocket } from './backend-dialer.ts';
+
+/** The backend is not read while the client has more than this to read. */
+const HIGH_WATER_BYTES = 256 * 1024;
+
+export interface TunnelListener {
+  /** Calls `onWritten` once the message has left for the client. */
+  onMessage(message: SocketMessage, onWritten: () => void): void;
+  onEnd(end: SocketEnd): void;
+}
+
+/** Carries messages between a client and one backend, unchanged. Their state is unknown, so a tunnel cannot move. */
+export class Tunnel {
+  /** True once a message has passed in either direction. */
+  isUsed = false;
+  readonly #backend: BackendSocket;
+  #unwrittenBytes = 0;
+
+  constructor(backend: BackendSocket, listener: TunnelListener) {
+    this.#backend = backend;
+    const { socket } = backend;
+    socket.onMessage((message) => {
+      this.isUsed = true;
+      this.#unwrittenBytes += message.data.length;
+      if (this.#unwrittenBytes > HIGH_WATER_BYTES) socket.pause();
+      listener.onMessage(message, () => {
+        this.#unwrittenBytes -= message.data.length;
+        if (this.#unwrittenBytes === 0) socket.resume();
+      });
+    });
+    void socket.closed.then((end) => listener.onEnd(end));
+  }
+
+  /** Resolves when the servicer has forwarded the message. A failure ends the tunnel. */
+  async send(message: SocketMessage): Promise<void> {
+    this.isUsed = true;
+    await this.#backend.send(message);
+  }
+
+  close(): void {
+    this.#backend.socket.close();
+  }
+}
