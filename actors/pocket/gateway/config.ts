@@ -1,13 +1,8 @@
 import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
-import {
-  addressSchema,
-  batchCallsSchema,
-  namePatternsSchema,
-  serviceConfigSchema,
-  timeoutSchema,
-} from './service-config.ts';
+import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
+import { addressSchema, batchCallsSchema, serviceConfigSchema, timeoutSchema } from './service-config.ts';
 
 const applicationSchema = z.strictObject({
   address: addressSchema.describe('Address of the application that pays for the relays.'),

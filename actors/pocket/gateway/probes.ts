@@ -1,7 +1,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
+import type { RpcBody } from '../chain/json-rpc/json-rpc.ts';
 import { medianHeight, needsArchive, parseHeight } from './core/block-number.ts';
-import type { RpcBody } from './core/json-rpc.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Relayer } from './relayer.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
+import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
 import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
-import type { ParsedRequest } from './core/json-rpc.ts';
 import { Latencies } from './core/latency.ts';
 import { isBuiltInRead, isRead } from './core/read-calls.ts';
 import { checkResponse } from './core/response-check.ts';

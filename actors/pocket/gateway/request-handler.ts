@@ -2,11 +2,17 @@ import type { IncomingMessage } from 'node:http';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Exchange, Handler, ServerReply } from '../../../runtime/http/server.ts';
+import {
+  formatRpcResponse,
+  type ParsedRequest,
+  parseRequest,
+  parseRpcBody,
+  type RpcBody,
+} from '../chain/json-rpc/json-rpc.ts';
 import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
 import { toErrorResponse } from './core/error-response.ts';
-import { formatRpcResponse, type ParsedRequest, parseRequest, parseRpcBody, type RpcBody } from './core/json-rpc.ts';
 import { rebaseLinks } from './core/links.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';

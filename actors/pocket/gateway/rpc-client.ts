@@ -1,7 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
+import { parseRequest } from '../chain/json-rpc/json-rpc.ts';
+import { decodeText, isObject, parseJson } from '../chain/json-rpc/json-text.ts';
 import { VIA } from './core/client-request.ts';
-import { parseRequest } from './core/json-rpc.ts';
-import { decodeText, isObject, parseJson } from './core/json-text.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, Relayer } from './relayer.ts';
 

@@ -1,27 +1,14 @@
 import * as z from 'zod';
+import { MAX_BATCH_CALLS } from '../chain/json-rpc/json-rpc.ts';
+import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 
-/** The most entries of a list of methods or servicers. */
+/** The most entries of a list of servicers. */
 const MAX_ENTRIES = 1_000;
-
-/** Method names and paths. See core/name-patterns.ts. */
-export const namePatternsSchema = z
-  .array(
-    z
-      .string()
-      .regex(
-        /^(?:[!-)+-~]{1,200}\*?|\*)$/,
-        'must be a method such as eth_call or a path such as /status, with * at the end only',
-      ),
-  )
-  .max(MAX_ENTRIES)
-  .default([]);
 
 export const addressSchema = z.string().regex(/^[0-9a-f]{40}$/, 'must be 40 lowercase hex digits');
 const servicersSchema = z.array(addressSchema).max(MAX_ENTRIES).default([]);
 
 export const timeoutSchema = z.int().min(100).max(600_000);
-/** The most calls in a batch that can be configured. */
-export const MAX_BATCH_CALLS = 10_000;
 export const batchCallsSchema = z.int().min(1).max(MAX_BATCH_CALLS);
 
 /** An entry of `gateway.services`. */

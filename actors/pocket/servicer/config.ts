@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
+import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 
 const httpUrl = z
   .string()
@@ -16,16 +17,6 @@ const socketUrl = z
     (text) => text === '' || (URL.canParse(text) && /^(?:ws|http)s?:$/.test(new URL(text).protocol)),
     'must be a URL such as ws://127.0.0.1:8546',
   );
-
-const methodsSchema = z
-  .array(
-    z
-      .string()
-      .regex(/^\*?[\w.:/-]*\*?[\w.:/-]*\*?$/, 'must be a method name, in which * matches any text')
-      .min(1),
-  )
-  .max(1_024)
-  .default([]);
 
 const backendSchema = z.strictObject({
   url: httpUrl.describe(
@@ -66,10 +57,12 @@ const backendSchema = z.strictObject({
     .describe(
       'Maximum number of cheap JSON-RPC reads that are joined into one backend request. 0 or 1 turns joining off.',
     ),
-  allowed_methods: methodsSchema.describe(
-    'If not empty, only these JSON-RPC methods are served, for example ["eth_*", "net_version"].',
+  allowed_methods: namePatternsSchema.describe(
+    'If not empty, only these methods and paths are served, for example ["eth_*", "net_version"].',
   ),
-  denied_methods: methodsSchema.describe('JSON-RPC methods that are never served, for example ["admin_*", "debug_*"].'),
+  denied_methods: namePatternsSchema.describe(
+    'Methods and paths that are never served, for example ["admin_*", "debug_*"].',
+  ),
   mask_results: z
     .boolean()
     .default(true)

@@ -77,7 +77,7 @@ export function unescapeBytes(text: string): string {
   return text.replace(PERCENT_ESCAPE, (_escape, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
-export function splitAtQuery(target: string): [path: string, query?: string] {
+function splitAtQuery(target: string): [path: string, query?: string] {
   const at = target.indexOf('?');
   return at < 0 ? [target] : [target.slice(0, at), target.slice(at + 1)];
 }

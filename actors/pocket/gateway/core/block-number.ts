@@ -1,5 +1,5 @@
-import type { RpcBody } from './json-rpc.ts';
-import { isObject } from './json-text.ts';
+import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
+import { isObject } from '../../chain/json-rpc/json-text.ts';
 
 /** The position of the block parameter in the Ethereum methods that read state. */
 const BLOCK_PARAMETER: ReadonlyMap<string | null, number> = new Map([

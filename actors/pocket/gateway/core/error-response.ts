@@ -1,6 +1,6 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
 import { GATEWAY_ERRORS, type GatewayErrorCode, toGatewayHttpStatus } from '../errors.ts';
-import type { RpcBody } from './json-rpc.ts';
 
 /** Maps error codes of lower layers to the gateway's. */
 const CODES: Readonly<Record<string, GatewayErrorCode>> = {

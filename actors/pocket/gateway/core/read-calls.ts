@@ -1,6 +1,6 @@
-import type { ParsedRequest } from './json-rpc.ts';
-import { NamePatterns } from './name-patterns.ts';
-import { parseTarget } from './request-target.ts';
+import type { ParsedRequest } from '../../chain/json-rpc/json-rpc.ts';
+import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
+import { parseTarget } from '../../chain/json-rpc/request-target.ts';
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseRequest } from '../../chain/json-rpc/json-rpc.ts';
+import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
+import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
 import { gatewayError } from '../errors.ts';
 import { needsArchive, parseHeight } from './block-number.ts';
 import { toErrorResponse } from './error-response.ts';
-import { parseRequest } from './json-rpc.ts';
 import { rebaseLinks } from './links.ts';
-import { MethodPolicy } from './method-policy.ts';
-import { NamePatterns } from './name-patterns.ts';
 import { isRead } from './read-calls.ts';
 import { checkResponse } from './response-check.ts';
 

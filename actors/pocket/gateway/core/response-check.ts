@@ -1,6 +1,6 @@
+import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
+import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import type { HttpResponse } from '../../chain/relays/relay.ts';
-import type { RpcBody } from './json-rpc.ts';
-import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from './json-text.ts';
 
 /** To a JSON-RPC call, these mean a wrong key, a wrong path or a spent quota at the servicer's backend. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 402, 403, 404, 429]);

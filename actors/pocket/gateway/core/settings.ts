@@ -1,9 +1,9 @@
 import type { Rate } from '../../../../runtime/rate-limiter.ts';
+import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
+import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
 import type { GatewayConfig } from '../config.ts';
 import { gatewayError } from '../errors.ts';
 import { type ServiceConfig, serviceConfigSchema } from '../service-config.ts';
-import { MethodPolicy } from './method-policy.ts';
-import { NamePatterns } from './name-patterns.ts';
 
 /** The holder of an API key, or everyone who sends none. */
 export interface Client {

@@ -3,7 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { RpcCall } from '../core/json-rpc.ts';
+import type { RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { createCursor, type LogCriteria, pollBlocks, pollLogs } from './chain-cursor.ts';
 import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { isObject, type JsonObject } from '../core/json-text.ts';
+import { isObject, type JsonObject } from '../../chain/json-rpc/json-text.ts';
 import { headerOf, parseQuantity, toQuantity } from './core/ethereum.ts';
 import type { RpcSocket } from './rpc-socket.ts';
 

@@ -1,9 +1,15 @@
 import { isUtf8 } from 'node:buffer';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import {
+  formatRpcResponse,
+  type ParsedRequest,
+  type RpcBody,
+  type RpcCall,
+  toRpcRequest,
+} from '../../chain/json-rpc/json-rpc.ts';
+import { decodeText } from '../../chain/json-rpc/json-text.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { toErrorResponse } from '../core/error-response.ts';
-import { formatRpcResponse, type ParsedRequest, type RpcBody, type RpcCall, toRpcRequest } from '../core/json-rpc.ts';
-import { decodeText } from '../core/json-text.ts';
 import { checkResponse } from '../core/response-check.ts';
 import { gatewayError } from '../errors.ts';
 import type { SocketMessage } from '../transport/types.ts';

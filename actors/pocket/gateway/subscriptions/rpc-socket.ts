@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeText, isObject, parseJson } from '../core/json-text.ts';
+import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import type { Seat } from '../route-picker.ts';
 import type { BackendSocket } from './backend-dialer.ts';
 import { isShallow } from './core/ethereum.ts';

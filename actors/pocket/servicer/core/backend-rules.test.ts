@@ -3,41 +3,6 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { BackendHealth } from './backend-health.ts';
 import { joinCalls, splitResponses, toJoinableCall } from './joined-calls.ts';
-import { MethodFilter } from './method-filter.ts';
-
-const canCall = (filter: MethodFilter, body: string | Buffer, path = '/'): boolean =>
-  filter.canCall({ path, headers: [], body: Buffer.from(body) });
-
-test('a denied method is found however the request spells it', () => {
-  const filter = new MethodFilter([], ['admin_*', 'dial_peers']);
-  for (const body of [
-    '{"method":"ADMIN_peers"}',
-    '[{"method":"eth_call"},{"method":"admin_peers"}]',
-    '{"method":"admin_peers","method":"eth_call"}',
-    '{"method":"eth_call","METHOD":"admin_peers"}',
-    '{"m\\u0065thod":"\\u0061dmin_peers"}',
-    '{"method":["admin_peers"]}',
-    '{"method":"eth_call"}{"method":"admin_peers"}',
-    '\ufeff{"method":"admin_peers"}',
-    Buffer.from('{"method":"admin_peers"}', 'utf16le'),
-  ])
-    assert.equal(canCall(filter, body), false, String(body));
-  for (const path of ['/dial_peers', '/dial%5Fpeers/x', '/?Method=admin_peers'])
-    assert.equal(canCall(filter, '', path), false, path);
-  assert.ok(canCall(filter, '{"params":[{"method":"admin_peers"}],"method":"eth_call"}', '/rpc'));
-  assert.ok(canCall(filter, '{"prompt":"not JSON-RPC"}'));
-});
-
-test('an allow list admits nothing else, and the deny list takes precedence', () => {
-  const filter = new MethodFilter(['eth_*', 'a.b'], ['eth_sign']);
-  const methods = ['eth_call', 'a.b', 'aXb', 'eth_sign', 'xeth_call'];
-  assert.deepEqual(
-    methods.filter((method) => canCall(filter, JSON.stringify({ method }))),
-    ['eth_call', 'a.b'],
-  );
-  assert.equal(canCall(filter, '{"prompt":"not JSON-RPC"}'), false);
-  assert.equal(canCall(filter, '{"method":"eth_call"}', '/unsafe_flush'), false);
-});
 
 test('only an unambiguous single call of a listed read can be joined', () => {
   for (const members of [

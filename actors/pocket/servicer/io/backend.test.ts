@@ -274,7 +274,13 @@ test('a stream that the backend breaks off fails its reader', async (t) => {
 test('a denied method never reaches the backend', async (t) => {
   const { host, seen } = await listen(t, (response) => response.end());
   const { call, backend } = open(t, { url: `http://${host}`, denied_methods: ['admin_*'] });
-  assert.equal((await call({ body: rpc('admin_peers', '1') })).code, ANSWER.REQUEST_FORBIDDEN);
+  const bodies = [
+    rpc('ADMIN_peers', '1'),
+    `[${rpc('eth_call', '1')},${rpc('admin_peers', '2')}]`,
+    '{"method":"admin_peers","method":"eth_call"}',
+  ];
+  for (const wish of [...bodies.map((body) => ({ body })), { path: '/admin%5Fpeers' }])
+    assert.equal((await call(wish)).code, ANSWER.REQUEST_FORBIDDEN);
   assert.equal(backend.canSend(Buffer.from(rpc('admin_peers', '1'))), false);
   assert.deepEqual([(await call({ body: rpc('eth_call', '1') })).status, seen.length], [200, 1]);
 });

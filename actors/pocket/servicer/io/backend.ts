@@ -4,11 +4,12 @@ import type { Logger } from 'pino';
 import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import { parseRequest, toRpcRequest } from '../../chain/json-rpc/json-rpc.ts';
+import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
 import { findRequestProblem } from '../../chain/relays/http-policy.ts';
 import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
 import type { BackendHealth } from '../core/backend-health.ts';
-import { MethodFilter } from '../core/method-filter.ts';
 import { BackendClient, type BackendRequest } from './backend-client.ts';
 import { BackendMonitor } from './backend-monitor.ts';
 import { CallJoiner } from './call-joiner.ts';
@@ -47,7 +48,7 @@ export interface BackendObservers {
 export class Backend {
   readonly config: BackendConfig;
   readonly #client: BackendClient;
-  readonly #methods: MethodFilter;
+  readonly #methods: MethodPolicy;
   readonly #filter: ResponseFilter;
   readonly #joiner: CallJoiner;
   readonly #monitor: BackendMonitor;
@@ -59,7 +60,7 @@ export class Backend {
     const log = observers.log.child({ backend: client.url.origin });
     this.config = config;
     this.#client = client;
-    this.#methods = new MethodFilter(config.allowed_methods, config.denied_methods);
+    this.#methods = new MethodPolicy(config);
     this.#filter = new ResponseFilter(config, client.url);
     this.#joiner = new CallJoiner({ ...observers, config, client, log });
     this.#monitor = new BackendMonitor({ ...observers, config, client, log, filter: this.#filter });
@@ -125,7 +126,7 @@ export class Backend {
 
   /** True if the method lists allow a client's WebSocket message. */
   canSend(message: Uint8Array): boolean {
-    return this.#methods.canSend(message);
+    return !this.#methods.isActive || this.#methods.findViolation(toRpcRequest(message)) === null;
   }
 
   /** Masks the backend's address and credentials in one of its WebSocket messages. */
@@ -145,7 +146,8 @@ export class Backend {
   }
 
   #canForward(request: HttpRequest): boolean {
-    return findRequestProblem(request) === null && this.#methods.canCall(request);
+    if (findRequestProblem(request) !== null) return false;
+    return !this.#methods.isActive || this.#methods.findViolation(parseRequest(request)) === null;
   }
 
   async #send(request: BackendRequest, { signal, canStream }: CallOptions): Promise<HttpCallResult> {

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../core/json-text.ts';
+import type { JsonObject } from '../../../chain/json-rpc/json-text.ts';
 
 /** The parts of Ethereum's JSON-RPC formats that subscriptions need. Every value comes from an untrusted peer. */
 

@@ -1,4 +1,4 @@
-import { isObject } from '../../core/json-text.ts';
+import { isObject } from '../../../chain/json-rpc/json-text.ts';
 import { parseHash, parseQuantity } from './ethereum.ts';
 
 /** Remembers the events that a subscription has delivered, so that it can move to another backend without repeating any. */

@@ -1,4 +1,4 @@
-import type { RpcBody, RpcCall } from '../../core/json-rpc.ts';
+import type { RpcBody, RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
 import { isShallow } from './ethereum.ts';
 
 /**

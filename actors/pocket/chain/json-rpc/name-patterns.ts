@@ -1,3 +1,18 @@
+import * as z from 'zod';
+
+/** A list in a configuration file. */
+export const namePatternsSchema = z
+  .array(
+    z
+      .string()
+      .regex(
+        /^(?:[!-)+-~]{1,200}\*?|\*)$/,
+        'must be a method such as eth_call or a path such as /status, with * at the end only',
+      ),
+  )
+  .max(1_000)
+  .default([]);
+
 /**
  * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest, so `*` is every method and `/*` every path. Letter case
  * is ignored, because some servers ignore it.

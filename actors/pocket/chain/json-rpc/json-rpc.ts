@@ -1,7 +1,8 @@
-import type { HttpRequest } from '../../chain/relays/relay.ts';
-import { MAX_BATCH_CALLS } from '../service-config.ts';
+import type { HttpRequest } from '../relays/relay.ts';
 import { decodeText, isObject, parseJson, splitJson } from './json-text.ts';
 
+/** The most calls in a batch that can be configured. A longer batch is not parsed. */
+export const MAX_BATCH_CALLS = 10_000;
 /** A call has four members. An object with more than this many is not examined. */
 const MAX_MEMBERS = 256;
 const PRINTABLE_ASCII = /^[!-~]+$/;
