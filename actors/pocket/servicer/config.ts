@@ -164,7 +164,7 @@ export const servicerConfigSchema = z.strictObject({
     .default(false)
     .describe('If true, claims are submitted even if they are worth less than their fee.'),
 });
-export type ServicerConfig = z.infer<typeof servicerConfigSchema>;
+type ServicerConfig = z.infer<typeof servicerConfigSchema>;
 
 /** The actor's start parameters. */
 export interface ServicerStart {
