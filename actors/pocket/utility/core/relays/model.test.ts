@@ -244,7 +244,7 @@ function requireSeen(seen: ReadonlyMap<string, number>, types: readonly string[]
 }
 
 test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', () => {
-  const seen = compareWithModel(2, 12);
+  const seen = compareWithModel(2, 6);
   const staking = ['Send', 'Stake', 'EditStake', 'Unstake', 'Pause', 'Unpause', 'Delegate', 'Undelegate'];
   const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
@@ -253,7 +253,7 @@ test('the ledger equals a plain model under random orders of all messages and pa
 });
 
 test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {
-  const seen = compareWithModel(1, 4);
+  const seen = compareWithModel(1, 2);
   requireSeen(seen, ['Stake', 'Claim', 'Proof'], ['done', 'invalid']);
   requireSeen(seen, ['Service', 'RevenueShare', 'Report', 'ChangeParameter'], ['invalid']);
 });

@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { buildReport, buildReportProof } from '../../../chain/relays/report-proof.ts';
+import { ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { POOL_DAO } from '../../../chain/state/pools.ts';
+import { reportCardsJson } from '../../../chain/state/record-json.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
+import { stakedEntry, type TestKey } from '../../testing/fixtures.ts';
+import { claimOf } from '../../testing/relays.ts';
+import { ServiceChain } from '../../testing/service-chain.ts';
+import { APP, FISHERMAN, GOVERNOR, OWNER, reportOn, SERVICERS, STAKE } from '../../testing/service-network.ts';
+import { Mempool } from '../mempool.ts';
+
+const FREE = Object.fromEntries(
+  ['claim', 'proof', 'report', 'report_proof'].map((name) => [`message_${name}_fee`, '0']),
+);
+const TEN = Array.from({ length: 10 }, () => 100n);
+/** The servicer's share of a claim of TEN. */
+const FULL_PAY = 33_180n;
+
+function proofOf(chain: ServiceChain, { message, samples }: ReturnType<typeof reportOn>) {
+  return buildReportProof(message, samples, chain.proofSeed(message.sessionHeight), FISHERMAN.address);
+}
+
+function cardOf(chain: ServiceChain, { hex }: TestKey) {
+  const cards = chain.source.state.records.card.get(hex);
+  return cards && reportCardsJson(cards).cards[0];
+}
+
+/** Runs one session until it is settled, and returns what each servicer earned. @param correct of ten, by servicer */
+function runSession(chain: ServiceChain, correct: readonly number[]): bigint[] {
+  const start = chain.to(((chain.height + 9n) / 10n) * 10n).height;
+  const before = SERVICERS.map((key) => chain.balance(key));
+  const served = SERVICERS.map((key) => chain.served(key, TEN));
+  const reports = served.map((one, i) => reportOn(one, correct[i]!));
+  chain
+    .to(start + 10n)
+    .do(...served.map((one, i) => claimOf(one, SERVICERS[i]!)), ...reports.map(({ message }) => message));
+  const proofs = served.map((one, i) => one.prove(chain.proofSeed(start), SERVICERS[i]!));
+  chain.to(start + 16n).do(...proofs, ...reports.map((one) => proofOf(chain, one)));
+  chain.to(start + 21n);
+  return SERVICERS.map((key, i) => chain.balance(key) - before[i]!);
+}
+
+test("the card and the pay of the one servicer that answers wrongly fall, and the others' do not", () => {
+  const chain = new ServiceChain(FREE);
+  const supply = chain.supply;
+  assert.deepEqual(runSession(chain, [10, 6, 10]), [FULL_PAY, (FULL_PAY * 6n) / 10n, FULL_PAY]);
+  assert.deepEqual(runSession(chain, [10, 0, 9]), [FULL_PAY, 0n, FULL_PAY], 'below 50 % earns nothing, from 95 % all');
+  assert.deepEqual(
+    SERVICERS.map((key) => cardOf(chain, key)?.score_ppm),
+    [1_000_000, 300_000, 950_000],
+  );
+  assert.equal(supply - chain.supply, FULL_PAY + (FULL_PAY * 4n) / 10n, 'the difference is burned');
+  assert.equal(chain.balance(FISHERMAN), 10n * STAKE + 6n * 10n * 10_000n, 'the fisherman is paid whatever the score');
+});
+
+test('a report without a valid proof is fined, earns nothing and changes no card', () => {
+  const chain = new ServiceChain(FREE);
+  const [honest, forged, own] = [APP, OWNER, FISHERMAN].map((signer, i) =>
+    reportOn(chain.served(SERVICERS[i]!, TEN, signer), 0),
+  );
+  const supply = chain.supply;
+  chain.to(10n).do(honest!.message, forged!.message, own!.message);
+  assert.throws(() => chain.check(proofOf(chain, own!)), { code: 'WINDOW_CLOSED' });
+  const proof = proofOf(chain.to(16n), honest!);
+  const other = honest!.samples.find(({ record }) => record !== proof.record)!.record!;
+  for (const [message, text] of [
+    [proofOf(chain, forged!), /neither the application nor/],
+    [{ ...proof, record: other }, /not the selected sample/],
+    [{ ...proof, path: proof.path.slice(1) }, /not the selected sample/],
+    [{ ...proof, path: proof.path.map((digest) => digest.subarray(1)) }, /not the selected sample/],
+  ] as const) {
+    assert.throws(() => chain.check(message), { code: 'PROOF_INVALID', message: text });
+  }
+  assert.deepEqual(chain.do(proofOf(chain, own!)), [0], 'a fisherman may sign its samples itself');
+  assert.throws(() => chain.check(proofOf(chain, own!)), { code: 'PROOF_NOT_NEEDED' });
+  chain.to(21n);
+  const fines = 2n * 16n * 100_000n;
+  assert.deepEqual(
+    [chain.actor(ACTOR_FISHERMAN, FISHERMAN)!.stakedAmount, chain.supply],
+    [STAKE - fines, supply - fines],
+  );
+  assert.equal(chain.balance(FISHERMAN), 10n * STAKE + 100_000n);
+  assert.deepEqual(
+    SERVICERS.map((key) => cardOf(chain, key)?.pay_ppm),
+    [undefined, undefined, 0],
+  );
+  assert.throws(() => chain.check(proof), { code: 'REPORT_UNKNOWN' });
+});
+
+test('a report of no answers needs no proof, and pay is limited to 100 samples and to the DAO pool', () => {
+  const chain = new ServiceChain(FREE, {
+    pools: [{ address: Buffer.from(POOL_DAO).toString('hex'), amount: '1500000' }],
+  });
+  const [silent, ...busy] = SERVICERS.map((key) => reportOn(chain.served(key, [1n]), 1));
+  const many = busy.map(({ message, samples: [sample] }) => {
+    const samples = Array.from({ length: 150 }, () => sample!);
+    return { samples, message: buildReport(message, samples, FISHERMAN.address) };
+  });
+  const unanswered = buildReport(silent!.message, [{ record: null, isCorrect: true, latencyMs: 1 }], FISHERMAN.address);
+  chain.to(10n).do(unanswered, many[0]!.message);
+  chain.do(many[1]!.message);
+  chain.to(16n).do(...many.map((one) => proofOf(chain, one)));
+  assert.equal(chain.to(21n).balance(FISHERMAN), 10n * STAKE + 1_000_000n);
+  assert.deepEqual([chain.to(22n).balance(FISHERMAN), chain.pool(POOL_DAO)], [10n * STAKE + 1_500_000n, 0n]);
+  assert.deepEqual(
+    [cardOf(chain, SERVICERS[0])?.score_ppm, chain.actor(ACTOR_FISHERMAN, FISHERMAN)!.stakedAmount],
+    [0, STAKE],
+  );
+});
+
+test('an invalid report makes its block invalid, and reports have their own room in blocks and in the mempool', () => {
+  const chain = new ServiceChain({ reports_per_block: '2' });
+  const [first, second, third] = SERVICERS.map((key) => reportOn(chain.served(key, [1n]), 1).message);
+  assert.throws(() => chain.to(9n).check(first!), { code: 'WINDOW_CLOSED' });
+  chain.next();
+  for (const [code, ...messages] of [
+    ['SESSION_UNKNOWN', { ...first!, sessionHeight: 3n }],
+    ['TX_SIGNER_INVALID', { ...first!, signer: APP.address }],
+    ['ACTOR_UNKNOWN', { ...first!, fisherman: APP.address, signer: APP.address }],
+    ['NOT_IN_SESSION', { ...first!, servicer: APP.address }],
+    ['NOT_IN_SESSION', { ...first!, service: '0002' }],
+    ['REPORT_EXISTS', first!, { ...first!, correct: 0 }],
+    ['CLAIMS_TOO_MANY', first!, second!, third!],
+  ] as const) {
+    assert.throws(() => chain.check(...messages), { code });
+  }
+
+  const mempool = new Mempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 1 });
+  const transfer: Message = { type: 'utility.MessageSend', from: FISHERMAN.address, to: APP.address, amount: 1n };
+  for (const one of [transfer, first!, second!, third!].map((message) => chain.signed(message))) {
+    mempool.checkRoom(one);
+    mempool.add(one, 1n, STAKE, false);
+  }
+  assert.throws(() => mempool.checkRoom(chain.signed({ ...first!, correct: 0 })), { code: 'SENDER_LIMIT' });
+  const limits = { bytes: 10_000, overheadBytes: 0, transactions: 9, claims: 0, proofs: 0, reports: 2 };
+  assert.deepEqual(
+    mempool.candidates(limits).map(({ transaction }) => transaction.message.type),
+    [first!.type, first!.type, transfer.type],
+  );
+});
+
+test('only listed fishermen can stake and are seated', () => {
+  const chain = new ServiceChain();
+  const terms = { actorType: ACTOR_FISHERMAN, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' };
+  const stake: Message = {
+    type: 'utility.MessageStake',
+    ...terms,
+    publicKey: OWNER.publicKey,
+    output: OWNER.address,
+    signer: OWNER.address,
+  };
+  const list: Message = {
+    type: 'utility.MessageChangeParameter',
+    name: 'fisherman_allow_list',
+    value: OWNER.hex,
+    signer: GOVERNOR.address,
+  };
+  assert.deepEqual(chain.do(stake, list), [272, 0]);
+  assert.deepEqual(chain.do(stake), [0]);
+  const seated = () => chain.session().fishermen.map(({ address }) => address);
+  assert.deepEqual(seated(), [FISHERMAN.address]);
+  for (const height of [10n, 20n, 30n, 40n]) {
+    chain.to(height);
+    assert.deepEqual(seated(), [OWNER.address]);
+  }
+});
+
+test('a fisherman stays until its reports are settled, and the cards of a servicer leave with its stake', () => {
+  const params = { fisherman_unstaking_blocks: '8', servicer_unstaking_blocks: '30' };
+  const chain = new ServiceChain(params, { servicers: [stakedEntry(SERVICERS[0], STAKE)] });
+  const report = reportOn(chain.served(SERVICERS[0], [1n]), 1);
+  const leave = (actorType: number, { address }: TestKey): Message => ({
+    type: 'utility.MessageUnstake',
+    actorType,
+    address,
+    signer: address,
+  });
+  chain.do(leave(ACTOR_FISHERMAN, FISHERMAN), leave(ACTOR_SERVICER, SERVICERS[0]));
+  chain.to(14n).do(report.message);
+  assert.equal(chain.to(24n).actor(ACTOR_FISHERMAN, FISHERMAN)?.unstakingHeight, 25n);
+  assert.equal(chain.to(25n).balance(FISHERMAN), 11n * STAKE - 20_000n - 160_000n, 'it is fined before it is paid out');
+
+  const report_cards = [
+    { servicer: SERVICERS[0].hex, cards: [{ service: '0001', reports: [{ samples: 2, correct: 1 }] }] },
+  ];
+  const carded = new ServiceChain(params, { report_cards });
+  carded.do(leave(ACTOR_SERVICER, SERVICERS[0]));
+  assert.equal(cardOf(carded.to(30n), SERVICERS[0])?.score_ppm, 500_000);
+  assert.equal(cardOf(carded.to(31n), SERVICERS[0]), undefined);
+});
