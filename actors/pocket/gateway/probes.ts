@@ -4,9 +4,8 @@ import type { RpcBody } from '../chain/json-rpc/json-rpc.ts';
 import { medianHeight, needsArchive, parseHeight } from './core/block-number.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import type { GatewayMetrics } from './metrics.ts';
-import type { Relayer } from './relayer.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
-import { RpcClient, SERVICE_ERROR } from './rpc-client.ts';
+import { RpcClient, type RpcRelayer, SERVICE_ERROR } from './rpc-client.ts';
 
 /** A round ends when its slowest probe does, and a backend that is behind keeps its traffic until then. */
 const PROBE_TIMEOUT_MS = 3_000;
@@ -16,7 +15,7 @@ const ARCHIVAL_INTERVAL_MS = 10 * 60_000;
 const ARCHIVAL_PARAMS = [`0x${'0'.repeat(40)}`, '0x1'];
 
 export interface ProbesOptions {
-  readonly relayer: Pick<Relayer, 'relay'>;
+  readonly relayer: RpcRelayer;
   readonly picker: RoutePicker;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;

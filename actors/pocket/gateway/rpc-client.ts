@@ -1,13 +1,27 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseRequest } from '../chain/json-rpc/json-rpc.ts';
+import { type ParsedRequest, parseRequest } from '../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../chain/json-rpc/json-text.ts';
 import { VIA } from './core/client-request.ts';
 import { gatewayError } from './errors.ts';
-import type { RelayCall, Relayer } from './relayer.ts';
+import type { RelaySuccess } from './transport/types.ts';
 
 const HEADERS = [{ name: 'content-type', value: 'application/json' }, VIA];
 /** The code of an error that the service returned. Its `data.error` is the JSON-RPC error. It never reaches a client as such. */
 export const SERVICE_ERROR = 'SERVICE_ERROR';
+
+/** Who pays for the calls, and when they end. See `RelayCall`. */
+interface RpcContext {
+  readonly application: string;
+  readonly service: string;
+  readonly untilMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly servicer?: string | undefined;
+}
+
+/** The part of the relayer that is needed here. The relayer itself makes such calls, for its probes. */
+export interface RpcRelayer {
+  relay(call: RpcContext & { readonly request: ParsedRequest }): Promise<RelaySuccess & { readonly servicer: string }>;
+}
 
 /**
  * Makes the gateway's own JSON-RPC calls, which the application pays for. All calls go to the servicer that answered the first one,
@@ -16,11 +30,11 @@ export const SERVICE_ERROR = 'SERVICE_ERROR';
 export class RpcClient {
   /** The servicer that gets the calls, once it is known. */
   servicer: string | undefined;
-  readonly #relayer: Pick<Relayer, 'relay'>;
-  readonly #context: Omit<RelayCall, 'request'>;
+  readonly #relayer: RpcRelayer;
+  readonly #context: RpcContext;
   readonly #path: string;
 
-  constructor(relayer: Pick<Relayer, 'relay'>, context: Omit<RelayCall, 'request'>, path = '/') {
+  constructor(relayer: RpcRelayer, context: RpcContext, path = '/') {
     this.servicer = context.servicer;
     this.#relayer = relayer;
     this.#context = context;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { testKey } from '../../../test/support/relay-node.ts';
 import { RelayWorld } from '../../../test/support/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
@@ -85,6 +86,28 @@ test('the gateway filters the headers and the status of a servicer', async (t) =
   for (rogue.reply of [...invalid, responseOf('', { large: 'x'.repeat(20_000) })]) {
     assert.match(await (await fetch(url)).text(), /GATEWAY_NO_ANSWER.*RELAY_ANSWER_INVALID/);
   }
+});
+
+test('a compressed response is validated and limited like any other, and cannot forge headers', async (t) => {
+  const world = await startWorld(t);
+  const headers = {
+    'content-encoding': 'gzip',
+    'relay-record': 'AA',
+    'access-control-allow-origin': 'https://example.org',
+  };
+  const compressed = (body: string): HttpResponse => ({ ...responseOf('', headers), body: gzipSync(body) });
+  const rogue = await stakeRogueServicer(world, compressed(RESULT));
+  const url = await world.gateway({ max_answer_bytes: 10_000 });
+  const call = () => fetch(`${url}/v1/0021`, CALL);
+  const good = await call();
+  assert.deepEqual(
+    [await good.text(), ...Object.keys(headers).map((name) => good.headers.get(name))],
+    [RESULT, null, null, '*'],
+  );
+  rogue.reply = compressed(' '.repeat(1_000_000));
+  assert.match(await (await call()).text(), /GATEWAY_ANSWER_TOO_LARGE/);
+  rogue.reply = responseOf(RESULT, headers);
+  assert.match(await (await call()).text(), /RELAY_ANSWER_INVALID/);
 });
 
 for (const [name, reply] of [
