@@ -13,7 +13,7 @@ const RETRY_MS = 500;
 const MAX_TRIES = 12;
 
 /** A WebSocket to the backend of one servicer. */
-export class BackendSocket {
+export class PaidSocket {
   readonly seat: Seat;
   readonly socket: RelaySocket;
 
@@ -53,7 +53,7 @@ export class BackendDialer {
    * @param isPatient if true, servicers that have failed are tried again until the service's timeout
    * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_CANCELLED
    */
-  async dial<T>(prepare: (backend: BackendSocket) => Promise<T>, isPatient = false): Promise<T> {
+  async dial<T>(prepare: (backend: PaidSocket) => Promise<T>, isPatient = false): Promise<T> {
     const { picker, settings, clock } = this.#parts;
     const { service, servicer } = this.#head;
     const signal = this.#signal;
@@ -96,7 +96,7 @@ export class BackendDialer {
     else if (reason !== 'RELAY_CANCELLED') this.#parts.metrics.failures.inc({ reason });
   }
 
-  async #try<T>(seat: Seat, prepare: (backend: BackendSocket) => Promise<T>, untilMs: number): Promise<T> {
+  async #try<T>(seat: Seat, prepare: (backend: PaidSocket) => Promise<T>, untilMs: number): Promise<T> {
     const { sender, clock } = this.#parts;
     const timeoutMs = Math.max(1, Math.floor(Math.min(this.callTimeoutMs, untilMs - clock.monotonicMs())));
     const outcome = await sender.openSocket(seat.route, this.#head, { timeoutMs, signal: this.#signal });
@@ -107,7 +107,7 @@ export class BackendDialer {
     void socket.closed.then(() => this.#signal.removeEventListener('abort', close));
     try {
       if (this.#signal.aborted) throw gatewayError('GATEWAY_CANCELLED');
-      return await prepare(new BackendSocket(seat, socket));
+      return await prepare(new PaidSocket(seat, socket));
     } catch (error) {
       close();
       throw error;

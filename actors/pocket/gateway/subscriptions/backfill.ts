@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { isObject, type JsonObject } from '../../chain/json-rpc/json-text.ts';
-import { headerOf, parseQuantity, toQuantity } from './core/ethereum.ts';
+import { formatBlockNumber, parseBlockNumber } from '../core/block-number.ts';
+import { headerOf } from './core/ethereum.ts';
 import type { RpcSocket } from './rpc-socket.ts';
 
 /** Each missed header costs one relay. */
@@ -21,7 +22,7 @@ export interface BlockRange {
 /** @throws ANSWER_FAULTY, and the errors of the socket */
 export async function fetchHead(backend: Backend): Promise<bigint> {
   const answer = await backend.call('eth_blockNumber', []);
-  const head = 'result' in answer ? parseQuantity(answer.result) : null;
+  const head = 'result' in answer ? parseBlockNumber(answer.result) : null;
   if (head === null) throw faulty('eth_blockNumber');
   return head;
 }
@@ -30,7 +31,7 @@ export async function fetchHead(backend: Backend): Promise<bigint> {
 export async function* fetchHeaders(backend: Backend, { first, last }: BlockRange): AsyncGenerator<unknown[]> {
   if (last - first >= MAX_HEADERS) throw tooFarBehind();
   const fetchHeader = async (number: bigint): Promise<JsonObject> => {
-    const answer = await backend.call('eth_getBlockByNumber', [toQuantity(number), false]);
+    const answer = await backend.call('eth_getBlockByNumber', [formatBlockNumber(number), false]);
     if ('error' in answer || !isObject(answer.result)) throw faulty('eth_getBlockByNumber');
     return headerOf(answer.result);
   };
@@ -47,7 +48,7 @@ export async function* fetchLogs(backend: Backend, filter: unknown, range: Block
   for (let from = range.first, calls = 0; from <= range.last; calls++) {
     if (calls === MAX_LOG_CALLS) throw tooFarBehind();
     const to = min(from + span - 1n, range.last);
-    const query = { address, topics, fromBlock: toQuantity(from), toBlock: toQuantity(to) };
+    const query = { address, topics, fromBlock: formatBlockNumber(from), toBlock: formatBlockNumber(to) };
     const answer = await backend.call('eth_getLogs', [query]);
     if ('result' in answer && Array.isArray(answer.result)) {
       yield answer.result;

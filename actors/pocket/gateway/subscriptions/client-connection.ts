@@ -13,7 +13,7 @@ import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';
 import { gatewayError } from '../errors.ts';
 import type { SocketMessage } from '../transport/types.ts';
-import type { BackendDialer, BackendSocket } from './backend-dialer.ts';
+import type { BackendDialer, PaidSocket } from './backend-dialer.ts';
 import type { ClientSocket } from './client-socket.ts';
 import { CLOSE, toClientCloseCode } from './core/close-code.ts';
 import { classifyMessage, hasValidParams, isManagedCall, MAX_CALL_LENGTH } from './core/message-kind.ts';
@@ -36,7 +36,7 @@ export interface AcceptedClient {
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
   /** If set, every message goes to this backend. */
-  readonly backend: BackendSocket | undefined;
+  readonly backend: PaidSocket | undefined;
 }
 
 /** Serves the messages of one WebSocket client. */
@@ -169,7 +169,7 @@ export class ClientConnection {
     return this.#tunnel;
   }
 
-  #toTunnel(backend: BackendSocket): Tunnel {
+  #toTunnel(backend: PaidSocket): Tunnel {
     const tunnel: Tunnel = new Tunnel(backend, {
       onMessage: ({ data, isBinary }, onWritten) => this.socket.send(data, isBinary || !isUtf8(data), onWritten),
       onEnd: ({ reason, closeCode }) => {

@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import type { Seat } from '../route-picker.ts';
-import type { BackendSocket } from './backend-dialer.ts';
+import type { PaidSocket } from './backend-dialer.ts';
 import { isShallow } from './core/ethereum.ts';
 
 export type RpcAnswer = { readonly result: unknown } | { readonly error: unknown };
@@ -13,7 +13,7 @@ export type EventListener = (event: unknown, bytes: number) => void;
 export class RpcSocket {
   /** Resolves to the reason why the socket ended. */
   readonly closed: Promise<string>;
-  readonly #backend: BackendSocket;
+  readonly #backend: PaidSocket;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   readonly #calls = new Map<number, (outcome: RpcAnswer | CodedError) => void>();
@@ -21,7 +21,7 @@ export class RpcSocket {
   readonly #listeners = new Map<unknown, EventListener>();
   #lastId = 0;
 
-  constructor(backend: BackendSocket, clock: Clock, timeoutMs: number) {
+  constructor(backend: PaidSocket, clock: Clock, timeoutMs: number) {
     this.#backend = backend;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;

@@ -39,7 +39,8 @@ export class ClientSocketServer {
       clientTracking: false,
       perMessageDeflate: false,
       maxPayload: parts.settings.config.max_body_bytes,
-      handleProtocols: (_offered, request) => this.#protocols.get(request) || false,
+      handleProtocols: (offered, request) =>
+        [...offered].find((name) => name === this.#protocols.get(request)) ?? false,
     });
     onUpgrade(server, isWebSocketHandshake, (request, socket, early) => void this.#upgrade(request, socket, early));
     server.once('listening', () => this.#tick(0));

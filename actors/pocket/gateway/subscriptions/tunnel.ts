@@ -1,5 +1,5 @@
 import type { SocketEnd, SocketMessage } from '../transport/types.ts';
-import type { BackendSocket } from './backend-dialer.ts';
+import type { PaidSocket } from './backend-dialer.ts';
 
 /** The backend is not read while the client has more than this to read. */
 const HIGH_WATER_BYTES = 256 * 1024;
@@ -14,10 +14,10 @@ export interface TunnelListener {
 export class Tunnel {
   /** True once a message has passed in either direction. */
   isUsed = false;
-  readonly #backend: BackendSocket;
+  readonly #backend: PaidSocket;
   #unwrittenBytes = 0;
 
-  constructor(backend: BackendSocket, listener: TunnelListener) {
+  constructor(backend: PaidSocket, listener: TunnelListener) {
     this.#backend = backend;
     const { socket } = backend;
     socket.onMessage((message) => {

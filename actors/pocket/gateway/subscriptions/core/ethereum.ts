@@ -13,15 +13,6 @@ export function isShallow(value: unknown, depth = MAX_DEPTH): boolean {
   return depth > 0 && Object.values(value).every((member) => isShallow(member, depth - 1));
 }
 
-/** Returns null unless the value is a hex quantity of at most 64 bits. */
-export function parseQuantity(value: unknown): bigint | null {
-  return typeof value === 'string' && /^0x[0-9a-f]{1,16}$/i.test(value) ? BigInt(value) : null;
-}
-
-export function toQuantity(value: bigint): string {
-  return `0x${value.toString(16)}`;
-}
-
 /** Returns the hash in lowercase, or null unless the value is a hex string of at most 32 bytes. */
 export function parseHash(value: unknown): string | null {
   return typeof value === 'string' && /^0x[0-9a-f]{1,64}$/i.test(value) ? value.toLowerCase() : null;

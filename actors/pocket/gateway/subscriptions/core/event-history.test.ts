@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toQuantity } from './ethereum.ts';
+import { formatBlockNumber } from '../../core/block-number.ts';
 import { BlockHistory, TransactionHistory } from './event-history.ts';
 
 const SEED = Number(process.env.SEED ?? 1);
 
 function log(block: number, index: number, { fork = 0, removed = false } = {}) {
-  const [blockNumber, logIndex] = [toQuantity(BigInt(block)), toQuantity(BigInt(index))];
+  const [blockNumber, logIndex] = [formatBlockNumber(BigInt(block)), formatBlockNumber(BigInt(index))];
   return { blockNumber, blockHash: `0x${fork}${block}`, logIndex, removed };
 }
 

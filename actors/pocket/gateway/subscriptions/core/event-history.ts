@@ -1,5 +1,6 @@
 import { isObject } from '../../../chain/json-rpc/json-text.ts';
-import { parseHash, parseQuantity } from './ethereum.ts';
+import { parseBlockNumber } from '../../core/block-number.ts';
+import { parseHash } from './ethereum.ts';
 
 /** Remembers the events that a subscription has delivered, so that it can move to another backend without repeating any. */
 export interface EventHistory {
@@ -57,8 +58,8 @@ export class BlockHistory implements EventHistory {
     if (!isObject(event)) return false;
     const isLog = event.logIndex !== undefined;
     const hash = parseHash(isLog ? event.blockHash : event.hash);
-    const number = parseQuantity(isLog ? event.blockNumber : event.number);
-    const index = isLog ? parseQuantity(event.logIndex) : 0n;
+    const number = parseBlockNumber(isLog ? event.blockNumber : event.number);
+    const index = isLog ? parseBlockNumber(event.logIndex) : 0n;
     // Pending logs belong to no block yet, so they cannot be recognized again.
     if (hash === null || number === null || index === null) return true;
     const seen = this.#blocks.get(hash);
