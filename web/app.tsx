@@ -16,6 +16,8 @@ import { Find } from './views/find.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
 import { Parameters } from './views/parameters.tsx';
+import { Reports } from './views/reports.tsx';
+import { Services } from './views/services.tsx';
 import { Relays, Staked, Supply } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
@@ -32,7 +34,9 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   account: Account,
   balances: Balances,
   staked: Staked,
+  services: Services,
   relays: Relays,
+  reports: Reports,
   supply: Supply,
   parameters: Parameters,
   find: Find,

@@ -7,6 +7,9 @@ import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
 import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
 import { POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
+import { Database } from '../../actors/pocket/persistence/io/database.ts';
+import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
+import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import type { Tip } from '../../actors/pocket/persistence/protocol.ts';
 import { silent, startActor, type TestActor } from '../../actors/pocket/persistence/testing/harness.ts';
 import { type UtilityStart, utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
@@ -16,6 +19,7 @@ import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import type { Behaviour, Context, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { systemRandom } from '../../runtime/random.ts';
+import { until } from './command.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
@@ -117,6 +121,15 @@ export class RealLedger {
     await this.persistence.ask.commit({ blockHash, commitQc });
   }
 
+  /** Replaces this node's chain with another node's snapshot, once that is written. */
+  async restoreFrom({ persistence: { ask } }: RealLedger, height: bigint): Promise<void> {
+    await until(`a snapshot of height ${height}`, async () => (await ask.snapshots({})).heights.includes(height));
+    const own = this.persistence.ask;
+    const { missing } = await own.restoreBegin({ manifest: (await ask.manifest({ height })).manifest! });
+    for (const index of missing) await own.restoreChunk({ index, chunk: (await ask.chunk({ height, index })).chunk! });
+    await own.restoreEnd({});
+  }
+
   async voters(): Promise<string[]> {
     return (await this.persistence.ask.tip({})).validators.map(({ address }) => toHex(address));
   }
@@ -132,6 +145,22 @@ export class RealLedger {
     const of = (address: Uint8Array) => read.accounts.find((row) => equalBytes(row.address, address))?.amount;
     return [...addresses.map(of), read.pools[0]?.amount];
   }
+}
+
+/** Runs `db check` on a stopped chain, which must be sound, and rolls blocks back. */
+export async function checkAndRollBack(url: string, schema: string, genesis: string, blocks: bigint): Promise<void> {
+  const database = new Database({
+    url,
+    schema,
+    poolSize: 2,
+    clock: systemClock,
+    log: silent,
+    onRetry: () => undefined,
+  });
+  const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
+  assert.deepEqual(faults, []);
+  await rollBack(database, { blocks, genesis: parseGenesis(genesis) });
+  await database.close();
 }
 
 function envelope(): Envelope {

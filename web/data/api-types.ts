@@ -1,7 +1,9 @@
+import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
 import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
 import type * as api from '../../actors/pocket/rpc/core/responses.ts';
+import type { ReportCardResponse } from '../../actors/pocket/rpc/core/service-responses.ts';
 
 /** An API response as JSON.parse returns it, with integers as numbers. */
 type Parsed<T> = T extends bigint ? never : T extends object ? { readonly [K in keyof T]: Parsed<T[K]> } : T;
@@ -12,6 +14,9 @@ export type Block = Parsed<api.BlockResponse>;
 export type BlockLine = Parsed<api.BlockLineResponse>;
 export type Claim = Parsed<api.ClaimResponse>;
 export type Governance = Parsed<GovernanceResponse>;
+export type Report = Parsed<ReportJson>;
+export type ReportCard = Parsed<ReportCardResponse>;
+export type Service = Parsed<ServiceJson>;
 export type Session = Parsed<api.SessionResponse>;
 export type Transaction = Parsed<api.TxResponse>;
 

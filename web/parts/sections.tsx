@@ -8,8 +8,11 @@ const SECTIONS = [
   ['Validators', 'staked', 'validators'],
   ['Applications', 'staked', 'apps'],
   ['Servicers', 'staked', 'servicers'],
+  ['Gateways', 'staked', 'gateways'],
   ['Fishermen', 'staked', 'fishermen'],
+  ['Services', 'services', ''],
   ['Relays', 'relays', ''],
+  ['Report cards', 'reports', ''],
   ['Supply', 'supply', ''],
   ['Parameters', 'parameters', ''],
 ] as const;

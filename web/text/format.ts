@@ -24,6 +24,11 @@ export function formatPercent(share: number): string {
   return `${formatDecimal(share * 100, 0)} %`;
 }
 
+/** A share with three significant digits, so that a very small one is not shown as 0. */
+export function formatShare(share: number): string {
+  return `${Number((share * 100).toPrecision(3))} %`;
+}
+
 /** Formats a uPOKT amount of any size as POKT, without rounding. */
 export function formatPokt(upokt: string | number | bigint): string {
   const amount = BigInt(upokt);

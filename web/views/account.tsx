@@ -7,6 +7,7 @@ import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Proof } from '../parts/proof.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { OpenReports, ReportCards } from '../parts/reports.tsx';
 import { Session } from '../parts/session.tsx';
 import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
@@ -147,13 +148,14 @@ const ROLES = [
   ['validator', 'Validator'],
   ['app', 'Application'],
   ['servicer', 'Servicer'],
+  ['gateway', 'Gateway'],
   ['fisherman', 'Fisherman'],
 ] as const;
 
 function Role({ route, name, address }: { route: string; name: string; address: string }) {
   const { value: actor } = useQuery<Actor>(`v1/query/${route}`, { address }, refreshCount.value);
   if (actor === undefined) return null;
-  const { chains, gateways = [] } = actor;
+  const { chains, gateways = [], geo_zone, revenue_shares = [] } = actor;
   return (
     <section>
       <header class="title">
@@ -171,6 +173,16 @@ function Role({ route, name, address }: { route: string; name: string; address: 
           ...(gateways.length > 0
             ? [['Gateways', gateways.map((one) => <Address key={one} value={one} />)] as const]
             : []),
+          ...(geo_zone === undefined ? [] : [['Geo zone', <ChainText key="zone" value={geo_zone} />] as const]),
+          ...revenue_shares.map(
+            (share, i) =>
+              [
+                `Revenue share ${i + 1}`,
+                <span key={share.address}>
+                  {share.basis_points / 100} % to <Address value={share.address} />
+                </span>,
+              ] as const,
+          ),
         ]}
       />
       {route === 'app' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
@@ -178,6 +190,18 @@ function Role({ route, name, address }: { route: string; name: string; address: 
         <>
           <h3>Relay claims</h3>
           <Claims parties={route === 'app' ? { application: address } : { servicer: address }} />
+        </>
+      )}
+      {route === 'servicer' && (
+        <>
+          <h3>Report cards</h3>
+          <ReportCards servicer={address} />
+        </>
+      )}
+      {route === 'fisherman' && (
+        <>
+          <h3>Open reports</h3>
+          <OpenReports fisherman={address} />
         </>
       )}
     </section>

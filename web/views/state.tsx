@@ -17,6 +17,7 @@ const KINDS: Readonly<Record<string, string>> = {
   validators: 'Validators',
   apps: 'Applications',
   servicers: 'Servicers',
+  gateways: 'Gateways',
   fishermen: 'Fishermen',
 };
 

@@ -3,17 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { systemClock } from '../../../runtime/clock.ts';
-import { RealLedger } from '../../../test/support/real-ledger.ts';
+import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { ACTOR_APP } from '../chain/state/actor.ts';
-import { parseGenesis } from '../chain/state/parse-genesis.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
-import { Database } from '../persistence/io/database.ts';
-import { checkChain } from '../persistence/io/repair/check-chain.ts';
-import { rollBack } from '../persistence/io/repair/rollback.ts';
-import { connect, silent, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
@@ -141,33 +136,15 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   }
   await ledger.stop();
   ledgers.splice(ledgers.indexOf(ledger), 1);
-  await repair('first', 8n);
+  await checkAndRollBack(server.url, 'first', GENESIS, 8n);
   ledger = await start('first');
   for (const block of blocks.slice(-8)) await ledger.follow(block);
   assert.deepEqual(Buffer.from((await tip()).stateHash), Buffer.from(stateHash), 'after eight blocks were taken back');
 });
 
-/** Runs `db check` on a chain, and rolls blocks back. */
-async function repair(schema: string, blocks: bigint): Promise<void> {
-  const options = { url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined };
-  const database = new Database(options);
-  const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
-  assert.deepEqual(faults, []);
-  await rollBack(database, { blocks, genesis: parseGenesis(GENESIS) });
-  await database.close();
-}
-
 /** A node that starts from another node's snapshot of a height. */
 async function restore(from: RealLedger, height: bigint): Promise<RealLedger> {
-  const { ask } = from.persistence;
-  while (!(await ask.snapshots({})).heights.includes(height)) await new Promise((resolve) => setTimeout(resolve, 20));
   const other = await start(`from_${height}`);
-  const { missing } = await other.persistence.ask.restoreBegin({
-    manifest: (await ask.manifest({ height })).manifest!,
-  });
-  for (const index of missing) {
-    await other.persistence.ask.restoreChunk({ index, chunk: (await ask.chunk({ height, index })).chunk! });
-  }
-  await other.persistence.ask.restoreEnd({});
+  await other.restoreFrom(from, height);
   return other;
 }

@@ -1,0 +1,252 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { potoroo } from '../../../test/support/command.ts';
+import { shellBlocks } from '../../../test/support/pages.ts';
+import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { buildReportProof } from '../chain/relays/report-proof.ts';
+import { ACTOR_SERVICER } from '../chain/state/actor.ts';
+import { parseStateProof } from '../chain/state/parse-state-proof.ts';
+import type { Message } from '../chain/transactions/messages.ts';
+import { signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
+import { createKey } from '../keys/keystore.ts';
+import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { NETWORK, stakedEntry, type TestKey } from '../utility/testing/fixtures.ts';
+import { claimOf, serve } from '../utility/testing/relays.ts';
+import {
+  APP,
+  FISHERMAN,
+  GOVERNOR,
+  OWNER,
+  reportOn,
+  SERVICERS,
+  STAKE,
+  serviceGenesis,
+  serviceOf,
+} from '../utility/testing/service-network.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+
+const [SERVICER, , LEAVER] = SERVICERS;
+const TARGET = `80${'00'.repeat(31)}`;
+const GENESIS = serviceGenesis(
+  { servicer_unstaking_blocks: '26', target_num_relays: '500' },
+  {
+    tx_window_blocks: 200,
+    applications: [{ ...stakedEntry(APP, STAKE), geo_zone: 'eu' }],
+    gateways: [stakedEntry(GOVERNOR, STAKE)],
+    // The second has no owner and is idle, so block 1 removes it.
+    services: [{ id: '0001', target: TARGET, average_relays: '1000' }, { id: 'idle' }],
+    report_cards: [{ servicer: LEAVER.hex, cards: [{ service: '0001', reports: [{ samples: 4, correct: 3 }] }] }],
+  },
+);
+
+let server: TestServer;
+let directory: string;
+/** The chain that the API reads. */
+let ledger: RealLedger;
+let node: TestNode;
+const running = new Set<RealLedger>();
+
+async function start(schema: string): Promise<RealLedger> {
+  const started = await RealLedger.start(server.url, {
+    schema,
+    genesis: GENESIS,
+    snapshots: join(directory, schema),
+    interval: 6,
+  });
+  running.add(started);
+  return started;
+}
+
+async function stop(one: RealLedger): Promise<void> {
+  running.delete(one);
+  await one.stop();
+}
+
+before(async () => {
+  server = await testServer();
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-services-'));
+  ledger = await start('potoroo');
+  const peers = healthyPeers();
+  const forwarded = (['session', 'fishermanSessions', 'prove'] as const).map((name) => [
+    name,
+    (body: never) => ledger.persistence.ask[name](body),
+  ]);
+  // Each submission gets a block of its own.
+  const submit = async (body: unknown) => {
+    const { transactions } = body as { transactions: Uint8Array[] };
+    await ledger.advance(transactions);
+    return { results: transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })) };
+  };
+  const persistence = { ...peers.persistence, ...Object.fromEntries(forwarded) };
+  node = await startNode({ ...peers, persistence, utility: { ...peers.utility, submit } }, {}, server.url);
+});
+after(async () => {
+  await node.behaviour.stop();
+  for (const one of running) await stop(one);
+  await server.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function post(path: string, body: object) {
+  const answer = await node.post(`/v1/${path}`, body);
+  assert.equal(answer.status, 200, `${path}: ${answer.text}`);
+  return answer.body;
+}
+
+test('services, reports and cards reach the API, and survive a restart, a snapshot in mid-session and a rollback', async () => {
+  const session = await post('client/get_session', { app_address: APP.hex, chain: '0001' });
+  assert.deepEqual(
+    [session.geozone, session.service.probability, session.fishermen[0].address],
+    ['eu', 0.5, FISHERMAN.hex],
+  );
+  const assigned = await post('client/get_fisherman_sessions', { address: FISHERMAN.hex });
+  assert.deepEqual(assigned.sessions, [{ application: APP.hex, service: '0001' }]);
+  const place = {
+    application: APP.address,
+    service: '0001',
+    sessionHeight: 0n,
+    sessionId: fromHex(session.session_id),
+  };
+  const served = serve({ ...place, target: fromHex(TARGET) }, { servicer: SERVICER, gateway: APP }, [
+    100n,
+    100n,
+    100n,
+    200n,
+  ]);
+  const report = reportOn(served, 3);
+  const shares = [{ address: OWNER.address, basisPoints: 1_000 }];
+  let seed: Uint8Array;
+  const messages: Record<number, () => [Message, TestKey][]> = {
+    2: () => [
+      [serviceOf('0001', GOVERNOR, { name: '<b>"\\\'', methods: [{ name: 'eth_call', units: 3n }] }), GOVERNOR],
+      [{ type: 'utility.MessageRevenueShare', servicer: SERVICER.address, shares, signer: SERVICER.address }, SERVICER],
+      [
+        { type: 'utility.MessageUnstake', actorType: ACTOR_SERVICER, address: LEAVER.address, signer: LEAVER.address },
+        LEAVER,
+      ],
+    ],
+    11: () => [
+      [claimOf(served, SERVICER), SERVICER],
+      [report.message, FISHERMAN],
+    ],
+    17: () => [
+      [served.prove(seed, SERVICER), SERVICER],
+      [buildReportProof(report.message, report.samples, seed, FISHERMAN.address), FISHERMAN],
+    ],
+  };
+  const blocks: Uint8Array[] = [];
+  const restored = new Map<number, RealLedger>();
+  for (let height = 1; height <= 31; height++) {
+    const terms = { nonce: '1', networkId: NETWORK, validUntilHeight: BigInt(height) };
+    blocks.push(
+      await ledger.advance(
+        (messages[height]?.() ?? []).map(([message, by]) => signTransaction({ message, ...terms }, by.seed).bytes),
+      ),
+    );
+    if (height === 16) seed = Uint8Array.from((await ledger.persistence.ask.tip({})).beacon!);
+    if (height === 18) {
+      const proof = await post('proof/report', {
+        fisherman: FISHERMAN.hex,
+        servicer: SERVICER.hex,
+        application: APP.hex,
+        service: '0001',
+        session_height: 0,
+      });
+      assert.equal(proof.decoded.proved, true);
+    }
+    if (height !== 13 && height !== 25) continue;
+    restored.set(height - 1, await start(`from_${height}`));
+    await restored.get(height - 1)!.restoreFrom(ledger, BigInt(height - 1));
+    await stop(ledger);
+    ledger = await start('potoroo');
+  }
+
+  const { name, owner, methods, paid } = await post('query/service', { id: '0001', height: 21 });
+  assert.deepEqual([name, owner, methods, paid], ['<b>"\\\'', GOVERNOR.hex, [{ name: 'eth_call', units: 3 }], '41999']);
+  const totals = async (list: string, heights: number[]) =>
+    Promise.all(heights.map(async (height) => (await post(`query/${list}`, { height }))[`total_${list}`]));
+  assert.deepEqual(await totals('reports', [10, 11, 20, 21]), [0, 1, 1, 0]);
+  assert.deepEqual(await totals('report_cards', [20, 21, 27, 28]), [1, 2, 2, 1]);
+  assert.deepEqual([await totals('services', [1, 0]), await totals('gateways', [0])], [[1, 1], [1]]);
+  const { report_cards: cards } = await post('query/report_cards', { servicer: SERVICER.hex });
+  assert.deepEqual(cards, [
+    {
+      servicer: SERVICER.hex,
+      service: '0001',
+      reports: 1,
+      samples: 4,
+      correct: 3,
+      score_ppm: 750_000,
+      pay_ppm: 750_000,
+    },
+  ]);
+  assert.deepEqual((await post('query/servicer', { address: SERVICER.hex })).revenue_shares, [
+    { address: OWNER.hex, basis_points: 1_000 },
+  ]);
+  for (const height of [2, 11, 17]) await post('query/block_txs', { height });
+  for (const [path, body, code] of [
+    ['service', { id: 'idle' }, 'SERVICE_UNKNOWN'],
+    ['service', { id: '0000' }, 'SERVICE_UNKNOWN'],
+    ['service', { id: "1' or" }, 'INVALID_REQUEST'],
+    ['reports', { page: 2 ** 52, per_page: 1_000 }, 'PAGE_NOT_FOUND'],
+  ] as const) {
+    assert.equal((await node.post(`/v1/query/${path}`, body)).body.code, code);
+  }
+  const proofs = [
+    await post('proof/service', { id: '0001' }),
+    await post('proof/actor', { actor_type: 'servicer', address: SERVICER.hex }),
+    await post('proof/report_cards', { servicer: LEAVER.hex }),
+  ];
+  assert.deepEqual(
+    proofs.map((proof) => parseStateProof(proof).value === null),
+    [false, false, true],
+  );
+  const sql = connect(server.url, 'potoroo');
+  const [views] = await sql`
+    select (select string_agg(id, ',') from v_services) as services, (select sum(score_ppm)::int from v_report_cards) as score,
+      (select count(*)::int from v_reports) as reports, (select max(geo_zone) from v_actors) as zone,
+      (select address from v_actors where actor_type = 'gateway') as gateway`;
+  await sql.end();
+  assert.deepEqual({ ...views }, { services: '0001', score: 750_000, reports: 0, zone: 'eu', gateway: GOVERNOR.hex });
+
+  const hashOf = async (one: RealLedger) => toHex((await one.persistence.ask.tip({})).blockHash);
+  const expected = await hashOf(ledger);
+  // One executes its blocks as a staged branch, and the other commits each.
+  let staged = '';
+  for (const block of blocks.slice(12, 28)) staged = toHex((await restored.get(12)!.execute(block)).blockHash);
+  assert.equal(staged, (await post('query/block', { height: 28 })).block.block_header.block_hash);
+  for (const block of blocks.slice(24)) await restored.get(24)!.follow(block);
+  assert.equal(await hashOf(restored.get(24)!), expected);
+  await stop(ledger);
+  await checkAndRollBack(server.url, 'potoroo', GENESIS, 12n);
+  ledger = await start('potoroo');
+  for (const block of blocks.slice(-12)) await ledger.follow(block);
+  assert.equal(await hashOf(ledger), expected);
+});
+
+test('the commands of docs/relays/services.md do what the page says', async () => {
+  const { path } = await createKey(join(directory, 'keys'), { unencrypted: true, seed: OWNER.seed });
+  const run = (line: string) =>
+    potoroo(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
+  const outputs = new Map<string, string>();
+  for (const line of shellBlocks('docs/relays/services.md').join('').trim().split('\n')) {
+    const { code, stdout, stderr } = await run(line.slice('potoroo '.length));
+    assert.equal(code, 0, `${line}: ${stderr}`);
+    outputs.set(line, stdout);
+  }
+  const { owner, compute_units, methods, probability } = JSON.parse(outputs.get('potoroo service show 0021 --json')!);
+  const prices = [
+    { name: 'eth_getLogs', units: 20 },
+    { name: 'eth_call', units: 5 },
+  ];
+  assert.deepEqual([owner, compute_units, methods, probability], [OWNER.hex, 2, prices, 1]);
+  assert.match(outputs.get('potoroo service list')!, /^0021 +Ethereum /m);
+  assert.match(outputs.get('potoroo gateway list')!, /gateway\.example\.org/);
+  const { geo_zone, staked_amount, revenue_shares } = await post('query/servicer', { address: OWNER.hex });
+  assert.deepEqual([geo_zone, staked_amount, revenue_shares[0].basis_points], ['eu-west', '25000000000', 2_500]);
+  assert.match((await run('service edit alice 0022 --name x')).stderr, /^error SERVICE_UNKNOWN/);
+});

@@ -1,0 +1,17 @@
+import type { Route } from '../data/route.ts';
+import { OpenReports, ReportCards } from '../parts/reports.tsx';
+import { Title } from '../parts/title.tsx';
+
+/** How fishermen have scored the servicers. */
+export function Reports({ page }: Route) {
+  return (
+    <>
+      <Title>Report cards</Title>
+      <ReportCards page={page} />
+      <section>
+        <h2>Next reports to settle</h2>
+        <OpenReports />
+      </section>
+    </>
+  );
+}
