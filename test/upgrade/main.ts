@@ -13,7 +13,7 @@ import { LocalNetwork } from '../support/local-network.ts';
 
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
-const UPGRADE_HEIGHT = 70;
+const UPGRADE_HEIGHT = 50;
 const COMMAND_LIMIT_MS = 120_000;
 
 const [released] = process.argv.slice(2);
@@ -80,7 +80,7 @@ async function governAndHalt(network: LocalNetwork, owner: string): Promise<numb
   });
   const { protocol_version, features } = await json('query', 'params', '--dir', directory);
   assert.deepEqual([protocol_version, features[0].enabled], [2, true]);
-  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, '20000');
+  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, 20_000);
   console.log('the network runs version 2, with another fee, session length and feature');
 
   const height = await network.height(1);
