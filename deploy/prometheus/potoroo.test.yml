@@ -161,3 +161,19 @@ tests:
           - { labels: '{alertname="PotorooValidatorMissingBlocks", instance="strict"}', value: 1 }
           - { labels: '{alertname="PotorooValidatorPaused", instance="paused"}', value: 1 }
           - { labels: '{alertname="PotorooValidatorUnstaking", instance="unstaking"}', value: 1 }
+
+  - name: a scheduled upgrade that the node lacks
+    interval: 1m
+    input_series:
+      - series: potoroo_upgrade_needed_height{instance="current", actor="main"}
+        values: 0x2
+      - series: potoroo_upgrade_needed_height{instance="outdated", actor="main"}
+        values: 1200000x2
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: PotorooUpgradeNeeded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: outdated, actor: main }
+            exp_annotations:
+              summary: outdated lacks a scheduled upgrade and will stop before block 1200000
+              page: docs/operate/troubleshooting.md#an-upgrade-is-needed

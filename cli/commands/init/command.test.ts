@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { testGenesis, testValidators } from '../../../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
@@ -153,6 +154,13 @@ describe('potoroo genesis', () => {
       '203.0.113.7:42069',
       'node1.example.org:42069',
     ]);
+    assert.equal(genesis.params.get('protocol_version'), '2');
+    assert.match(stderr, /nobody governs/);
+    const other = join(directory, 'governed.json');
+    assert.match(run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase()).stderr, /^error USAGE: .*private key/);
+    assert.equal(run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1').stderr, '');
+    const { params } = readGenesis(other).genesis;
+    assert.deepEqual([params.has('protocol_version'), [...params.values()].includes(DEFAULT_OWNER)], [false, false]);
     assert.match(run(file, ...flags).stderr, /^error USAGE: .* already exists/);
     assert.match(
       run(join(directory, 'other'), ...flags, '--validator', 'abc@here:1').stderr,

@@ -12,7 +12,7 @@ export interface ParamSpec {
   readonly applies: 'block' | 'session';
 }
 
-export type ParamType =
+type ParamType =
   | { readonly kind: 'integer'; readonly min: bigint; readonly max: bigint }
   /** Hex addresses in ascending order, separated by commas. It may be empty. */
   | { readonly kind: 'addresses'; readonly max: number };

@@ -11,8 +11,8 @@ export type Params = ReadonlyMap<string, string>;
 /** Absent in version 1. */
 export const PROTOCOL_VERSION = 'protocol_version';
 /** The pending upgrade. Both are 0 or absent if there is none. */
-export const UPGRADE_VERSION = 'upgrade_version';
-export const UPGRADE_HEIGHT = 'upgrade_height';
+const UPGRADE_VERSION = 'upgrade_version';
+const UPGRADE_HEIGHT = 'upgrade_height';
 /** `<height>:<owner>`, on a network that began at version 1. */
 export const UPGRADE_V2 = 'upgrade_v2';
 /** Recorded at that switch if the genesis file predates relays, because nothing else shows the height afterwards. */
@@ -53,12 +53,6 @@ export function isProtocolState(name: string): boolean {
 
 export function protocolVersion(params: Params): number {
   return Number(params.get(PROTOCOL_VERSION) ?? 1);
-}
-
-/** The protocol version of a height at or after the state that `params` come from, as scheduled in that state. */
-export function versionAt(params: Params, height: bigint): number {
-  const upgrade = pendingUpgrade(params);
-  return upgrade !== null && height >= upgrade.height ? upgrade.version : protocolVersion(params);
 }
 
 export function pendingUpgrade(params: Params): Upgrade | null {

@@ -55,6 +55,9 @@ export type Behaviour =
   /** Serves a manifest for the right header, with rows that do not produce its state. */
   | 'forges rows';
 
+/** Protobuf field 31 with the value 1. */
+const UNKNOWN_FIELD = [0xf8, 0x01, 0x01];
+
 export interface ScriptedPeer {
   readonly address: Uint8Array;
   readonly behaviour: Behaviour;
@@ -71,6 +74,9 @@ export interface WorldOptions {
   readonly snapshotAt?: bigint;
   /** The number of chunks in a false snapshot. */
   readonly snapshotChunks?: number;
+  /** From this height on, blocks have a field that the node does not know. */
+  readonly upgradeAt?: bigint;
+  readonly haltHeight?: number;
 }
 
 interface Incoming {
@@ -140,6 +146,7 @@ export class SyncWorld {
       self,
       ...TEST_SETTINGS,
       snapshotThresholdBlocks: options.snapshotThresholdBlocks ?? 0,
+      haltHeight: options.haltHeight,
     };
     const rules = { ...hotpokt, verifyQc: verifyModelQc };
     const tip = chain.tip(this.height);
@@ -382,7 +389,9 @@ export class SyncWorld {
       const shifted = behaviour === 'shifts blocks' ? chain.at(height + 1n) : undefined;
       const block = shifted ?? chain.at(height);
       if (!block) break;
-      if (behaviour === 'forges certificates') {
+      if (height >= (this.#options.upgradeAt ?? height + 1n)) {
+        found.push({ block: Uint8Array.of(...block.bytes, ...UNKNOWN_FIELD), commitQc: block.commitQc });
+      } else if (behaviour === 'forges certificates') {
         found.push({ block: block.bytes, commitQc: commitQcOf(block.voters, height, block.hash, true) });
       } else if (behaviour === 'forges blocks') {
         found.push({ block: chain.at((height % chain.height) + 1n)!.bytes, commitQc: block.commitQc });

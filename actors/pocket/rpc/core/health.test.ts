@@ -106,6 +106,16 @@ test('a database that rejects writes is reported immediately, even if reads stil
   assert.deepEqual(verdict({ persistence: { fault } }), { ready: false, degraded: true, reasons });
 });
 
+test('an upgrade that the node lacks is reported early, and the node stays ready', () => {
+  const params = new Map(Object.entries({ protocol_version: '2', upgrade_version: '9', upgrade_height: '600' }));
+  const reasons = ['protocol: UPGRADE_NEEDED: this node lacks protocol version 9 and will stop before block 600'];
+  assert.deepEqual(verdict({ params }), { ready: true, degraded: true, reasons });
+  const hashOf = (height: string) =>
+    computeHealth({ ...WELL, params: params.set('upgrade_height', height) }).params_hash;
+  assert.notEqual(hashOf('600'), hashOf('0'));
+  assert.deepEqual(verdict({ params }), { ready: true, degraded: false, reasons: [] });
+});
+
 test('a stopped actor is listed once with its exit code; only telemetry is optional', () => {
   for (const name of NAMES.filter((one) => one !== 'rpc')) {
     const dead: ActorHealth = { name, phase: 'waiting', reason: 'ACTOR_STALLED', restarts: 2 };

@@ -59,6 +59,15 @@ describe('block sync', () => {
     assert.equal(getSyncStatus(one.state).eta_s, 0);
   });
 
+  it('reaches the last block before an upgrade that it cannot decode, and blames no peer', () => {
+    const one = world({ chain: new Chain(150), upgradeAt: 100n });
+    assert.ok(
+      one.run(TEN_MINUTES_MS, () => one.height === 99n),
+      `at ${one.height}`,
+    );
+    assert.deepEqual([...one.accused], []);
+  });
+
   it('keeps requesting blocks when the clock moves backward', () => {
     const chain = new Chain(20);
     const peers = peersOf('honest', 'empty');
@@ -244,6 +253,12 @@ describe('a full node', () => {
 
 describe('snapshot sync', () => {
   const options = { snapshotThresholdBlocks: 100, snapshotAt: 300n };
+
+  it('is not used for a snapshot above the halt height', () => {
+    const one = world({ chain: new Chain(320), ...options, haltHeight: 50 });
+    assert.ok(one.run(20_000, () => one.height >= 50n));
+    assert.equal(one.restores, 0);
+  });
 
   it('is used when the node is far behind, and is followed by block sync', () => {
     const chain = new Chain(320);
