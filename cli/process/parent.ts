@@ -1,4 +1,5 @@
 import type { ErrorRecord } from '../../runtime/errors.ts';
+import { toJson } from '../terminal/json-text.ts';
 
 /** A message from a node to its parent process. */
 export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };
@@ -10,5 +11,7 @@ export interface StopRequest {
 /** Notifies the parent process, if there is one and it is still connected. */
 export async function tellParent(notice: NodeNotice): Promise<void> {
   if (!process.connected || !process.send) return;
-  await new Promise<void>((resolve) => process.send?.(notice, undefined, {}, () => resolve()));
+  // The channel carries JSON, and the data of an error may hold bigints.
+  const plain = JSON.parse(toJson(notice)) as NodeNotice;
+  await new Promise<void>((resolve) => process.send?.(plain, undefined, {}, () => resolve()));
 }

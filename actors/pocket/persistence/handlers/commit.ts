@@ -3,6 +3,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { findHaltReason } from '../../chain/governance/halt.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type DecidedBlock, writeBlocks } from '../io/write-block.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
@@ -37,6 +38,10 @@ async function commitBranch(
       },
     );
   }
+  // A block above the halt height may have been staged before the node was restarted with it.
+  const last = path.at(-1);
+  const halt = last && findHaltReason(chain.state.tip.params, last.header.height, store.context.config.haltHeight);
+  if (halt?.code === 'HALT_HEIGHT_REACHED') throw halt;
   // A child's header carries the QC that decided its parent.
   const decided = path.map((block, index) => {
     return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc };

@@ -95,8 +95,8 @@ export const actorHeightRequest = z.strictObject({
 export const paramHeightRequest = z.strictObject({
   param_name: z
     .string()
-    .regex(/^[a-z][a-z0-9_]{0,127}$/, 'must be the name of a parameter: lower-case letters, digits and _')
-    .describe('Name of a governance parameter.'),
+    .regex(/^[a-z][a-z0-9_.]{0,127}$/, 'must be the name of a parameter: lower-case letters, digits, _ and .')
+    .describe('Name of a governance parameter, or of protocol state such as protocol_version or feature.<name>.'),
   height,
 });
 export const heightPageRequest = z.strictObject({ height, page, per_page: perPage, sort });
