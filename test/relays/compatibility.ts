@@ -1,0 +1,84 @@
+/** `npm run test:relay-compatibility -- PATH`: gateways and servicers with those of an earlier release. See README.md. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
+import { readEarnings } from '../../cli/relays/earnings-command.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { BIN, until } from '../support/command.ts';
+
+const LIMIT_MS = 90_000;
+const BODIES = new Map([
+  ['/small', Buffer.from('small')],
+  ['/large', randomBytes(2 ** 20)],
+  ['/events', Buffer.from('data: 1\n\ndata: 2\n\n')],
+]);
+
+const [checkout] = process.argv.slice(2);
+if (checkout === undefined)
+  throw new Error('usage: npm run test:relay-compatibility -- <built checkout of an earlier release>');
+const RELEASED = join(resolve(process.env.INIT_CWD ?? '.', checkout), 'bin', 'potoroo');
+
+const backend = createServer(({ url }, response) => {
+  if (url === '/events') response.setHeader('content-type', 'text/event-stream');
+  response.end(BODIES.get(url!));
+});
+const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+
+/** Runs a local network with its servicers from one program, and a gateway for it from the other. */
+async function run(networkBin: string, gatewayBin: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'potoroo-compatibility-'));
+  const children: ChildProcess[] = [];
+  const start = (...parameters: string[]) => children.unshift(spawn(process.execPath, parameters, { stdio: 'ignore' }));
+  const attempt = <T>(what: string, look: () => Promise<T | false | undefined>) =>
+    until(what, () => look().catch(() => undefined), LIMIT_MS);
+  try {
+    const directory = join(folder, 'net');
+    start(networkBin, 'localnet', '--validators', '1', '--dir', directory, '--service', `0021=${backendUrl}`);
+    const { nodes, relays } = await attempt('the network', async () => {
+      const status = readStatus(localnetLayout(directory));
+      return status.nodes.every(({ state }) => state === 'running') && status;
+    });
+    const [node, gateway] = [homeLayout(nodes[0]!.home), homeLayout(join(folder, 'gateway'))];
+    cpSync(node.gatewayKeys, gateway.gatewayKeys, { recursive: true });
+    const section = { port: 0, node_url: nodes[0]!.rpc_url, applications: [{ address: relays!.gateway.address }] };
+    writeFileSync(gateway.config, JSON.stringify({ gateway: section }));
+    start(gatewayBin, 'gateway', 'start', '--home', gateway.home);
+    const get = (path: string) => fetch(`${readFileSync(gateway.gatewayAddress, 'utf8').trim()}/v1/0021${path}`);
+    await attempt('the first relay', async () => (await get('/small')).ok);
+    let answered = 1;
+    // Twelve seconds cover two session changes, and a repeated attempt to upgrade.
+    for (let second = 0; second < 12; second++) {
+      const calls = [...BODIES, ...BODIES].map(async ([path, body]) =>
+        assert.ok(body.equals(Buffer.from(await (await get(path)).arrayBuffer())), path),
+      );
+      answered += calls.length;
+      await Promise.all([...calls, sleep(1_000)]);
+    }
+    await attempt('the claims', async () => readEarnings(node.relays).settled.relays >= answered);
+    assert.deepEqual(
+      readEarnings(node.relays).sessions.filter(({ state }) => state === 'lost'),
+      [],
+    );
+    console.log(`${answered} relays were answered and settled`);
+  } finally {
+    for (const child of children) if (child.kill()) await once(child, 'exit');
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+try {
+  console.log('released gateway, current servicers');
+  await run(BIN, RELEASED);
+  console.log('current gateway, released servicers');
+  await run(RELEASED, BIN);
+} finally {
+  await closeHttp(backend);
+}
