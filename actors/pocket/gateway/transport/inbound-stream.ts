@@ -1,3 +1,4 @@
+import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { verifyBatch } from '../../chain/relays/batch-signature.ts';
 import {
@@ -124,7 +125,8 @@ export class InboundStream {
     const isWithinWindow = this.#receivedBytes <= this.#creditedBytes + STREAM_WINDOW_BYTES;
     if (data.length > PART_BYTES || isFull || !isWithinWindow || (!isOpen && count > this.#maxPayments())) {
       this.close(INVALID_ANSWER.reason);
-    } else if (!this.port.parts.budget.take(bytes)) {
+    } else if (!this.port.parts.budget.take(bytes, this.#queuedBytes > PART_BYTES ? LARGE_SHARE : 1)) {
+      // Streams whose readers are behind run out of memory before the others do.
       this.abort('GATEWAY_FULL');
     } else {
       this.#intervals.addPart(flags, data);

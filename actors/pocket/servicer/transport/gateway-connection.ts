@@ -14,8 +14,11 @@ import { Upload } from './upload.ts';
 const MAX_TASKS = 16_384;
 const MAX_UNAUTHENTICATED_TASKS = 1_024;
 const MAX_UPLOADS = 1_024;
-/** Unauthenticated connections get memory only while less than this fraction of the budget is in use. */
-const UNAUTHENTICATED_SHARE = 0.5;
+/**
+ * Unauthenticated connections get memory only while less than this fraction of the budget is in use. That for a batch is above
+ * LARGE_SHARE, so that large answers cannot lock out a new gateway.
+ */
+const UNAUTHENTICATED_SHARE = { batch: 0.9, upload: 0.5 };
 /** A connection is closed this long after its last valid batch, unless it has relays or streams in progress. */
 const IDLE_TICKS = 300_000 / TICK_MS;
 const UNAUTHENTICATED_TICKS = 30_000 / TICK_MS;
@@ -93,7 +96,7 @@ export class GatewayConnection {
     const hasRoom = this.#tasks.size + count <= (this.#isAuthenticated ? MAX_TASKS : MAX_UNAUTHENTICATED_TASKS);
     if (this.#state !== 'open') this.#tasks.refuse(id, count, createServicerError('RELAY_SERVICER_STOPPING'));
     else if (bytes.length > maxBodyBytes) this.#tasks.refuse(id, count, createServicerError('RELAY_TOO_LARGE'));
-    else if (!hasRoom || !budget.take(bytes.length, this.#isAuthenticated ? undefined : UNAUTHENTICATED_SHARE))
+    else if (!hasRoom || !budget.take(bytes.length, this.#isAuthenticated ? undefined : UNAUTHENTICATED_SHARE.batch))
       this.#tasks.refuse(id, count, createServicerError('RELAY_SERVER_FULL'));
     else if (this.#tasks.register(id, count)) void this.#serve(id, count, bytes);
     else {
@@ -131,7 +134,7 @@ export class GatewayConnection {
         if (this.#uploads.size >= MAX_UPLOADS) throw createServicerError('RELAY_SERVER_FULL');
         this.#uploads.set(id, new Upload(totalBytes, budget));
       }
-      batch = this.#uploads.get(id)?.add(data, this.#isAuthenticated ? LARGE_SHARE : UNAUTHENTICATED_SHARE);
+      batch = this.#uploads.get(id)?.add(data, this.#isAuthenticated ? LARGE_SHARE : UNAUTHENTICATED_SHARE.upload);
     } catch (error) {
       this.#dropUpload(id);
       this.#tasks.refuse(id, 1, error);

@@ -1,3 +1,4 @@
+import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { signBatch } from '../../chain/relays/batch-signature.ts';
@@ -85,7 +86,8 @@ export class OutboundStream implements FrameSource {
   push(data: Uint8Array, flags: number): void {
     if (this.isEnding) return;
     const bytes = partCost(data.length);
-    if (this.#parts.budget.take(bytes)) {
+    // Streams that wait for their gateway run out of memory before the others do.
+    if (this.#parts.budget.take(bytes, this.#queuedBytes > 0 ? LARGE_SHARE : undefined)) {
       this.#queue.push({ data, flags });
       this.#queuedBytes += bytes;
       if (this.#queuedBytes > PART_BYTES) this.#input.pause();

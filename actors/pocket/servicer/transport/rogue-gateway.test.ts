@@ -47,7 +47,9 @@ async function start(t: TestContext, config: Parameters<RelayWorld['servicer']>[
     /** Returns the answer's code. */
     const relay = async (id: number, path: string): Promise<number> => {
       send(FRAME.BATCH, id, 1, batchOf(path));
-      return decodeAnswers(await peer.next(FRAME.ANSWERS)).answers[0]!.code;
+      const frame = await peer.next(FRAME.ANSWERS, FRAME.REFUSAL);
+      if (frame.type === FRAME.REFUSAL) assert.fail(String(frame.data));
+      return decodeAnswers(frame).answers[0]!.code;
     };
     /** Lets time pass on the servicer, while this peer shows that it is alive. */
     const wait = async (seconds: number): Promise<void> => {
