@@ -12,8 +12,8 @@ import { AT_ONCE, WORKLOADS, type Workload } from './relays/workloads.ts';
 
 const { values: flags } = parseArgs({
   options: {
-    /** Calls per measurement. Batched measurements make more. */
-    count: { type: 'string', default: '12000' },
+    /** Calls per measurement. */
+    count: { type: 'string', default: '15000' },
     rounds: { type: 'string', default: '3' },
     out: { type: 'string', default: RESULTS },
   },

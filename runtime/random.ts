@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 
 /** An injectable source of randomness. It is cryptographic in a node and seeded in a simulation. */
 export interface Random {
@@ -11,8 +11,8 @@ export interface Random {
 /** The system's cryptographic source. */
 export const systemRandom: Random = {
   bytes: (size) => randomBytes(size),
-  // 48 bits are all a fraction needs and fit a double exactly.
-  fraction: () => randomBytes(6).readUIntBE(0, 6) / 2 ** 48,
+  // 47 bits are all a fraction needs and fit a double exactly. `randomInt` draws from a cache, and `randomBytes` does not.
+  fraction: () => randomInt(2 ** 47) / 2 ** 47,
 };
 
 /**

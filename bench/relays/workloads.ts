@@ -15,8 +15,6 @@ import { type Deployment, type Role, SERVICER_KEY } from './deployment.ts';
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */
 export const AT_ONCE = 32;
-/** A batched relay costs less, so more of them are needed for the same precision. */
-const BATCHED_FACTOR = 3;
 const JSON_TYPE = { name: 'content-type', value: 'application/json' };
 const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
 
@@ -71,7 +69,7 @@ function relays(transport: 'WebSocket' | 'POST', size: number, method: string): 
     roles: ['servicer'],
     prepare(deployment, count) {
       const { url } = deployment.servicer;
-      const batches = Array.from({ length: size === 1 ? count : Math.ceil((count * BATCHED_FACTOR) / size) }, () =>
+      const batches = Array.from({ length: Math.ceil(count / size) }, () =>
         signedBatchOf(deployment, SERVICER_KEY, new Array<Uint8Array>(size).fill(payload)),
       );
       const run = () =>

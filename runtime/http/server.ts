@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
@@ -31,7 +32,7 @@ export interface ServerReply {
 
 /** What a handler may need beyond the request. */
 export interface Exchange {
-  /** Aborts when the client disconnects. */
+  /** Aborts when the client disconnects. It lives as long as the connection, so listeners must be removed after the request. */
   readonly signal: AbortSignal;
   /** Counts further bytes as part of the request body, such as those of decompression. @throws BODY_TOO_LARGE, SERVER_FULL */
   reserve(bytes: number): void;
@@ -66,8 +67,8 @@ const DISCONNECTED = new CodedError('HTTP_BROKEN', 'The client has disconnected.
 
 export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger, timeouts = TIMEOUTS): Server {
   const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
-  /** The requests in progress on each connection. */
-  const pipelines = new WeakMap<Socket, Set<AbortController>>();
+  /** The number of requests in progress on each connection. They share one signal, because a signal is expensive to create. */
+  const pipelines = new WeakMap<Socket, { size: number; readonly signal: AbortSignal }>();
   let bufferedBytes = 0;
   let inProgress = 0;
 
@@ -75,8 +76,7 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
     const { socket } = request;
     const pipeline = pipelines.get(socket)!;
     if (pipeline.size >= MAX_PIPELINED) return void socket.destroy();
-    const controller = new AbortController();
-    pipeline.add(controller);
+    pipeline.size++;
     inProgress++;
     let reservedBytes = 0;
     const reserve = (bytes: number): void => {
@@ -92,11 +92,7 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
         if (Number(request.headers['content-length']) > limits.max_body_bytes) throw bodyTooLarge(limits);
         response.writeContinue();
       }
-      answer = await handler.answer(
-        request,
-        await readBody(request, reserve),
-        new RequestExchange(controller, reserve),
-      );
+      answer = await handler.answer(request, await readBody(request, reserve), { signal: pipeline.signal, reserve });
     } catch (error) {
       // A client that disconnects during its upload is not a server error.
       if (socket.destroyed && !request.complete) return;
@@ -104,7 +100,7 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
     } finally {
       bufferedBytes -= reservedBytes;
       inProgress--;
-      pipeline.delete(controller);
+      pipeline.size--;
     }
     if (answer.stream !== undefined) return sendStream(response, answer, answer.stream, timeouts.sendMs);
     if (socket.destroyed) return;
@@ -137,29 +133,13 @@ export function createRelayServer(limits: ServerLimits, handler: Handler, log: L
   server.on('connection', (socket) => {
     // upgrades.ts announces a socket again after it has declined an upgrade.
     if (pipelines.has(socket)) return;
-    const pipeline = new Set<AbortController>();
-    pipelines.set(socket, pipeline);
-    socket.once('close', () => {
-      for (const controller of pipeline) controller.abort(DISCONNECTED);
-    });
+    const controller = new AbortController();
+    setMaxListeners(0, controller.signal);
+    pipelines.set(socket, { size: 0, signal: controller.signal });
+    socket.once('close', () => controller.abort(DISCONNECTED));
   });
   server.maxConnections = limits.max_connections;
   return server;
-}
-
-/** Node creates a controller's signal on first use, so a handler that ignores it does not pay for it. */
-class RequestExchange implements Exchange {
-  readonly reserve: (bytes: number) => void;
-  readonly #controller: AbortController;
-
-  constructor(controller: AbortController, reserve: (bytes: number) => void) {
-    this.#controller = controller;
-    this.reserve = reserve;
-  }
-
-  get signal(): AbortSignal {
-    return this.#controller.signal;
-  }
 }
 
 function bodyTooLarge({ max_body_bytes }: ServerLimits): CodedError {

@@ -12,6 +12,8 @@ const METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PAT
 const MAX_PATH_LENGTH = 32 * 1024;
 /** Every proxy in front of a backend may decode the path once more. A path that is encoded more deeply is rejected. */
 const MAX_DECODING_ROUNDS = 4;
+/** Most paths have no dot and no escape, and need no decoding. */
+const PLAIN_PATH = /^[\w/-]*$/;
 const ESCAPES = /(?:%[0-9a-f]{2})+|%u[0-9a-f]{4}/gi;
 /** Overlong UTF-8, which lenient decoders turn into ASCII: `%c0%ae` becomes a dot. */
 const OVERLONG_UTF8 = /%c[01]|%e0%[89]|%f0%8|%f[8c]%8/i;
@@ -68,7 +70,8 @@ export function filterResponseHeaders(headers: readonly HttpHeader[]): HttpHeade
 
 /** The name under which headers are compared. CGI-style servers do not distinguish `_` and `.` from `-`. */
 export function normalizeHeaderName(name: string): string {
-  return name.toLowerCase().replace(/[_.]/g, '-');
+  const lowerCase = name.toLowerCase();
+  return lowerCase.includes('_') || lowerCase.includes('.') ? lowerCase.replace(/[_.]/g, '-') : lowerCase;
 }
 
 function filterHeaders(headers: readonly HttpHeader[], names: ReadonlySet<string>, prefixes: RegExp): HttpHeader[] {
@@ -85,6 +88,7 @@ function filterHeaders(headers: readonly HttpHeader[], names: ReadonlySet<string
 
 /** True if some server could find a dot segment in the path, however often it decodes it. */
 function canLeavePrefix(path: string): boolean {
+  if (PLAIN_PATH.test(path)) return false;
   let text = path;
   for (let round = 0; round <= MAX_DECODING_ROUNDS; round++) {
     if (DOT_SEGMENT.test(text) || OVERLONG_UTF8.test(text)) return true;

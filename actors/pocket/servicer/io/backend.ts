@@ -31,7 +31,7 @@ export interface BackendOutcome {
 }
 
 export interface CallOptions {
-  /** Aborts the backend's request or stream. */
+  /** Aborts the backend's request or stream. It is not read for a joined call, so a getter can save its cost. */
   readonly signal?: AbortSignal | undefined;
   /** True if server-sent events and NDJSON may be returned as a stream. */
   readonly canStream?: boolean;
@@ -150,7 +150,7 @@ export class Backend {
     return !this.#methods.isActive || this.#methods.findViolation(parseRequest(request)) === null;
   }
 
-  async #send(request: BackendRequest, { signal, canStream }: CallOptions): Promise<HttpCallResult> {
+  async #send(request: BackendRequest, options: CallOptions): Promise<HttpCallResult> {
     let timeoutMs = this.config.timeout_ms;
     const joining = this.#joiner.join(request);
     if (joining !== null) {
@@ -159,6 +159,7 @@ export class Backend {
       if (result !== null) return result;
       timeoutMs = Math.max(1, timeoutMs - Math.round(performance.now() - startMs));
     }
+    const { signal, canStream } = options;
     const mayStream = canStream && request.method !== 'HEAD';
     return this.#client.send(request, { timeoutMs, signal, isStream: mayStream ? isStream : undefined });
   }

@@ -2,6 +2,7 @@ import type { FrameChannel } from '../../../../runtime/http/frame-channel.ts';
 import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '../../chain/relays/frames.ts';
 import { ANSWER } from '../../chain/relays/relay.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
+import type { CallOptions } from '../io/backend.ts';
 import { AnswerQueue } from './answer-queue.ts';
 import { BackendSocket, pipeBody } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
@@ -11,11 +12,24 @@ import type { TransportParts } from './parts.ts';
 const NOTHING = new Uint8Array();
 
 /** A relay from its arrival until the last frame of its answer. */
-interface Task {
-  readonly controller: AbortController;
+class Task implements CallOptions {
+  readonly canStream = true;
   /** The frames that follow the answer. */
   body: LargeAnswer | OutboundStream | undefined;
   socket: BackendSocket | undefined;
+  isCancelled = false;
+  readonly #controller = new AbortController();
+
+  /** Node creates the signal on first use, which takes microseconds. Most relays never need it. */
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  cancel(): void {
+    this.isCancelled = true;
+    this.#controller.abort();
+    this.body?.cancel();
+  }
 }
 
 interface Result {
@@ -52,23 +66,21 @@ export class RelayTasks {
   /** Makes relays cancellable while their batch is checked. Returns false if one of the IDs is in use. */
   register(firstId: number, count: number): boolean {
     for (let i = 0; i < count; i++) if (this.#tasks.has(firstId + i)) return false;
-    for (let i = 0; i < count; i++)
-      this.#tasks.set(firstId + i, { controller: new AbortController(), body: undefined, socket: undefined });
+    for (let i = 0; i < count; i++) this.#tasks.set(firstId + i, new Task());
     return true;
   }
 
   /** Executes and answers a registered relay. Never rejects. */
   async run(id: number, relay: AcceptedRelay): Promise<void> {
     const task = this.#tasks.get(id)!;
-    const { signal } = task.controller;
     const { code, payload } = this.#reserve(task, await this.#execute(id, task, relay));
     try {
-      if (signal.aborted && code !== ANSWER.SERVED) {
+      if (task.isCancelled && code !== ANSWER.SERVED) {
         this.#parts.signer.discard(relay);
       } else {
         if (payload.length > PART_BYTES) task.body = new LargeAnswer(id, payload, this.#channel);
         await this.#answers.send({ id, relay, code, payload, form: formOf(task) });
-        if (task.body !== undefined && !signal.aborted) await task.body.send();
+        if (task.body !== undefined && !task.isCancelled) await task.body.send();
       }
     } catch (error) {
       this.refuse(id, 1, error);
@@ -95,13 +107,11 @@ export class RelayTasks {
   }
 
   cancel(id: number): void {
-    const task = this.#tasks.get(id);
-    task?.controller.abort();
-    task?.body?.cancel();
+    this.#tasks.get(id)?.cancel();
   }
 
   cancelAll(): void {
-    for (const id of this.#tasks.keys()) this.cancel(id);
+    for (const task of this.#tasks.values()) task.cancel();
   }
 
   /** Backend WebSockets never finish by themselves, so a servicer that shuts down ends them at once. */
@@ -116,11 +126,10 @@ export class RelayTasks {
 
   async #execute(id: number, task: Task, relay: AcceptedRelay): Promise<Result> {
     const { request, admission, batch } = relay;
-    const { signal } = task.controller;
     if (request.method === STREAM_METHOD.TEXT || request.method === STREAM_METHOD.BINARY)
       return withoutPayload(await (this.#target(relay)?.socket?.forward(relay) ?? forbidden(admission)));
     if (admission !== ANSWER.SERVED) return withoutPayload(admission);
-    if (signal.aborted) return withoutPayload(ANSWER.BACKEND_DOWN);
+    if (task.isCancelled) return withoutPayload(ANSWER.BACKEND_DOWN);
     if (request.method === STREAM_METHOD.SOCKET) return this.#openSocket(id, task, relay);
     if (request.method === STREAM_METHOD.PAY) {
       // The payment for a stream's last interval can arrive after its end.
@@ -128,7 +137,7 @@ export class RelayTasks {
       if (body instanceof OutboundStream) body.pay(batch.session);
       return { code: ANSWER.SERVED, payload: NOTHING };
     }
-    const outcome = await batch.backend.call(request, { signal, canStream: true });
+    const outcome = await batch.backend.call(request, task);
     if (outcome.stream !== undefined) {
       const { stream: body } = outcome;
       task.body = new OutboundStream(id, relay, this.#channel, this.#parts, (stream) => pipeBody(body, stream));
@@ -137,7 +146,7 @@ export class RelayTasks {
   }
 
   async #openSocket(id: number, task: Task, relay: AcceptedRelay): Promise<Result> {
-    const { code, socket: webSocket } = await relay.batch.backend.dial(relay.request, task.controller);
+    const { code, socket: webSocket } = await relay.batch.backend.dial(relay.request, task);
     if (webSocket === undefined) return withoutPayload(code);
     const stream = new OutboundStream(id, relay, this.#channel, this.#parts, (opened) => {
       task.socket = new BackendSocket(webSocket, relay.batch.backend, opened);
