@@ -57,6 +57,7 @@ async function open(
     ...{ handler, signer: new AnswerSigner(store, metrics), chain, metrics, log },
     ...{ budget: new ByteBudget(servicer.max_buffered_bytes), maxBodyBytes: servicer.max_body_bytes },
   };
+  metrics.watchBudget(transport.budget);
   const posts = new PostHandler(transport);
   const server = createRelayServer(
     servicer,

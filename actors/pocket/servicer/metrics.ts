@@ -37,6 +37,15 @@ export function servicerMetrics(registry: Registry) {
     '1 if the backend of the service is up, 0 if it is down or failing.',
     ({ health }) => Number(health.state === 'up'),
   );
+  let budget = { usedBytes: 0 };
+  new Gauge({
+    name: 'potoroo_servicer_buffered_bytes',
+    help: 'Bytes of batches, answers and stream data that count towards servicer.max_buffered_bytes.',
+    registers,
+    collect() {
+      this.set(budget.usedBytes);
+    },
+  });
   let keys: ReadonlyMap<string, KeyStatus> = new Map();
   new Gauge({
     name: 'potoroo_servicer_keys',
@@ -109,6 +118,9 @@ export function servicerMetrics(registry: Registry) {
     check: duration.labels('check'),
     backend: duration.labels('backend'),
     record: duration.labels('record'),
+    watchBudget(watchedBudget: { readonly usedBytes: number }): void {
+      budget = watchedBudget;
+    },
     /** Reports the state of these on every scrape. */
     watch(sources: StatusSources): void {
       watched = sources.backends;

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
-import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { CONNECT_TIMEOUT_MS } from '../../../../runtime/http/client.ts';
 import { CHANNEL_OPTIONS } from '../../../../runtime/http/frame-channel.ts';
 import { type AddressGuard, createGuardedConnector } from '../../../../runtime/http/guarded-connector.ts';
@@ -11,7 +11,8 @@ import type { TransportParts } from './parts.ts';
 const HANDSHAKE_TIMEOUT_MS = 3_000;
 
 /**
- * Opens the WebSocket of a servicer. Returns null if the server is reachable but does not accept one.
+ * Opens the WebSocket of a servicer. Returns `refused` if the server does not accept one, and `reset` if it closed the connection
+ * instead of answering, as a server does that is dying or full.
  * @param adopt called as soon as the socket is open, before it can emit an event
  * @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED
  */
@@ -19,7 +20,7 @@ export async function dialServicer<T>(
   url: URL,
   { guard, config }: Pick<TransportParts, 'guard' | 'config'>,
   adopt: (webSocket: WebSocket, socket: Duplex) => T,
-): Promise<T | null> {
+): Promise<T | 'refused' | 'reset'> {
   const socket = await connect(url, guard);
   return new Promise((resolve) => {
     const webSocket = new WebSocket(url.origin + url.pathname.replace(/\/+$/, '') + RELAYS_PATH, SUBPROTOCOL, {
@@ -28,10 +29,10 @@ export async function dialServicer<T>(
       // The handshake uses the connection that the guard has allowed, and opens no other.
       createConnection: (() => socket) as never,
     });
-    const giveUp = (): void => {
+    const giveUp = (error?: Error): void => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(null);
+      resolve(hasCode(error, 'ECONNRESET') || hasCode(error, 'EPIPE') ? 'reset' : 'refused');
     };
     const timer = setTimeout(giveUp, HANDSHAKE_TIMEOUT_MS);
     webSocket.on('error', giveUp);

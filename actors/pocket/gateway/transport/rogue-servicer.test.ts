@@ -168,6 +168,19 @@ test('a stream fails if it is forged, unsealed, beyond its credit or overcharged
   }
 });
 
+test('a connection that breaks during the upgrade is not taken for a refusal', async (t) => {
+  const world = await startWorld(t);
+  const methods: string[] = [];
+  const url = await world.backend(({ method, socket }) => {
+    methods.push(method!);
+    socket.destroy();
+  });
+  world.node.stake_servicer(KEY, url);
+  const { sender, route } = await startSender(world, KEY);
+  for (let i = 0; i < 2; i++) await sender.send(route, requestOf('/'), 1n, OPTIONS);
+  assert.deepEqual(methods, ['GET', 'POST', 'GET', 'POST']);
+});
+
 test('a servicer without WebSockets gets each relay in a POST request of its own', async (t) => {
   const world = await startWorld(t);
   const arrivals = new EventEmitter();

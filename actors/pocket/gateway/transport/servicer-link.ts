@@ -100,8 +100,8 @@ export class ServicerLink {
         this.#parts,
         (webSocket, socket) => new ServicerConnection(webSocket, socket, this.#parts),
       );
-      this.#upgradeAtMs = connection === null ? performance.now() + UPGRADE_RETRY_MS : undefined;
-      if (connection === null) return null;
+      this.#upgradeAtMs = connection === 'refused' ? performance.now() + UPGRADE_RETRY_MS : undefined;
+      if (typeof connection === 'string') return null;
       this.#current = connection;
       this.#connections.add(connection);
       void connection.closed.then(() => this.#connections.delete(connection));

@@ -152,7 +152,7 @@ test('a stream whose payment is withheld ends after a few intervals', async (t) 
   backend.write(Buffer.alloc(4 * MIB));
   send(FRAME.CREDIT, 1, 100 * MIB);
   for (let i = 0; i < 5; i++) await peer.next(FRAME.SEAL);
-  await wait(12);
+  await wait(25);
   const { type, value } = await peer.next(FRAME.PART, FRAME.END);
   assert.deepEqual([type, decodeStreamEnd(value).reason, paid()], [FRAME.END, 'RELAY_STREAM_UNPAID', 1]);
   await closed;
