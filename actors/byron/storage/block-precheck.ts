@@ -9,6 +9,7 @@ import { slotAt, slotStartMs } from '../chain/slots.ts';
 import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';
 import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
 import { baseOf, type ChainState, endOf, tipOf } from './chain-state.ts';
+import { isPreferred } from './core/block-tree.ts';
 import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
 import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 
@@ -19,6 +20,11 @@ const HEIRS_KEPT = 1_024;
 /** Limit on blocks outside the selected chain: a multiple of k, with a minimum. */
 const BRANCH_BLOCKS_MIN = 1_000;
 const BRANCH_BLOCKS_PER_K = 5;
+/**
+ * The limit that applies to a boundary block that no signed block confirms. Anyone can make one, so they must not use up
+ * the room of signed blocks.
+ */
+const UNCONFIRMED_BLOCKS_MAX = 64;
 
 /** A new block that passed the checks that need no ledger state. */
 export interface NewBlock {
@@ -60,25 +66,33 @@ export class BlockPrecheck {
       refused = refusalOf(blocks.length, error);
     }
     const fresh: NewBlock[] = [];
-    const names = new Set<string>();
+    const { genesis } = this.#blocks;
+    const freshTips = new Map<string, Tip>();
     const makers = new Set(this.#makers());
-    for (const [index, checked] of checkBlocks(blocks, this.#blocks.genesis.magic, this.#isNew(blocks)).entries()) {
+    const batch = checkBlocks(blocks, genesis.magic, this.#isNew(blocks));
+    const confirmed = confirmedParents(batch, makers);
+    let unconfirmed = 0;
+    for (const [index, checked] of batch.entries()) {
       const name = latin1(checked.hash);
       const bytes = stored[index] as Uint8Array;
       const header = headerOf(bytes);
-      if (names.has(name) || this.isKnown(header, checked.hash)) continue;
+      if (freshTips.has(name) || this.isKnown(header, checked.hash)) continue;
+      const { isBoundary, number } = header;
       try {
-        if (!names.has(latin1(header.previous))) this.#checkParent(header);
+        const parent = freshTips.get(latin1(header.previous)) ?? this.#parentOf(header);
+        const slot = validateEnvelope(header, isBoundary, parent, genesis);
         checkBlockIntegrity(checked);
         this.#checkTime(header);
         this.#checkMaker(header, makers);
-        this.#checkRoom();
+        const isNextTip = index === batch.length - 1 && isPreferred(header, tipOf(this.#blocks));
+        if (isBoundary && !isNextTip && !confirmed.has(name)) this.#checkRoom(UNCONFIRMED_BLOCKS_MAX, unconfirmed++);
+        else this.#checkRoom(Math.max(BRANCH_BLOCKS_MIN, BRANCH_BLOCKS_PER_K * genesis.k));
+        freshTips.set(name, { hash: checked.hash, slot, number, isBoundary });
       } catch (error) {
         return { fresh, refused: refusalOf(index, error) };
       }
       if (checked.block.kind === 'main')
         for (const { delegate } of checked.block.certificates) this.#heirs.set(hashKey(delegate), true);
-      names.add(name);
       fresh.push({ index, bytes, header, checked });
     }
     return { fresh, refused };
@@ -132,9 +146,12 @@ export class BlockPrecheck {
     return immutable.tip !== undefined && slot <= immutable.tip.slot && immutable.find(slot, hash) !== undefined;
   }
 
-  #checkParent({ previous }: Header): void {
+  /** Undefined for the first block of the chain. */
+  #parentOf({ previous }: Header): Tip | undefined {
     const name = latin1(previous);
-    if (name === baseOf(this.#blocks) || this.#blocks.branches.get(name) !== undefined) return;
+    if (name === baseOf(this.#blocks)) return this.#blocks.immutable.tip;
+    const parent = this.#blocks.branches.get(name);
+    if (parent !== undefined) return endOf(parent);
     const message = 'The previous block is unknown, or is already in the immutable part of the chain.';
     throw new CodedError('BYRON_PREVIOUS', message);
   }
@@ -162,9 +179,10 @@ export class BlockPrecheck {
     );
   }
 
-  #checkRoom(): void {
-    const most = Math.max(BRANCH_BLOCKS_MIN, BRANCH_BLOCKS_PER_K * this.#blocks.genesis.k) + this.#waiting;
-    if (this.#besides <= most) return;
+  /** @param pending blocks of this batch that count as stored */
+  #checkRoom(limit: number, pending = 0): void {
+    const most = limit + this.#waiting;
+    if (this.#besides + pending <= most) return;
     throw new CodedError('BYRON_BRANCHES_FULL', `More than ${most} stored blocks are outside the selected chain.`, {
       most,
     });
@@ -186,6 +204,17 @@ export class BlockPrecheck {
   #slotOf(header: Header): bigint {
     return slotOfHeader(header, 10n * BigInt(this.#blocks.genesis.k));
   }
+}
+
+/** The hashes that a delegate's block in this batch descends from, directly or through boundary blocks. */
+function confirmedParents(batch: readonly CheckedBlock[], makers: ReadonlySet<string>): Set<string> {
+  const confirmed = new Set<string>();
+  if (batch.every(({ block }) => block.kind === 'main')) return confirmed;
+  for (const { block, hash, unsigned } of batch.toReversed()) {
+    const isSigned = block.kind === 'main' && !unsigned.has(block) && makers.has(hashKey(block.delegate));
+    if (isSigned || confirmed.has(latin1(hash))) confirmed.add(latin1(block.previous));
+  }
+  return confirmed;
 }
 
 export function unknownPoint({ slot, hash }: Point): CodedError {

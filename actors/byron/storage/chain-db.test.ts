@@ -6,9 +6,10 @@ import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519
 import { headerOf } from '../chain/block.ts';
 import { latin1 } from '../chain/hashes.ts';
 import { slotStartMs } from '../chain/slots.ts';
-import { addressOf, delegateOf, K, pay, RICH, signer } from '../chain/testing/fixtures.ts';
+import { addressOf, boundaryBlock, delegateOf, K, pay, RICH, signer } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
+import { HashIndex } from './hash-index.ts';
 import type { Point, TaggedHeader } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 import {
@@ -175,4 +176,35 @@ test('a block range is served in chunks, including from an unselected branch', a
   assert.deepEqual(served.map(toHex), bytesOf(line).map(toHex));
   assert.equal(reader.range(to, from, null, 9).blocks, null);
   assert.equal(reader.range(pointOf(trunk.at(-1)!), to, null, 9).blocks, null);
+});
+
+test('boundary blocks, which need no key, cannot take the room of signed blocks', async (t) => {
+  const trunk = grow(FIRST, 3);
+  const chain = await chainOf(t, [FIRST, ...trunk]);
+  const misplaced = boundaryBlock(trunk[2]!.hash, 1n, 0n);
+  assert.equal((await chain.add([misplaced.bytes])).refused?.code, 'BYRON_BLOCK_NUMBER');
+
+  const flood = Array.from({ length: 1_100 }, (_, i) => boundaryBlock(trunk[0]!.hash, BigInt(i + 1), 1n));
+  const { added, refused } = await chain.add(bytesOf(flood));
+  assert.deepEqual([added, refused?.code], [65, 'BYRON_BRANCHES_FULL']);
+  assert.equal((await chain.add(bytesOf(flood.slice(-1)))).added, 0);
+
+  await chain.add([boundary(trunk[2]!).bytes]);
+  assertTip(chain, boundary(trunk[2]!));
+  const fork = [boundary(trunk[1]!), ...grow(boundary(trunk[1]!), 2)];
+  await chain.add(bytesOf(fork));
+  assertTip(chain, fork[2]!);
+});
+
+test('a search for unknown hashes reads few indexes, even if they start like real ones', async (t) => {
+  const blocks = [FIRST];
+  for (let epoch = 1; epoch <= 10; epoch++) blocks.push(boundary(blocks.at(-1)!));
+  const chain = await chainOf(t, [...blocks, ...grow(blocks.at(-1)!, K + 1)]);
+  const index = new HashIndex(chain.blocks);
+  const altered = blocks.map(({ hash }) => hash.with(31, hash[31]! ^ 1));
+  assert.equal(await index.newest(altered), null);
+  const { mock } = t.mock.method(chain.blocks.immutable, 'indexOf');
+  assert.equal(await index.newest(altered), null);
+  assert.equal(mock.callCount(), 5);
+  assert.equal((await index.newest([blocks[1]!.hash, blocks[2]!.hash, altered[7]!]))?.slot, blocks[2]!.slot);
 });

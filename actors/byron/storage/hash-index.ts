@@ -1,9 +1,15 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { latin1 } from '../chain/hashes.ts';
 import type { ChainState } from './chain-state.ts';
-import { HashPrefixes, positionOfHash } from './core/hash-prefixes.ts';
+import { HashPrefixes, newestPosition } from './core/hash-prefixes.ts';
 import { hashOf } from './core/stored-block.ts';
 import type { Point } from './protocol.ts';
+
+/**
+ * Epochs that one search reads in vain because a prefix matched. With 30 unknown hashes on mainnet, chance gives this many
+ * once in 30 million searches. A peer that alters the ends of real hashes could otherwise have every index read each time.
+ */
+const FALSE_MATCHES_MAX = 4;
 
 /**
  * Finds blocks of the selected chain by hash alone, as the legacy protocol names them. It keeps 4 bytes for each immutable
@@ -24,16 +30,18 @@ export class HashIndex {
     const { fragment, immutable } = this.#blocks;
     const recent = fragment.at(Math.max(-1, ...hashes.map((hash) => fragment.indexOf(latin1(hash)) ?? -1)));
     if (recent !== undefined) return { slot: recent.slot, hash: hashOf(recent.hash) };
+    let falseMatches = 0;
     for (const [age, epoch] of immutable.epochs.toReversed().entries()) {
       const prefixes = this.#prefixes.get(epoch);
       if (prefixes !== undefined && !hashes.some((hash) => prefixes.mayHave(hash))) continue;
       const index = immutable.indexOf(epoch);
       if (prefixes === undefined && age > 0) this.#prefixes.set(epoch, new HashPrefixes(index));
-      const position = Math.max(-1, ...hashes.map((hash) => positionOfHash(index, hash)));
+      const position = newestPosition(index, hashes);
       if (position >= 0) {
         const { slot, hash } = index.at(position);
         return { slot, hash };
       }
+      if (prefixes !== undefined && ++falseMatches === FALSE_MATCHES_MAX) return null;
       // Reading an epoch's index takes milliseconds, and other requests must not wait for hundreds of them.
       await turn();
     }

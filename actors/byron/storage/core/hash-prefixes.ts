@@ -1,12 +1,13 @@
+import { latin1 } from '../../chain/hashes.ts';
 import { type ChunkIndex, ENTRY_BYTES, HASH_AT } from './chunk-index.ts';
 
 /** The sorted first four bytes of the block hashes of one epoch. */
 export class HashPrefixes {
-  readonly #sorted: Uint32Array;
+  readonly #sorted: Int32Array;
 
   constructor(index: ChunkIndex) {
     const entries = index.secondary();
-    this.#sorted = Uint32Array.from({ length: index.count }, (_, i) => prefixAt(entries, i * ENTRY_BYTES + HASH_AT));
+    this.#sorted = Int32Array.from({ length: index.count }, (_, i) => prefixAt(entries, i * ENTRY_BYTES + HASH_AT));
     this.#sorted.sort();
   }
 
@@ -23,15 +24,18 @@ export class HashPrefixes {
   }
 }
 
-/** The position of the block with this 32-byte hash in an epoch, or -1. */
-export function positionOfHash(index: ChunkIndex, hash: Uint8Array): number {
-  const { buffer, byteOffset, length } = index.secondary();
-  const entries = Buffer.from(buffer, byteOffset, length);
-  for (let at = entries.indexOf(hash); at >= 0; at = entries.indexOf(hash, at + 1))
-    if (at % ENTRY_BYTES === HASH_AT) return (at - HASH_AT) / ENTRY_BYTES;
-  return -1;
+/** The position of the newest of these blocks in an epoch, or -1. It reads the index once, however many hashes there are. */
+export function newestPosition(index: ChunkIndex, hashes: readonly Uint8Array[]): number {
+  const entries = index.secondary();
+  const prefixes = new Set(hashes.map((hash) => prefixAt(hash, 0)));
+  const names = new Set(hashes.map(latin1));
+  let position = index.count - 1;
+  for (; position >= 0; position--)
+    if (prefixes.has(prefixAt(entries, position * ENTRY_BYTES + HASH_AT)) && names.has(latin1(index.at(position).hash)))
+      break;
+  return position;
 }
 
 function prefixAt(bytes: Uint8Array, at: number): number {
-  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
+  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }

@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { blob, record, uint } from '../../chain/cbor-writer.ts';
@@ -88,4 +97,23 @@ test("cardano-node's empty chunk for an epoch without blocks is not taken for a 
   const chain = await openChain(directoryWith(t, files));
   assert.equal(chain.blocks.immutable.tip?.number, 3n);
   await chain.close();
+});
+
+test('a directory inside another database, or with links into one, is refused', async (t) => {
+  const other = directoryWith(t, { 'immutable/00000.chunk': BYRON.subarray(0, -1), protocolMagicId: `${MAGIC}` });
+  const before = contentsOf(other);
+  await assert.rejects(openChain(join(other, 'immutable')), { code: 'BYRON_DATABASE_FOREIGN' });
+  for (const name of ['immutable', 'immutable/00000.chunk']) {
+    const directory = temporaryDirectory(t);
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    symlinkSync(join(other, name), join(directory, name));
+    await assert.rejects(openChain(directory), { code: 'BYRON_DATABASE_FOREIGN', message: /links into/ });
+  }
+  assert.deepEqual(contentsOf(other), before);
+
+  // A database that is a link itself, with its chunks on another disk.
+  const [own, disk] = [temporaryDirectory(t), directoryWith(t, { 'chunks/00000.chunk': BYRON })];
+  symlinkSync(join(disk, 'chunks'), join(own, 'immutable'));
+  symlinkSync(own, join(disk, 'db'));
+  for (let start = 0; start < 2; start++) await (await openChain(join(disk, 'db'))).close();
 });

@@ -1,5 +1,5 @@
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { readBlockFile } from '../../block-file.ts';
@@ -12,6 +12,8 @@ import { ENTRY_BYTES } from '../core/chunk-index.ts';
 const HEAD_BYTES = 2_000;
 /** The names of ImmutableDB files in the first releases of cardano-node. */
 const EARLY_FORMAT = /^\d+\.epoch$|^epoch-\d+\.dat$/;
+const CHUNK = /^\d+\.chunk$/;
+const VOLATILE_FILE = /^blocks-\d+\.dat$/;
 
 /**
  * Checks, without writing, that a database directory holds nothing but this network's Byron chain. Recovery would take
@@ -19,7 +21,8 @@ const EARLY_FORMAT = /^\d+\.epoch$|^epoch-\d+\.dat$/;
  * @throws CodedError BYRON_DATABASE_ERA, BYRON_DATABASE_FOREIGN
  */
 export function inspectDatabase(path: string, genesis: Genesis): void {
-  const chunks = filesOf(join(path, 'immutable'), /^\d+\.chunk$/);
+  refuseSharedFiles(path);
+  const chunks = filesOf(join(path, 'immutable'), CHUNK);
   const heads = chunks.map((file) => ({ file, bytes: readPart(file, 0, HEAD_BYTES) }));
   for (const { file, bytes } of heads) refuseLaterEra(path, file, bytes);
   const headers = heads.flatMap(({ bytes }) => intactHeader(bytes) ?? []);
@@ -29,7 +32,7 @@ export function inspectDatabase(path: string, genesis: Genesis): void {
   for (const header of headers) network.add(header);
   // Indexed blocks before the last one share its era.
   for (const file of chunks) scan(path, file, lastIndexedOffset(file), network);
-  for (const file of filesOf(join(path, 'volatile'), /^blocks-\d+\.dat$/)) scan(path, file, 0, network);
+  for (const file of filesOf(join(path, 'volatile'), VOLATILE_FILE)) scan(path, file, 0, network);
 
   const marker = readMarker(path);
   const other = network.otherChain(first, marker);
@@ -44,6 +47,27 @@ export function inspectDatabase(path: string, genesis: Genesis): void {
   // This node writes the marker first, so these chunks were copied here.
   if (marker === undefined && chunks.length > 0 && !existsSync(firstChunk))
     throw foreign(path, 'has chunks but not immutable/00000.chunk. Copy all chunks from the first one on.');
+}
+
+/** The lock of this directory does not cover a database that it lies in or links to, and a node may be running on that one. */
+function refuseSharedFiles(path: string): void {
+  if (!existsSync(path)) return;
+  if (filesOf(path, CHUNK).length + filesOf(path, VOLATILE_FILE).length > 0)
+    throw foreign(path, 'holds block files directly. A database keeps its chunks in the subdirectory immutable/.');
+  const own = realpathSync(path);
+  for (const part of ['immutable', 'volatile', 'ledger'].map((name) => join(path, name)).filter(existsSync)) {
+    const links = readdirSync(part, { withFileTypes: true }).filter((entry) => entry.isSymbolicLink());
+    const files = links.map(({ name }) => join(part, name)).filter(existsSync);
+    const directories = [realpathSync(part), ...files.map((file) => dirname(realpathSync(file)))];
+    const other = directories.map(dirname).find((root) => root !== own && isDatabase(root));
+    if (other !== undefined)
+      throw foreign(part, `links into the database ${other}, which this node would modify. Copy the files instead.`);
+  }
+}
+
+/** Whether a node has used this directory as its database. */
+function isDatabase(path: string): boolean {
+  return existsSync(join(path, 'protocolMagicId'));
 }
 
 /** The content of `protocolMagicId`, if that file exists. */
