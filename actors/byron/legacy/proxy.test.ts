@@ -97,6 +97,14 @@ test('blocks go from an old node through an empty proxy to a new node, also afte
   assert.equal(await proxy.counted('potoroo_byron_legacy_blocks_total', { direction: 'in' }), CHAIN.length + 13);
 });
 
+test('a stalled peer and duplicate blocks from two others do not hold the proxy up', async (t) => {
+  const olds = [oldNode(t, CHAIN, { stallsAfter: 10 }), oldNode(t, CHAIN), oldNode(t, CHAIN)];
+  const peers = await Promise.all(olds.map(async (old) => ({ host: '127.0.0.1', port: await old.listen() })));
+  const proxy = await start(t, { legacy: { peers } });
+  await reaches(proxy, TIP);
+  assert.equal(await proxy.counted(ENDED, {}), 0);
+});
+
 test('an old node that cannot stream or take subscriptions is followed by headers and ranges', async (t) => {
   const old = oldNode(t, CHAIN, { answered: ['getHeaders', 'getBlocks'], headersMax: 40 });
   await reaches(await startFollowing(t, old), TIP);

@@ -76,6 +76,30 @@ test('a peer that probes and never reads is disconnected', async () => {
   await assertTimedOut(/read its responses/);
 });
 
+test('unread output is limited in bytes too', async () => {
+  const { connection, conversations, receive, assertTimedOut } = accept();
+  const peer = new Multiplexer(identity);
+  peer.begin(peer.open('stream'), 'stream');
+  await receive(Buffer.concat([CONNECT_REQUEST, peer.takeOutput()]));
+  conversations[0]!.send(blockMessage, { type: 'block', bytes: new Uint8Array(8_000_000) });
+  await assert.rejects(connection.sleep(1));
+  await assertTimedOut(/read its responses/);
+});
+
+test('a connection has one request in flight, and drops the others when it closes', async () => {
+  const { connection } = accept();
+  const reason = new Error('closed');
+  const first = connection.inTurn(async () => {
+    await turn();
+    connection.close(reason);
+  });
+  await assert.rejects(
+    connection.inTurn(() => assert.fail('ran out of turn')),
+    reason,
+  );
+  await first;
+});
+
 test('a flooding peer is paused, and gets no second large response while the first is unread', async () => {
   const { connection, conversations, socket, receive, fire, assertTimedOut } = accept();
   const peer = new Multiplexer(identity);

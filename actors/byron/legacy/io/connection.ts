@@ -13,8 +13,9 @@ const RESPONSE_MS = 30_000;
 const DRAIN_MS = 60_000;
 /** The socket is paused while more than this is received and not read. */
 const QUEUED_BYTES_MAX = 2_000_000;
-/** Writes that the operating system has not taken. Only a peer that keeps asking and never reads causes this many. */
+/** Output that the operating system has not taken. Only a peer that keeps asking and never reads causes this much. */
 const UNSENT_WRITES_MAX = 1_024;
+const UNSENT_BYTES_MAX = 8_000_000;
 
 export interface ConnectionOptions extends MultiplexerOptions {
   readonly isOutbound: boolean;
@@ -56,7 +57,8 @@ export class Connection {
   #isActive = true;
   #isFlushDue = false;
   #unsentWrites = 0;
-  #lastLargeResponse: Promise<unknown> = Promise.resolve();
+  readonly #largeResponses = new Serial();
+  readonly #requests = new Serial();
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -104,14 +106,21 @@ export class Connection {
    * @throws PEER_TIMEOUT, or the reason why the connection closed
    */
   whenWritable<T>(respond: () => Promise<T>): Promise<T> {
-    const response = this.#lastLargeResponse.then(async () => {
+    return this.#largeResponses.run(async () => {
       this.#flush();
       if (!(await this.#until(() => !this.#socket.writableNeedDrain, DRAIN_MS))) this.close(timeout('read a response'));
       if (this.#reason !== undefined) throw this.#reason;
       return respond();
     });
-    this.#lastLargeResponse = response.catch(() => undefined);
-    return response;
+  }
+
+  /**
+   * Runs a request to another actor after this connection's earlier ones, so that a peer with many conversations delays
+   * other peers no more than a peer with one.
+   * @throws the reason why the connection closed
+   */
+  inTurn<T>(request: () => Promise<T>): Promise<T> {
+    return this.#requests.run(() => (this.#reason === undefined ? request() : Promise.reject(this.#reason)));
   }
 
   /** @throws the reason why the connection closed */
@@ -219,7 +228,8 @@ export class Connection {
       // A peer that reads a long response has no reason to send.
       if (bytes.length > this.#socket.writableHighWaterMark) this.#isActive = true;
     });
-    if (++this.#unsentWrites > UNSENT_WRITES_MAX) this.close(timeout('read its responses'));
+    if (++this.#unsentWrites > UNSENT_WRITES_MAX || this.#socket.writableLength > UNSENT_BYTES_MAX)
+      this.close(timeout('read its responses'));
   }
 
   /** Waits until a condition holds (true) or the time is up (false). @throws the reason why the connection closed */
@@ -242,6 +252,17 @@ export class Connection {
 
   #wake(): void {
     for (const check of this.#waiters) check();
+  }
+}
+
+/** Runs tasks one after another. */
+class Serial {
+  #last: Promise<unknown> = Promise.resolve();
+
+  run<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => undefined);
+    return result;
   }
 }
 

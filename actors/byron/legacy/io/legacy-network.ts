@@ -37,7 +37,8 @@ export interface Environment {
 /** Accepts connections from old nodes and keeps one to each configured peer. */
 export class LegacyNetwork {
   readonly #config: LegacyStart;
-  readonly #context: LegacyContext;
+  readonly #storage: StorageClient;
+  readonly #context: Omit<LegacyContext, 'storage'>;
   readonly #random: Random;
   readonly #magic: number;
   readonly #server = createServer((socket) => this.#accept(socket));
@@ -54,8 +55,8 @@ export class LegacyNetwork {
     this.#config = config;
     this.#random = random;
     this.#magic = genesis.magic;
+    this.#storage = new StorageClient(storage, clock, random);
     this.#context = {
-      storage: new StorageClient(storage, clock, random),
       clock,
       log,
       metrics: legacyMetrics(metrics),
@@ -90,7 +91,7 @@ export class LegacyNetwork {
 
   /** Storage restarted, so its events may have been lost. */
   storageReplaced(): void {
-    this.#context.storage.replaced();
+    this.#storage.replaced();
     this.chainChanged();
     this.mempoolGrew();
   }
@@ -160,7 +161,7 @@ export class LegacyNetwork {
       onConversation: (conversation, kind) => session.serve(conversation, kind),
       onBytes: (direction, count) => metrics.bytes.inc({ direction }, count),
     });
-    const session = new Session(connection, { ...this.#context, log });
+    const session = new Session(connection, { ...this.#context, log, storage: takingTurns(this.#storage, connection) });
     this.#sessions.set(connection, session);
     const reason = await connection.closed;
     this.#sessions.delete(connection);
@@ -169,4 +170,14 @@ export class LegacyNetwork {
     if (code === INTERNAL_ERROR) log.error({ err: reason }, 'a connection to an old node failed unexpectedly');
     return { reason, session };
   }
+}
+
+/** Storage for one connection, with one request in flight. */
+function takingTurns(storage: StorageClient, connection: Connection): LegacyContext['storage'] {
+  return {
+    ask: (type, body) => connection.inTurn(() => storage.ask(type, body)),
+    get lives() {
+      return storage.lives;
+    },
+  };
 }

@@ -1,7 +1,6 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { type Header, headerOf } from '../../chain/block.ts';
 import { protocolViolation } from '../../peering/peer-errors.ts';
-import type { StorageClient } from '../../peering/storage-client.ts';
 import type { Point, StoredBlock, StoredHeader } from '../../storage/protocol.ts';
 import {
   blockMessage,
@@ -24,7 +23,7 @@ const WINDOW_UPDATE_MS = 120_000;
 export class ChainServer {
   readonly #connection: Connection;
   readonly #context: LegacyContext;
-  readonly #storage: StorageClient;
+  readonly #storage: LegacyContext['storage'];
 
   constructor(connection: Connection, context: LegacyContext) {
     this.#connection = connection;

@@ -24,6 +24,8 @@ export interface OldNodeOptions {
   readonly answered?: readonly ConversationKind[];
   /** The most headers in one response. */
   readonly headersMax?: number;
+  /** A stream stays open and silent after this many blocks. */
+  readonly stallsAfter?: number;
 }
 
 /** An old node on 127.0.0.1 that serves any list of blocks, valid or not, and records what it receives. */
@@ -109,7 +111,9 @@ export class OldNode {
     const unknown = start.checkpoints.findIndex((hash) => this.#indexOf(hash) < 0);
     if (unknown === 0) return conversation.send(blockMessage, { type: 'none' });
     let credit = start.window;
+    let sent = 0;
     for (const { bytes } of this.#after(start.checkpoints.slice(0, unknown < 0 ? undefined : unknown).slice(-1))) {
+      if (sent++ === this.#options.stallsAfter) while (await conversation.receive(streamMessage));
       if (credit === 0) credit = (await conversation.receive(streamMessage))?.window ?? 0;
       if (credit-- === 0) return;
       conversation.send(blockMessage, { type: 'block', bytes });
