@@ -82,6 +82,24 @@ test("flags override Potoroo's keys, which override cardano-node's", () => {
   assert.equal(load({}, { signingKey: 'key' }).forge?.key_file, resolve('key'));
 });
 
+test('a home that has a chain in db keeps it, and names DatabasePath as ignored', () => {
+  const used = join(directory, 'used');
+  mkdirSync(join(used, 'db'), { recursive: true });
+  writeFileSync(join(used, 'config.json'), '{"DatabasePath": "elsewhere"}');
+  const facts = () => {
+    const { database, ignoredKeys } = loadByronConfig(homeLayout(used));
+    return [database, ignoredKeys];
+  };
+  assert.deepEqual(facts(), [join(used, 'elsewhere'), []]);
+  writeFileSync(join(used, 'db', 'protocolMagicId'), '1');
+  assert.deepEqual(facts(), [join(used, 'db'), ['DatabasePath']]);
+});
+
+test("cardano-node's keys are read in any letter case, and the exact spelling wins", () => {
+  const config = load({ requiresnetworkmagic: 'RequiresNoMagic', HasPrometheus: 1, hasPrometheus: 2 });
+  assert.deepEqual([config.requiresMagic, config.telemetry.port, config.ignoredKeys], [false, 2, ['HasPrometheus']]);
+});
+
 test('the advice for a busy port names the setting that chose it', () => {
   assert.equal(load({}).telemetry.settings?.port, 'hasPrometheus');
   assert.equal(load({ hasEKG: 1 }).telemetry.ekg?.settings?.port, 'hasEKG');
@@ -95,7 +113,6 @@ test('a file that cannot be followed is refused with the cause', () => {
     ['\nProtocol: TPraos', /line 2: Protocol .*only the Byron protocol/],
     [{ TestShelleyHardForkAtEpoch: 0 }, /no Byron era/],
     [{ RequiresNetworkMagic: true }, /RequiresNetworkMagic is true/],
-    [{ requiresNetworkMagic: 'RequiresMagic' }, /must be spelled RequiresNetworkMagic/],
     [{ Producers: [] }, /topology file/],
     [{ NodeConfigFile: 'config.json' }, /node's client/],
     ['mainnet_full:\n  core: {}', /cardano-sl/],

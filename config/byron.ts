@@ -66,6 +66,14 @@ export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}):
   const input: PathResolver = (flag, setting, standard) =>
     path(flag, setting ?? (existsSync(join(layout.home, standard)) ? undefined : standard), standard);
 
+  const homeDatabase = resolve(layout.home, 'db');
+  // Earlier releases ignored DatabasePath, so a home of theirs has its chain in db whatever the key says.
+  const keepsHomeDatabase =
+    flags.config === undefined &&
+    path(undefined, file.DatabasePath, 'db') !== homeDatabase &&
+    existsSync(join(homeDatabase, 'protocolMagicId'));
+  const databasePath = keepsHomeDatabase ? undefined : file.DatabasePath;
+
   const { network, forge } = file;
   const logging = readLogging(file);
   const isForging = (forge ?? flags.signingKey ?? flags.delegationCertificate) !== undefined;
@@ -74,7 +82,7 @@ export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}):
     // Beside ByronGenesisFile, the older keys describe the Shelley genesis.
     genesis_hash: file.ByronGenesisHash ?? (file.ByronGenesisFile === undefined ? file.GenesisHash : undefined),
     requiresMagic: file.RequiresNetworkMagic,
-    database: path(flags.databasePath, file.database ?? file.DatabasePath, 'db'),
+    database: path(flags.databasePath, file.database ?? databasePath, 'db'),
     signatureShare: Math.min(1, file.PBftSignatureThreshold),
     log: { ...file.log, file: path(undefined, file.log.file, ''), level: logging.level },
     traces: logging.traces,
@@ -114,7 +122,7 @@ export function loadByronConfig(layout: HomeLayout, flags: ByronOverrides = {}):
           endEpoch: file.TestShelleyHardForkAtEpoch,
         }
       : undefined,
-    ignoredKeys: ignored,
+    ignoredKeys: keepsHomeDatabase ? [...ignored, 'DatabasePath'] : ignored,
   };
 }
 

@@ -1,4 +1,5 @@
 import { CodedError } from '../../runtime/errors.ts';
+import { respellKeys } from '../../runtime/files/key-case.ts';
 import { parseJsonOrYaml } from '../../runtime/files/yaml.ts';
 import { checkConfig, readConfigText } from '../load.ts';
 import { type ByronConfigFile, byronConfigSchema, cardanoKeys } from './schema.ts';
@@ -25,14 +26,13 @@ export function readByronConfigFile(name: string): { settings: ByronConfigFile; 
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw invalid('(file)', 'expected keys with values, such as {} or "minSeverity: Info"');
 
-  const ignored = Object.keys(value).filter((key) => !Object.hasOwn(byronConfigSchema.shape, key));
+  const spelled = respellKeys(value, Object.keys(cardanoKeys));
+  const ignored = Object.keys(spelled).filter((key) => !Object.hasOwn(byronConfigSchema.shape, key));
   for (const key of ignored) {
     const other = OTHER_FILES.find(([pattern]) => pattern.test(key));
     if (other !== undefined) throw invalid(key, `this is ${other[1]}`);
-    const meant = Object.keys(cardanoKeys).find((known) => known.toLowerCase() === key.toLowerCase());
-    if (meant !== undefined && !(meant in value)) throw invalid(key, `${key} must be spelled ${meant}`);
   }
   // To cardano-node, a key without a value is absent.
-  const present = Object.entries(value).filter(([key, inner]) => inner !== null || !Object.hasOwn(cardanoKeys, key));
+  const present = Object.entries(spelled).filter(([key, inner]) => inner !== null || !Object.hasOwn(cardanoKeys, key));
   return { settings: checkConfig(byronConfigSchema, { value: Object.fromEntries(present), lineOf }, name), ignored };
 }

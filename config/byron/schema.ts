@@ -77,7 +77,7 @@ export const cardanoKeys = {
   TargetNumberOfKnownPeers: target(10_000),
   TargetNumberOfEstablishedPeers: target(1_000),
   TargetNumberOfActivePeers: target(1_000),
-  AcceptedConnectionsLimit: z.object({ hardLimit: z.int().min(1).max(10_000) }).optional(),
+  AcceptedConnectionsLimit: z.object({ hardLimit: z.int().min(1).max(10_000).optional() }).optional(),
   hasPrometheus: endpoint.describe('Address of /metrics: a port, or ["HOST", PORT]. Port 0 picks a free port'),
   hasEKG: endpoint.describe('Address of the EKG endpoint: a port, or ["HOST", PORT]. Port 0 picks a free port'),
   ...loggingKeys,

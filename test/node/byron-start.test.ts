@@ -63,9 +63,9 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
     assert.equal((await fetch(`${ekg_url}/constructor`)).status, 404);
 
     // An invalid topology is not applied, and a valid one keeps the port that was picked.
-    writeFileSync(join(directory, 'topology.json'), '{"producers": []}');
+    writeFileSync(join(directory, 'topology.json'), '{"peers": []}');
     node.kill('SIGHUP');
-    await logged('must be spelled Producers');
+    await logged('none of the keys');
     writeFileSync(join(directory, 'topology.json'), '{}');
     node.kill('SIGHUP');
     await logged(`"address":"${address}"`, 2);

@@ -211,7 +211,7 @@ test('RequiresNetworkMagic decides the addresses, and a state saved with the oth
   assert.equal(readGenesis(genesisText(764_824_073), true).addressMagic, 764_824_073);
   const saved = saveState(new Ledger(genesis));
   assert.throws(() => loadState(saved, withoutMagic), { code: 'BYRON_STATE', message: /RequiresNetworkMagic/ });
-  // Version 0.2 saved neither of these fields.
+  // Earlier releases saved neither of these fields.
   const released = saved.replace('"requiresMagic":true,', '').replace('"releases":[],', '');
   assert.equal(saveState({ genesis, state: loadState(released, genesis) }).length, saved.length);
 });

@@ -21,7 +21,7 @@ const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
 const version = z.tuple([z.int(), z.int(), z.int()]);
 const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
 const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
-/** Version 0.2 saved neither installers nor releases. */
+/** Earlier releases saved neither installers nor releases. */
 const installers = z.array(z.object({ system: z.string(), hash: z.string() })).default([]);
 
 const FILE = z.object({

@@ -13,6 +13,8 @@ const local = [{ places: accessPoints, hot: 1, warm: 1, advertise: false }];
 test('every published topology format gives the same peers', () => {
   const texts = [
     JSON.stringify(cluster),
+    JSON.stringify({ producers }),
+    JSON.stringify({ localroots: [{ accessPoints }] }),
     JSON.stringify({ resultcode: '201', Producers: producers }),
     JSON.stringify({ LocalRoots: { groups: [{ localRoots: { accessPoints }, valency: 1 }] }, PublicRoots: [] }),
     JSON.stringify({
@@ -29,13 +31,20 @@ test('every published topology format gives the same peers', () => {
     assert.deepEqual(readTopology(JSON.stringify(file)), { local: [], public: accessPoints });
 });
 
+test('a topology may have no peers, peers in two formats, or an IPv6 address in brackets', () => {
+  const read = (file: object) => readTopology(JSON.stringify(file));
+  assert.deepEqual(read({ useLedgerAfterSlot: -1 }), { local: [], public: [] });
+  assert.deepEqual(read({ Producers: producers, bootstrapPeers: [{ address: '[::1]', port: 1 }] }), {
+    local,
+    public: [{ address: '::1', port: 1 }],
+  });
+});
+
 test('a topology whose peers would be lost is refused with the cause', () => {
   const refused: readonly (readonly [unknown, RegExp])[] = [
     [cluster, /exactly one must have port 9.*NodeId/],
-    [{ producers }, /must be spelled Producers/],
     [{ peers: producers }, /none of the keys/],
     [{ wallet: { relays: [[{ host: 'localhost' }]] } }, /cardano-sl/],
-    [{ Producers: producers, localRoots: [{ accessPoints }] }, /two formats/],
     [{ bootstrapPeers: [{ address: 'localhost' }] }, /SRV/],
     [{ bootstrapPeers: [{ address: '127.0.0.1:3001', port: 3001 }] }, /without a port/],
     [null, /expected object/],

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { respellKeys } from '../../../../runtime/files/key-case.ts';
 import { parseJsonOrYaml } from '../../../../runtime/files/yaml.ts';
 
 const count = z.int().min(0).max(1_000);
@@ -10,6 +11,7 @@ const port = z
 const host = z
   .string()
   .trim()
+  .overwrite((text) => text.replace(/^\[(.*)\]$/, '$1'))
   .refine((text) => /^[\w.-]+$|^[\da-f.]*:[\da-f.]*:[\da-f.:]*(%\w+)?$/i.test(text), {
     error: 'expected a host name or an IP address, without a port',
   });
@@ -33,7 +35,10 @@ const FILE = z.object({
   publicRoots: z.array(roots).optional(),
   bootstrapPeers: accessPoints.nullish(),
 });
-const KEYS = Object.keys(FILE.shape);
+/** The current format comes first, because two keys of 2021 differ from its keys only in letter case. */
+const KEYS = Object.keys(FILE.shape).reverse();
+/** Keys of cardano-node that name no peers. */
+const OTHER_KEYS = ['useLedgerAfterSlot', 'peerSnapshotFile'];
 
 /** A peer's host name or IP address, and its port, as configured. */
 export interface AccessPoint {
@@ -65,8 +70,9 @@ export interface OwnNode {
 export function readTopology(text: string, own: OwnNode = {}): Topology {
   const { value } = parseJsonOrYaml(text, { name: 'invalid topology file', code: 'TOPOLOGY_INVALID' });
   if (Array.isArray(value)) return fromCluster(checked(CLUSTER, value), own);
-  const file = checked(FILE, value);
-  checkKeys(Object.keys(value as object));
+  const spelled = respellKeys(checked(z.looseObject({}), value), KEYS);
+  const file = checked(FILE, spelled);
+  checkKeys(Object.keys(spelled));
   const formats = [
     fromProducers(file.Producers ?? []),
     fromRoots(
@@ -75,18 +81,12 @@ export function readTopology(text: string, own: OwnNode = {}): Topology {
     ),
     fromRoots(file.localRoots, [...(file.publicRoots ?? []), { accessPoints: file.bootstrapPeers ?? [] }]),
   ];
-  const [used, second] = formats.filter((one) => one.public.length > 0 || one.local.some(hasPeers));
-  if (second !== undefined) throw invalid('It lists peers in two formats: keep Producers, LocalRoots or localRoots');
-  return used ?? { local: [], public: [] };
+  return { local: formats.flatMap((one) => one.local).filter(hasPeers), public: formats.flatMap((one) => one.public) };
 }
 
 /** Other keys are allowed, because tools add their own. A file with no known key would silently give no peers. */
 function checkKeys(keys: readonly string[]): void {
-  const unknown = keys.filter((key) => !KEYS.includes(key));
-  for (const key of unknown) {
-    const meant = KEYS.findLast((known) => known.toLowerCase() === key.toLowerCase());
-    if (meant !== undefined) throw invalid(`${key} must be spelled ${meant}`);
-  }
+  const unknown = keys.filter((key) => !KEYS.includes(key) && !OTHER_KEYS.includes(key));
   if (unknown.includes('wallet') || unknown.includes('nodes'))
     throw invalid("This is cardano-sl's format. Its peers use the old protocol: see `potoroo byron proxy`");
   if (unknown.length > 0 && unknown.length === keys.length) throw invalid(`It has none of the keys ${KEYS.join(', ')}`);
