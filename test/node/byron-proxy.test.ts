@@ -7,6 +7,7 @@ import { after, it } from 'node:test';
 import { promisify } from 'node:util';
 import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { readTopology } from '../../actors/byron/network/core/topology.ts';
+import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { loadByronConfig } from '../../config/byron.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from '../support/command.ts';
@@ -18,10 +19,13 @@ const LIMIT_MS = 200_000;
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-proxy-'));
 after(() => rmSync(directory, { recursive: true, force: true }));
 
-it('docs/byron/proxy.md works as printed', async () => {
+it('docs/byron/proxy.md works as printed, apart from a free port in place of 13000', async () => {
+  const [port] = await chooseAdditionalPorts([], 1);
   const script = `set -eu
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
-${shellBlocks(join('docs', 'byron', 'proxy.md')).join('')}
+${shellBlocks(join('docs', 'byron', 'proxy.md'))
+  .join('')
+  .replaceAll(':13000', `:${port}`)}
 wait`;
   const env = { ...process.env, PATH: `${join(ROOT, 'bin')}${delimiter}${process.env.PATH}` };
   const { stdout } = await promisify(execFile)('bash', ['-c', script], { cwd: directory, env, timeout: LIMIT_MS });

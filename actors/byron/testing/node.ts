@@ -5,7 +5,7 @@ import { type Logger, pino } from 'pino';
 import { type ActorDefinition, defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { declaredPeers } from '../../../runtime/actor/control.ts';
 import { ActorHost } from '../../../runtime/actor/host.ts';
-import { systemClock } from '../../../runtime/clock.ts';
+import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { bindPair } from '../../../runtime/testing/single-thread.ts';
@@ -65,14 +65,16 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   };
   const log = pino({ level: process.env.LOG ?? 'warn' }, { write });
 
+  const clock = stoppableClock();
+  const shared = { log, clock };
   const asker = new Asker();
-  const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22, traces }, log);
-  const peering = hosted(network, { network: config, genesis, traces }, log);
-  const test = hosted(asker.definition, {}, log);
+  const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22, traces }, shared);
+  const peering = hosted(network, { network: config, genesis, traces }, shared);
+  const test = hosted(asker.definition, {}, shared);
   const addressFile = join(folder, 'legacy.url');
   const defaults = { listen: { host: '127.0.0.1', port: 0 }, peers: [], firstBlock: undefined, maxConnections: 64 };
   const proxy =
-    options.legacy && hosted(legacy, { ...defaults, retryMs: 100, addressFile, genesis, ...options.legacy }, log);
+    options.legacy && hosted(legacy, { ...defaults, retryMs: 100, addressFile, genesis, ...options.legacy }, shared);
   const members = [chain, peering, ...(proxy ? [proxy] : []), test];
   for (const { host } of members) await host.start();
   const pairs = [
@@ -104,7 +106,27 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
     },
     async stop() {
       for (const { host } of members.toReversed()) await host.stop();
+      clock.stop();
       rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+/** A real actor's timers end with its thread. Here they would keep the test process alive. */
+function stoppableClock(): Clock & { stop(): void } {
+  const cancels = new Set<() => void>();
+  let isStopped = false;
+  return {
+    ...systemClock,
+    after(delayMs, callback) {
+      const cancel = systemClock.after(delayMs, callback);
+      if (isStopped) cancel();
+      cancels.add(cancel);
+      return cancel;
+    },
+    stop() {
+      isStopped = true;
+      for (const cancel of cancels) cancel();
     },
   };
 }
@@ -125,11 +147,15 @@ class Asker {
   });
 }
 
-function hosted<P extends Protocol, C>(definition: ActorDefinition<P, C>, config: C, log: Logger) {
+function hosted<P extends Protocol, C>(
+  definition: ActorDefinition<P, C>,
+  config: C,
+  { log, clock }: { log: Logger; clock: Clock },
+) {
   const any = definition as unknown as ActorDefinition<Protocol, unknown>;
   const { name } = definition.protocol;
   const environment = {
-    ...{ name, incarnation: 1, config, clock: systemClock, random: systemRandom, schedule },
+    ...{ name, incarnation: 1, config, clock, random: systemRandom, schedule },
     log: log.child({ name }),
     fail: (error: unknown) => {
       throw error;
