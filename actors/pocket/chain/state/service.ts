@@ -19,7 +19,7 @@ export interface ServiceSettings extends Prices {
 }
 
 /** A service's earlier settings, kept for open sessions after it has changed. */
-export interface ServiceTerm extends ServiceSettings {
+interface ServiceTerm extends ServiceSettings {
   /** The start height of the last session that this term applies to. */
   readonly until: bigint;
 }

@@ -9,20 +9,14 @@ import type { Served } from './relays.ts';
 
 export const STAKE = 15_000_000_000n;
 export const DAO_FUNDS = 1_000_000_000n;
-export const [VALIDATOR, APP, FISHERMAN, GOVERNOR, OWNER] = [1, 2, 3, 4, 5].map(testKey) as [
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-];
+export const [APP, FISHERMAN, GOVERNOR, OWNER] = [2, 3, 4, 5].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
 export const SERVICERS = [6, 7, 8].map(testKey) as [TestKey, TestKey, TestKey];
 
 /** Every claim and report needs a proof, unless `params` says otherwise. */
 export function serviceGenesis(params: Record<string, string> = {}, rest: object = {}): string {
   const keys = [APP, FISHERMAN, GOVERNOR, OWNER, ...SERVICERS];
   return genesisText(
-    [VALIDATOR],
+    [testKey(1)],
     keys.map((key): [TestKey, bigint] => [key, 10n * STAKE]),
     {
       protocol_version: 2,
