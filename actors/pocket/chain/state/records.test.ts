@@ -81,7 +81,7 @@ test('an invalid service, share, zone or report has its own error code', () => {
   const cases: Record<string, Message[]> = {
     SERVICE_TERMS: [
       ...['', '001', '00001', '00-1'].map((id) => ({ ...SERVICE, id })),
-      ...['', 'x'.repeat(65), 'a\0', 'a\x1b[2J', '\u202ea'].map((name) => ({ ...SERVICE, name })),
+      ...['', 'x'.repeat(65), 'a\0', 'a\x1b[2J', '\u202ea', '\ufeffa'].map((name) => ({ ...SERVICE, name })),
       ...[0n, 2n ** 20n + 1n].flatMap((units) => [{ ...SERVICE, computeUnits: units }, methods(['a'], units)]),
       ...[[''], ['a b'], ['a\0'], ['a', 'a'], Array.from({ length: 65 }, (_, i) => `m${i}`)].map((names) =>
         methods(names),

@@ -70,7 +70,13 @@ export function needsRetarget({ owner, now, paid }: Service): boolean {
 }
 
 export function isServiceName(name: string): boolean {
-  return name !== '' && [...name].length <= MAX_NAME_CHARACTERS && !hasControlCharacter(name) && name.isWellFormed();
+  // Protobuf decoders drop a leading byte order mark, so such a name would not be read back.
+  return (
+    /^[^\ufeff]/.test(name) &&
+    [...name].length <= MAX_NAME_CHARACTERS &&
+    !hasControlCharacter(name) &&
+    name.isWellFormed()
+  );
 }
 
 /** The key of a service in its trie. */

@@ -5,10 +5,21 @@ import { ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import { reportCardsJson } from '../../../chain/state/record-json.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { stakedEntry, type TestKey } from '../../testing/fixtures.ts';
+import { RelaySource } from '../../../persistence/testing/relay-source.ts';
+import { TestChain } from '../../testing/chain.ts';
+import { SHORT_SESSIONS, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
 import { claimOf } from '../../testing/relays.ts';
 import { ServiceChain } from '../../testing/service-chain.ts';
-import { APP, FISHERMAN, GOVERNOR, OWNER, reportOn, SERVICERS, STAKE } from '../../testing/service-network.ts';
+import {
+  APP,
+  FISHERMAN,
+  GOVERNOR,
+  OWNER,
+  reportOn,
+  SERVICERS,
+  STAKE,
+  serviceGenesis,
+} from '../../testing/service-network.ts';
 import { Mempool } from '../mempool.ts';
 
 const FREE = Object.fromEntries(
@@ -189,4 +200,15 @@ test('a fisherman stays until its reports are settled, and the cards of a servic
   carded.do(leave(ACTOR_SERVICER, SERVICERS[0]));
   assert.equal(cardOf(carded.to(30n), SERVICERS[0])?.score_ppm, 500_000);
   assert.equal(cardOf(carded.to(31n), SERVICERS[0]), undefined);
+});
+
+test('an unlisted fisherman of an older genesis file cannot report on the last session of version 1', () => {
+  const genesis = serviceGenesis({}, { protocol_version: 1, relays_from_height: 0, params: SHORT_SESSIONS });
+  const upgradeV2 = { height: 10, owner: GOVERNOR.hex };
+  const chain = new TestChain(genesis, new RelaySource(genesis), { relaysFrom: null, upgradeV2 });
+  while (chain.height < 10n) chain.next();
+  const id = { fisherman: FISHERMAN.address, servicer: SERVICERS[0].address, application: APP.address };
+  const unanswered = [{ record: null, isCorrect: false, latencyMs: 0 }];
+  const report = buildReport({ ...id, service: '0001', sessionHeight: 0n }, unanswered, FISHERMAN.address);
+  assert.throws(() => chain.execute({ transactions: [chain.sign(report, FISHERMAN)] }), { code: 'NOT_IN_SESSION' });
 });

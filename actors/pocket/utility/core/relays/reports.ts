@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { needsReportProof, requireDrawnSample } from '../../../chain/relays/report-proof.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
@@ -23,7 +24,8 @@ export function validateReport(
   const key = prepared.claim!;
   const session = requireOpenWindow(book, 'reports', message.sessionHeight, prepared, height);
   requireFisherman(book, message);
-  if (!book.canReport(key)) {
+  // A session of version 1 seats the fishermen of the genesis file without asking the allow list.
+  if (!book.canReport(key) || !hasRule(book.rulesOf(session).version, 'reports')) {
     const text = `the fisherman and the servicer were not both assigned to this application in the session at height ${session.height}`;
     throw new CodedError('NOT_IN_SESSION', text, { session: session.height });
   }
