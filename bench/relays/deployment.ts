@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
@@ -22,6 +23,8 @@ export interface Deployment extends Readonly<Record<Role, Server>> {
 }
 
 export const SERVICER_KEY = testKey(1);
+/** A second service with the same backend, of whose relays a tenth count. */
+export const MINED_SERVICE = '0010';
 const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
 
 /**
@@ -34,6 +37,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
   const node = await StandInNode.start();
   // Keep the node's only block from becoming stale.
   node.ageMs = -3_600_000;
+  node.services.set(MINED_SERVICE, { compute_units: 1, methods: [], target: toHex(encodeTarget(BASE_TARGET / 10n)) });
   const run = (...parameters: string[]): ChildProcess => {
     children.unshift(spawn(process.execPath, parameters, { stdio: ['ignore', 'pipe', 'inherit'] }));
     return children[0]!;
@@ -60,7 +64,9 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
   try {
     const backend = await startPlain();
     const proxy = await startPlain(backend.url);
-    const servicer = await start('servicer', SERVICER_KEY.seed, { services: { '0021': { url: backend.url } } });
+    const servicer = await start('servicer', SERVICER_KEY.seed, {
+      services: { '0021': { url: backend.url }, [MINED_SERVICE]: { url: backend.url } },
+    });
     node.stake_servicer(SERVICER_KEY, servicer.url);
     const gateway = await start('gateway', node.delegate.seed, {
       applications: [{ address: toHex(node.application.address) }],

@@ -11,7 +11,7 @@ import {
 import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { signedBatchOf } from '../../test/support/relay-transport.ts';
-import { type Deployment, type Role, SERVICER_KEY } from './deployment.ts';
+import { type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */
 export const AT_ONCE = 32;
@@ -37,6 +37,7 @@ export const WORKLOADS: readonly Workload[] = [
   clientCalls('plain proxy', 'proxy', 'eth_getBalance'),
   relays('WebSocket', 1, 'eth_getBalance'),
   relays('WebSocket', 32, 'eth_getBalance'),
+  relays('WebSocket', 32, 'eth_getBalance', MINED_SERVICE),
   relays('WebSocket', 1, 'eth_call'),
   relays('WebSocket', 32, 'eth_call'),
   relays('POST', 1, 'eth_getBalance'),
@@ -60,17 +61,17 @@ function clientCalls(name: string, role: 'proxy' | 'gateway', method: string): W
   };
 }
 
-function relays(transport: 'WebSocket' | 'POST', size: number, method: string): Workload {
+function relays(transport: 'WebSocket' | 'POST', size: number, method: string, service = '0021'): Workload {
   const payload = encodeHttpRequest({ method: 'POST', path: '/', headers: [JSON_TYPE], body: callOf(method) });
   const check = (body: Uint8Array): boolean =>
     decodeRelayAnswers(body).answers.filter(({ code }) => code === ANSWER.SERVED).length === size;
   return {
-    name: `${transport}, ${size === 1 ? 'singly' : `${size} in a batch`}, \`${method}\``,
+    name: `${transport}, ${size === 1 ? 'singly' : `${size} in a batch`}, \`${method}\`${service === MINED_SERVICE ? ', 10 % of relays counting' : ''}`,
     roles: ['servicer'],
     prepare(deployment, count) {
       const { url } = deployment.servicer;
       const batches = Array.from({ length: Math.ceil(count / size) }, () =>
-        signedBatchOf(deployment, SERVICER_KEY, new Array<Uint8Array>(size).fill(payload)),
+        signedBatchOf(deployment, SERVICER_KEY, new Array<Uint8Array>(size).fill(payload), service),
       );
       const run = () =>
         transport === 'POST' ? post(url, RELAYS_PATH, batches, check) : sendFrames(url, batches, size);

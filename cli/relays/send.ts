@@ -95,7 +95,7 @@ function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: Se
       sessions: { current: (application, service) => fetchSession(api, application, service, 0n) },
     });
     try {
-      const units = countComputeUnits(request.body);
+      const units = countComputeUnits(request.body, route.session.prices);
       const outcome = await sender.send(route, encodeHttpRequest(request), units, { timeoutMs: config.try_timeout_ms });
       if (!('response' in outcome) || outcome.stream === undefined) return outcome;
       const stream = addAbortSignal(AbortSignal.timeout(config.timeout_ms), outcome.stream);

@@ -49,6 +49,8 @@ export class StandInNode {
   validatorUrls = ['127.0.0.1:42069'];
   /** Matches the services that the application is not staked for. */
   readonly unstakedServices = /^x/;
+  /** The prices and target that sessions report, by service ID. Other services have none, as in protocol version 1. */
+  readonly services = new Map<string, object>();
   /** The number of requests for each path. */
   readonly queries = new Map<string, number>();
   readonly application = testKey(201);
@@ -152,6 +154,7 @@ export class StandInNode {
       application: { ...actor(this.application, ''), gateways: [toHex(this.delegate.address)] },
       servicers: this.#servicers.map(({ key, url }) => actor(key, url)),
       fishermen: [],
+      service: this.services.get(chain),
     };
   }
 }

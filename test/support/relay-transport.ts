@@ -49,12 +49,13 @@ export function signedBatchOf(
   { node }: Pick<RelayWorld, 'node'>,
   servicer: TestKey,
   payloads: readonly Uint8Array[],
+  service = '0021',
 ): Uint8Array {
   const relays = payloads.map((payload) => ({ computeUnits: 1n, nonce: randomBytes(16), payload }));
   const batch = { servicer: servicer.address, signer: node.delegate.publicKey, relays };
-  const { signature } = signBatch('request', node.delegate.seed, encodeMetas(batch, node.sessionId(20)));
+  const { signature } = signBatch('request', node.delegate.seed, encodeMetas(batch, node.sessionId(20, service)));
   const application = node.application.address;
-  return encodeRelayBatch({ ...batch, id: 1n, application, service: '0021', sessionHeight: 20n, signature });
+  return encodeRelayBatch({ ...batch, id: 1n, application, service, sessionHeight: 20n, signature });
 }
 
 /** A server for HTTP requests and WebSockets. It stops with the world. */

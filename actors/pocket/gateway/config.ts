@@ -2,7 +2,13 @@ import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
-import { addressSchema, batchCallsSchema, serviceConfigSchema, timeoutSchema } from './service-config.ts';
+import {
+  addressSchema,
+  batchCallsSchema,
+  computeUnitsSchema,
+  serviceConfigSchema,
+  timeoutSchema,
+} from './service-config.ts';
 
 const applicationSchema = z.strictObject({
   address: addressSchema.describe('Address of the application that pays for the relays.'),
@@ -96,6 +102,11 @@ export const gatewayConfigSchema = z.strictObject({
     .default(15_000)
     .describe('How long a gateway that is shutting down waits for the requests in progress.'),
   max_batch_calls: batchCallsSchema.default(1_000).describe('Maximum number of calls in a JSON-RPC batch.'),
+  max_compute_units: computeUnitsSchema
+    .default(10_000)
+    .describe(
+      "The most compute units that the gateway pays for one request. A service's owner can raise its prices at any session.",
+    ),
   batch_wait_ms: z
     .int()
     .min(0)

@@ -11,6 +11,8 @@ export const GATEWAY_ERRORS = {
   GATEWAY_RATE_EXCEEDED: 'The rate limit is exceeded (429). Retry in a second.',
   GATEWAY_BODY_TOO_LARGE: 'The request body exceeds gateway.max_body_bytes (413).',
   GATEWAY_BATCH_TOO_LARGE: 'The batch has more calls than gateway.max_batch_calls (413). Split it.',
+  GATEWAY_PRICE_TOO_HIGH:
+    "At the service's prices, the request costs more compute units than gateway.max_compute_units (413). Split it if it is a batch.",
   GATEWAY_ENCODING_UNSUPPORTED: 'The content-encoding of the request is not supported (415). Use gzip, deflate or br.',
   GATEWAY_REQUEST_INVALID:
     'The request cannot be relayed (400): its method, its path or a header is malformed or not allowed.',
@@ -39,6 +41,7 @@ const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_RATE_EXCEEDED: 429,
   GATEWAY_BODY_TOO_LARGE: 413,
   GATEWAY_BATCH_TOO_LARGE: 413,
+  GATEWAY_PRICE_TOO_HIGH: 413,
   GATEWAY_ENCODING_UNSUPPORTED: 415,
   GATEWAY_REQUEST_INVALID: 400,
   GATEWAY_ANSWER_TOO_LARGE: 422,

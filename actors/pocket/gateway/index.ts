@@ -40,13 +40,14 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const chain = new ChainView({ api, clock, log });
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
+  const settings = new Settings(gateway);
   const sender = new BatchSender({
     config: gateway,
+    maxUnits: (service) => settings.service(service).max_compute_units,
     random,
     sessions,
     guard: (address, port) => targets.isAllowed(address, port),
   });
-  const settings = new Settings(gateway);
   const valkey = gateway.valkey_url === '' ? undefined : await Valkey.open(gateway.valkey_url, log);
   const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });

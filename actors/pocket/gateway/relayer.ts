@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
-import { countComputeUnits } from '../chain/relays/price.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
 import { Latencies } from './core/latency.ts';
+import { priceWithin } from './core/price-limit.ts';
 import { isBuiltInRead, isRead } from './core/read-calls.ts';
 import { checkResponse } from './core/response-check.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
@@ -239,12 +239,12 @@ export class Relayer {
     }
   }
 
-  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE */
+  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
     const { picker, sender, settings, metrics, clock } = this.#parts;
     const { service, request, wantsRecord } = delivery.call;
     const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
-    const units = countComputeUnits(request.body);
+    const units = priceWithin(delivery.settings.max_compute_units, request.body, seat.route.session.prices);
     const begunMs = clock.monotonicMs();
     delivery.owners.add(seat.owner);
     seat.reputation.begin(begunMs);

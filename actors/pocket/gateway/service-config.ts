@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MAX_BATCH_CALLS } from '../chain/json-rpc/json-rpc.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
+import { MAX_COMPUTE_UNITS } from '../chain/relays/relay.ts';
 
 /** The most entries of a list of servicers. */
 const MAX_ENTRIES = 1_000;
@@ -10,12 +11,14 @@ const servicersSchema = z.array(addressSchema).max(MAX_ENTRIES).default([]);
 
 export const timeoutSchema = z.int().min(100).max(600_000);
 export const batchCallsSchema = z.int().min(1).max(MAX_BATCH_CALLS);
+export const computeUnitsSchema = z.int().min(1).max(Number(MAX_COMPUTE_UNITS));
 
 /** An entry of `gateway.services`. */
 export const serviceConfigSchema = z.strictObject({
   timeout_ms: timeoutSchema.optional().describe('Overrides gateway.timeout_ms.'),
   try_timeout_ms: timeoutSchema.optional().describe('Overrides gateway.try_timeout_ms.'),
   max_batch_calls: batchCallsSchema.optional().describe('Overrides gateway.max_batch_calls.'),
+  max_compute_units: computeUnitsSchema.optional().describe('Overrides gateway.max_compute_units.'),
   allowed_methods: namePatternsSchema.describe(
     'If not empty, only these methods and paths are relayed: ["eth_*", "net_version", "/status"].',
   ),

@@ -20,6 +20,7 @@ export interface ServiceSettings extends ServiceConfig {
   readonly timeout_ms: number;
   readonly try_timeout_ms: number;
   readonly max_batch_calls: number;
+  readonly max_compute_units: number;
   readonly methods: MethodPolicy;
   readonly reads: NamePatterns;
 }
@@ -68,6 +69,7 @@ function indexConfig(config: GatewayConfig) {
     timeout_ms: service.timeout_ms ?? config.timeout_ms,
     try_timeout_ms: service.try_timeout_ms ?? config.try_timeout_ms,
     max_batch_calls: service.max_batch_calls ?? config.max_batch_calls,
+    max_compute_units: service.max_compute_units ?? config.max_compute_units,
     methods: new MethodPolicy(service),
     reads: new NamePatterns(service.read_methods),
   });

@@ -1,3 +1,4 @@
+import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
 import type { AddressGuard } from '../../../../runtime/http/guarded-connector.ts';
 import type { Random } from '../../../../runtime/random.ts';
@@ -11,6 +12,7 @@ import {
 } from '../../chain/relays/relay.ts';
 import type { GatewayConfig } from '../config.ts';
 import { toClientResponse } from '../core/client-response.ts';
+import { priceWithin } from '../core/price-limit.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 import { BackendSocket } from '../transport/backend-socket.ts';
 import { INVALID_ANSWER } from '../transport/failures.ts';
@@ -29,7 +31,12 @@ const MAX_LINKS = 2_000;
 const UNREACHABLE: RelayFailure = { reason: 'HTTP_UNREACHABLE', mayBeDone: false };
 
 export interface BatchSenderOptions {
-  readonly config: Pick<GatewayConfig, 'batch_wait_ms' | 'max_answer_bytes' | 'max_buffered_bytes'>;
+  readonly config: Pick<
+    GatewayConfig,
+    'batch_wait_ms' | 'max_answer_bytes' | 'max_buffered_bytes' | 'max_compute_units'
+  >;
+  /** The price limit for the relays of a service's streams and sockets. The default is that of `config`. */
+  readonly maxUnits?: (service: string) => number;
   readonly random: Random;
   readonly guard: AddressGuard;
   /** Provides the sessions that pay for streams that outlive their own. */
@@ -43,9 +50,16 @@ export class BatchSender {
   readonly #links = new Map<string, ServicerLink>();
   #isClosed = false;
 
-  constructor({ config, random, guard, sessions }: BatchSenderOptions) {
+  constructor({ config, random, guard, sessions, maxUnits = () => config.max_compute_units }: BatchSenderOptions) {
     const budget = new ByteBudget(config.max_buffered_bytes);
-    this.#parts = { config, guard, budget, signer: new RelaySigner(random), renew: (route) => this.#renew(route) };
+    this.#parts = {
+      config,
+      guard,
+      budget,
+      signer: new RelaySigner(random),
+      renew: (route) => this.#renew(route),
+      price: ({ service, session }, body) => priceWithin(maxUnits(service), body, session.prices),
+    };
     this.#sessions = sessions;
   }
 
@@ -68,16 +82,23 @@ export class BatchSender {
     return { response, ...(record && { record }), ...(stream && { stream: toStreamedBody(stream) }) };
   }
 
-  /** Opens a WebSocket to the servicer's backend. Opening is a relay, which costs `units`. */
+  /** Opens a WebSocket to the servicer's backend. Opening is a relay at the service's default price. */
   async openSocket(
     route: Route,
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
-    options: SendOptions & { readonly units?: bigint },
+    options: SendOptions,
   ): Promise<{ socket: RelaySocket } | RelayFailure> {
     const link = this.#linkTo(route);
     if (link === undefined) return UNREACHABLE;
-    const payload = encodeHttpRequest({ method: STREAM_METHOD.SOCKET, path, headers, body: new Uint8Array() });
-    const relay = new PendingRelay(route, payload, options.units ?? 1n, options);
+    const body = new Uint8Array();
+    let units: bigint;
+    try {
+      units = this.#parts.price(route, body);
+    } catch (error) {
+      return { reason: toErrorRecord(error).code, mayBeDone: false };
+    }
+    const payload = encodeHttpRequest({ method: STREAM_METHOD.SOCKET, path, headers, body });
+    const relay = new PendingRelay(route, payload, units, options);
     link.submitToSocket(relay);
     const outcome = await relay.outcome;
     if ('reason' in outcome) return outcome;

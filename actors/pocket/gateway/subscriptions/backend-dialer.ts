@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { countComputeUnits } from '../../chain/relays/price.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { gatewayError } from '../errors.ts';
 import { SESSION_CODES, type Seat } from '../route-picker.ts';
-import type { RelayFailure, RelaySocket, SocketMessage } from '../transport/types.ts';
+import type { RelaySocket } from '../transport/types.ts';
 import type { SocketParts } from './parts.ts';
 
 /** The pause before the servicers of a session are tried again. */
@@ -13,19 +12,9 @@ const RETRY_MS = 500;
 const MAX_TRIES = 12;
 
 /** A WebSocket to the backend of one servicer. */
-export class PaidSocket {
+export interface PaidSocket {
   readonly seat: Seat;
   readonly socket: RelaySocket;
-
-  constructor(seat: Seat, socket: RelaySocket) {
-    this.seat = seat;
-    this.socket = socket;
-  }
-
-  /** Pays for the message and sends it. */
-  send(message: SocketMessage): Promise<RelayFailure | null> {
-    return this.socket.send(message, countComputeUnits(message.data));
-  }
 }
 
 /** Opens backend WebSockets for one client. */
@@ -107,7 +96,7 @@ export class BackendDialer {
     void socket.closed.then(() => this.#signal.removeEventListener('abort', close));
     try {
       if (this.#signal.aborted) throw gatewayError('GATEWAY_CANCELLED');
-      return await prepare(new PaidSocket(seat, socket));
+      return await prepare({ seat, socket });
     } catch (error) {
       close();
       throw error;

@@ -71,7 +71,7 @@ export class RpcSocket {
         settle(new CodedError('HTTP_TIMEOUT', `The backend did not answer ${method} in time.`)),
       );
       this.#calls.set(id, settle);
-      void this.#backend.send({ data, isBinary: false }).then((failure) => {
+      void this.#backend.socket.send({ data, isBinary: false }).then((failure) => {
         if (failure !== null) settle(new CodedError(failure.reason, 'The call could not be sent.'));
       });
     });

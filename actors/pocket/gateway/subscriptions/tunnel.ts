@@ -35,7 +35,7 @@ export class Tunnel {
   /** Resolves when the servicer has forwarded the message. A failure ends the tunnel. */
   async send(message: SocketMessage): Promise<void> {
     this.isUsed = true;
-    await this.#backend.send(message);
+    await this.#backend.socket.send(message);
   }
 
   close(): void {

@@ -17,7 +17,6 @@ const SESSION_RETRY_MS = 200;
 interface Outgoing {
   readonly method: string;
   readonly body: Uint8Array;
-  readonly units: bigint;
   resolve(failure: RelayFailure | null): void;
 }
 
@@ -50,13 +49,13 @@ export class BackendSocket implements RelaySocket {
     });
   }
 
-  send({ data, isBinary }: SocketMessage, units: bigint): Promise<RelayFailure | null> {
+  send({ data, isBinary }: SocketMessage): Promise<RelayFailure | null> {
     const { budget } = this.#stream.port.parts;
     if (this.#endReason === undefined && (this.#outgoing.length >= MAX_QUEUED || !budget.take(data.length)))
       this.#fail('GATEWAY_FULL');
     if (this.#endReason !== undefined) return Promise.resolve({ reason: this.#endReason, mayBeDone: false });
     return new Promise((resolve) => {
-      this.#outgoing.push({ method: isBinary ? STREAM_METHOD.BINARY : STREAM_METHOD.TEXT, body: data, units, resolve });
+      this.#outgoing.push({ method: isBinary ? STREAM_METHOD.BINARY : STREAM_METHOD.TEXT, body: data, resolve });
       if (!this.#isSending) void this.#sendAll();
     });
   }

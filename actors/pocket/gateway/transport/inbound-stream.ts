@@ -9,7 +9,6 @@ import {
   STREAM_METHOD,
   STREAM_WINDOW_BYTES,
 } from '../../chain/relays/frames.ts';
-import { countComputeUnits } from '../../chain/relays/price.ts';
 import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
@@ -106,11 +105,16 @@ export class InboundStream {
     if (this.#intervals.isOpen && ++this.#unsealedTicks > SEAL_TICKS) this.close(INVALID_ANSWER.reason);
   }
 
-  /** Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat. */
-  async sendRelays(requests: readonly { method: string; body: Uint8Array; units: bigint }[]): Promise<PendingRelay[]> {
+  /**
+   * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its prices.
+   * @throws GATEWAY_PRICE_TOO_HIGH; none is sent then
+   */
+  async sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]> {
     const route = await this.port.parts.renew(this.#route);
     this.#route = route;
-    const relays = requests.map(({ method, body, units }) => {
+    // All are priced first, because a PendingRelay starts its timer.
+    const priced = requests.map((request) => ({ ...request, units: this.port.parts.price(route, request.body) }));
+    const relays = priced.map(({ method, body, units }) => {
       const payload = encodeHttpRequest({ method, path: `/${this.port.id}`, headers: [], body });
       return new PendingRelay(route, payload, units, { timeoutMs: RELAY_TIMEOUT_MS });
     });
@@ -146,9 +150,7 @@ export class InboundStream {
 
   /** The outcome does not matter here: a servicer that lacks a payment ends the stream, and says so. */
   #pay(): void {
-    this.sendRelays([{ method: STREAM_METHOD.PAY, body: NOTHING, units: countComputeUnits(NOTHING) }]).catch(() =>
-      this.abort('RELAY_STREAM_UNPAID'),
-    );
+    this.sendRelays([{ method: STREAM_METHOD.PAY, body: NOTHING }]).catch(() => this.abort('RELAY_STREAM_UNPAID'));
   }
 
   #deliver(): void {

@@ -14,6 +14,8 @@ export interface TransportParts {
   readonly budget: ByteBudget;
   /** The route to the same servicer in the current session, or the given route if it has no seat there. Never rejects. */
   renew(route: Route): Promise<Route>;
+  /** The compute units of a request body in the route's session. @throws GATEWAY_PRICE_TOO_HIGH */
+  price(route: Route, body: Uint8Array): bigint;
 }
 
 /** What the receiver of a large answer or a stream can do on its connection. */

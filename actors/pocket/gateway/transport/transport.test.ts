@@ -208,7 +208,7 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
     if (++count === messages.length) backend.close(4_321);
   });
   assert.deepEqual(
-    await Promise.all(messages.map((message) => socket.send(message, 1n))),
+    await Promise.all(messages.map((message) => socket.send(message))),
     messages.map(() => null),
   );
   const received: SocketMessage[] = [];
@@ -226,9 +226,7 @@ test('a message that is rejected closes the socket before any later one reaches 
   backend.on('message', (data) => received.push(String(data)));
   const closed = once(backend, 'close');
   const texts = ['1', '2', '[3,3]', '4'];
-  const failures = await Promise.all(
-    texts.map((text) => socket.send({ data: Buffer.from(text), isBinary: false }, 1n)),
-  );
+  const failures = await Promise.all(texts.map((text) => socket.send({ data: Buffer.from(text), isBinary: false })));
   assert.deepEqual(
     failures.map((failure) => failure?.reason),
     [undefined, undefined, 'RELAY_UNITS_TOO_LOW', 'RELAY_BACKEND_DOWN'],

@@ -57,7 +57,7 @@ export interface RelaySocket {
    * Sends a message as one paid relay. Resolves to null once the servicer has forwarded it. A failure closes the socket, so the
    * backend receives the messages in order and without gaps.
    */
-  send(message: SocketMessage, units: bigint): Promise<RelayFailure | null>;
+  send(message: SocketMessage): Promise<RelayFailure | null>;
   /** Sets the only listener. Messages wait until it is set. */
   onMessage(listener: (message: SocketMessage) => void): void;
   /** Stops the delivery of messages, and with it the reading from the backend. */
