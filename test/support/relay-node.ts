@@ -116,6 +116,14 @@ export class StandInNode {
         parameter_value: parameterValue,
       }));
     }
+    if (path === '/v1/query/sessions') {
+      const next = this.height + 1 - ((this.height + 1) % 10);
+      return {
+        sessions: [next - 20, next - 10, next].flatMap((start) =>
+          start < 0 ? [] : { session_height: start, params: {} },
+        ),
+      };
+    }
     if (path === '/v1/client/get_session') return this.#session(JSON.parse(body));
     return this.#chainAnswer(path, body) ?? { error: true, code: 'ROUTE_NOT_FOUND', message: path };
   }

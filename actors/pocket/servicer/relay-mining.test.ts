@@ -65,8 +65,9 @@ for (const store of ['files', 'Valkey'] as const) {
     const batch = signedBatchOf(world, servicer.key, new Array(256).fill(requestOf('/')));
     assert.deepEqual(await send(servicer, batch), new Array(256).fill(ANSWER.SERVED));
 
-    // The height stays here, so a miner that took the other relays for unfinished ones would never claim.
-    world.node.height = CLAIM_OPEN;
+    // On Valkey, the miner must not wait for the relays that do not count. With files it waits for half of the window here,
+    // because it cannot reach the test's servicer to ask.
+    world.node.height = valkey ? CLAIM_OPEN : CLAIM_OPEN + 2;
     await until('the claim', () => world.node.submitted.length > 0);
     const sessionId = world.node.sessionId(20);
     const { secret } = proveRelaySecret(servicer.key.seed, sessionId);

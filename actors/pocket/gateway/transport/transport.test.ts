@@ -220,7 +220,9 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
 });
 
 test('a message that is rejected closes the socket before any later one reaches the backend', async (t) => {
-  const { openSocket } = await start(t);
+  const { world, openSocket } = await start(t);
+  // The allowance is four units of 42 uPOKT, and opening the socket takes one.
+  world.node.stake = String(4 * 42 * 4);
   const { socket, backend } = await openSocket();
   const received: string[] = [];
   backend.on('message', (data) => received.push(String(data)));
@@ -229,7 +231,7 @@ test('a message that is rejected closes the socket before any later one reaches 
   const failures = await Promise.all(texts.map((text) => socket.send({ data: Buffer.from(text), isBinary: false })));
   assert.deepEqual(
     failures.map((failure) => failure?.reason),
-    [undefined, undefined, 'RELAY_UNITS_TOO_LOW', 'RELAY_BACKEND_DOWN'],
+    [undefined, undefined, 'RELAY_ALLOWANCE_SPENT', 'RELAY_BACKEND_DOWN'],
   );
   await Promise.all([closed, socket.closed]);
   assert.deepEqual(received, ['1', '2']);
