@@ -127,7 +127,7 @@ export class ChainDb {
       const blocks = { genesis, immutable, volatile, ...empty };
       const ledger = new Ledger(genesis, state, signatureShare);
       const chain = new ChainDb(options, folder, snapshots, ledger, blocks);
-      await chain.#replay();
+      await chain.#replay().catch((error) => Promise.reject(withReplayAdvice(error, options.folder)));
       await chain.#collect();
       return chain;
     } catch (error) {
@@ -395,4 +395,14 @@ export class ChainDb {
     const delegations = [this.#ledger.state.delegation, ...(this.#undos[0] ? [this.#undos[0].before.delegation] : [])];
     return delegations.flatMap(({ active, scheduled }) => [...active, ...scheduled].map(({ delegate }) => delegate));
   }
+}
+
+/** A stored block was valid when it was added, so the rules have probably changed since. */
+function withReplayAdvice(error: unknown, path: string): unknown {
+  if (!(error instanceof CodedError && error.code in BYRON_ERRORS)) return error;
+  const advice =
+    'Check that PBftSignatureThreshold and RequiresNetworkMagic have the values that this chain was made with.';
+  return new CodedError(error.code, `A block in ${path} is invalid. ${error.message} ${advice}`, error.data, {
+    cause: error,
+  });
 }

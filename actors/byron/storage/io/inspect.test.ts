@@ -117,3 +117,10 @@ test('a directory inside another database, or with links into one, is refused', 
   symlinkSync(own, join(disk, 'db'));
   for (let start = 0; start < 2; start++) await (await openChain(join(disk, 'db'))).close();
 });
+
+test('a stored chain that the configured rules reject is kept, and the error names the settings', async (t) => {
+  const directory = directoryWith(t, { 'immutable/00000.chunk': BYRON });
+  const error = { code: 'BYRON_WINDOW', message: /PBftSignatureThreshold and RequiresNetworkMagic/ };
+  await assert.rejects(openChain(directory, { signatureShare: 0.05 }), error);
+  assert(readFileSync(join(directory, 'immutable/00000.chunk')).equals(BYRON));
+});
