@@ -13,7 +13,7 @@ import { StandInNode, testKey } from '../../test/support/relay-node.ts';
 
 export type Role = 'proxy' | 'servicer' | 'gateway';
 
-export interface Server {
+interface Server {
   readonly url: string;
   readonly pid: number;
 }

@@ -19,7 +19,7 @@ const JSON_TYPE = { name: 'content-type', value: 'application/json' };
 const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
 
 /** Requests that are signed in advance, so that the client takes little CPU time during the measurement. */
-export interface Load {
+interface Load {
   readonly relays: number;
   /** Returns the latency of each request in ms. @throws if a relay is not served */
   run(): Promise<number[]>;
