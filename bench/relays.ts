@@ -14,11 +14,13 @@ const { values: flags } = parseArgs({
   options: {
     /** Calls per measurement. */
     count: { type: 'string', default: '15000' },
+    /** Calls before measuring, so that the code is optimized as in a long-running process. */
+    'warm-up': { type: 'string', default: '20000' },
     rounds: { type: 'string', default: '3' },
     out: { type: 'string', default: RESULTS },
   },
 });
-const [count, rounds] = [Number(flags.count), Number(flags.rounds)];
+const [count, warmUp, rounds] = [Number(flags.count), Number(flags['warm-up']), Number(flags.rounds)];
 
 /** The workloads to profile, each with the process of interest. */
 const PROFILED = [
@@ -27,8 +29,6 @@ const PROFILED = [
   { workload: WORKLOADS.at(-1)!, role: 'gateway' },
 ] as const;
 const PROFILE_ROWS = 15;
-/** Calls before measuring, so that the code is optimized as in a long-running process. */
-const WARM_UP = 20_000;
 
 interface Figures {
   readonly name: string;
@@ -83,7 +83,7 @@ async function measureAll(deployment: Deployment): Promise<Figures[]> {
         startUs: _start,
         endUs: _end,
         ...figures
-      } = await measure(deployment, workload, turn === 0 ? WARM_UP : count);
+      } = await measure(deployment, workload, turn === 0 ? warmUp : count);
       if (turn > 0) runs[i]!.push(figures);
     }
   }
@@ -98,7 +98,7 @@ async function profileAll(): Promise<{ name: string; rows: ProfileRow[] }[]> {
   try {
     await withDeployment(async (deployment) => {
       for (const { workload } of PROFILED) {
-        await measure(deployment, workload, WARM_UP);
+        await measure(deployment, workload, warmUp);
         periods.push(await measure(deployment, workload));
       }
     }, directory);

@@ -57,6 +57,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const gateways = keys.map(({ address }) => address);
   const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
   const readiness = new Readiness({ chain, monitor, picker, settings, clock });
+  metrics.watchTransport(sender);
   metrics.watchReadiness(() => readiness.report());
   const front = new RequestHandler({ settings, admission, relayer, readiness, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);

@@ -5,6 +5,15 @@ import type { ReadinessReport } from './readiness.ts';
 export function gatewayMetrics(registry: Registry) {
   const registers = [registry];
   let countFilters = (): number => 0;
+  let transport = { bufferedBytes: 0 };
+  new Gauge({
+    name: 'potoroo_gateway_buffered_bytes',
+    help: 'Bytes in transit to and from servicers. They count towards gateway.max_buffered_bytes.',
+    registers,
+    collect() {
+      this.set(transport.bufferedBytes);
+    },
+  });
   new Gauge({
     name: 'potoroo_gateway_filters',
     help: 'Ethereum filters that clients have installed.',
@@ -16,6 +25,9 @@ export function gatewayMetrics(registry: Registry) {
   return {
     watchFilters(count: () => number): void {
       countFilters = count;
+    },
+    watchTransport(watched: { readonly bufferedBytes: number }): void {
+      transport = watched;
     },
     watchReadiness: readinessGauges(registry),
     requests: new Counter({

@@ -13,7 +13,7 @@ import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './parts.ts';
-import { PendingRelay } from './pending-relay.ts';
+import type { PendingRelay } from './pending-relay.ts';
 import type { SignedRelay } from './relay-signer.ts';
 import type { Route, SocketEnd } from './types.ts';
 
@@ -112,14 +112,11 @@ export class InboundStream {
   async sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]> {
     const route = await this.port.parts.renew(this.#route);
     this.#route = route;
-    // All are priced first, because a PendingRelay starts its timer.
-    const priced = requests.map((request) => ({ ...request, units: this.port.parts.price(route, request.body) }));
-    const relays = priced.map(({ method, body, units }) => {
-      const payload = encodeHttpRequest({ method, path: `/${this.port.id}`, headers: [], body });
-      return new PendingRelay(route, payload, units, { timeoutMs: RELAY_TIMEOUT_MS });
-    });
-    this.port.send(relays);
-    return relays;
+    const relays = requests.map(({ method, body }) => ({
+      payload: encodeHttpRequest({ method, path: `/${this.port.id}`, headers: [], body }),
+      units: this.port.parts.price(route, body),
+    }));
+    return this.port.send(route, relays, RELAY_TIMEOUT_MS);
   }
 
   #onPart(data: Uint8Array, flags: number): void {

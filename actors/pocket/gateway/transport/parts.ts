@@ -24,7 +24,7 @@ export interface BodyPort {
   readonly id: number;
   readonly parts: TransportParts;
   /** Sends a batch of relays over the same connection. */
-  send(relays: readonly PendingRelay[]): void;
+  send(route: Route, relays: readonly Pick<PendingRelay, 'payload' | 'units'>[], timeoutMs: number): PendingRelay[];
   credit(bytes: number): void;
   /** The last frame has arrived. */
   finish(): void;

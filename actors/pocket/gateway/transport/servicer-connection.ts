@@ -22,7 +22,7 @@ import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';
 import type { BodyPort, TransportParts } from './parts.ts';
-import type { PendingRelay } from './pending-relay.ts';
+import { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay, type VerifiedAnswers } from './relay-signer.ts';
 import { Upload } from './upload.ts';
 
@@ -183,7 +183,11 @@ export class ServicerConnection {
     return {
       id,
       parts: this.#parts,
-      send: (relays) => this.send(relays),
+      send: (route, relays, timeoutMs) => {
+        const pending = relays.map(({ payload, units }) => new PendingRelay(route, payload, units, { timeoutMs }));
+        this.send(pending);
+        return pending;
+      },
       credit: (bytes) => this.#channel.send(encodeFrame(FRAME.CREDIT, id, bytes)),
       finish: () => this.#forget(id),
       cancel: () => this.#cancel(id),
