@@ -1,4 +1,5 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 
 /**
  * Writes a file atomically: a reader never sees partial content. After a power failure, the file may have its previous
@@ -14,5 +15,17 @@ export function writeFileAtomically(path: string, text: string | Uint8Array, mod
   } catch (error) {
     rmSync(fresh, { force: true });
     throw error;
+  }
+}
+
+/** Makes the creation, renaming and deletion of a directory's files survive a power failure. */
+export async function syncDirectory(path: string): Promise<void> {
+  // A directory cannot be opened on Windows, and need not be synced there.
+  if (process.platform === 'win32') return;
+  const handle = await open(path, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
   }
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
+import { syncDirectory, writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readBytes } from '../../../runtime/files/file.ts';
 import { protectSecret } from '../../../runtime/files/secret-access.ts';
 import { decodeText } from '../../../runtime/files/text.ts';
@@ -208,17 +208,6 @@ export async function writeSecretFile(path: string, text: string): Promise<void>
     await handle.close();
   }
   await syncDirectory(dirname(path));
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  // A directory cannot be opened on Windows, and need not be synced there.
-  if (process.platform === 'win32') return;
-  const handle = await open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }
 
 /**

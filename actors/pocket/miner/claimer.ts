@@ -3,12 +3,13 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
-import { type RelayRules, relayRules } from '../chain/relays/relay-rules.ts';
+import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
-import { type SessionWindows, sessionWindows, settlementHeight } from '../chain/relays/windows.ts';
+import { type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
+import { type Moment, termsFinder } from '../node-api/session-terms.ts';
+import type { SignedSubmission } from '../node-api/submitter.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
 import { ClaimTrie } from './io/claim-trie.ts';
@@ -33,18 +34,8 @@ export interface ClaimerParts {
 }
 
 /** A transaction derived only from the log, so rebuilding it gives the same bytes. */
-interface Sent {
+interface Sent extends SignedSubmission {
   readonly kind: 'claim' | 'proof';
-  readonly bytes: Uint8Array;
-  readonly hash: Uint8Array;
-}
-
-/** The chain's current height and parameters. */
-interface Moment {
-  readonly height: bigint;
-  readonly params: ReadonlyMap<string, string>;
-  /** The rules that a session began with. For a session that is no longer known, the current ones are assumed. */
-  sessionRules?(height: bigint): RelayRules | undefined;
 }
 
 /**
@@ -230,12 +221,8 @@ export class Claimer {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
     const seed = this.#seedOf(work);
-    const networkId = await this.#parts.api.networkId();
     const nonce = `${kind} ${work.earning.session_height}`;
-    const sent = {
-      kind,
-      ...signTransaction({ message: await make(), nonce, networkId, validUntilHeight: last }, seed),
-    };
+    const sent = { kind, ...(await this.#parts.api.sign(await make(), nonce, last, seed)) };
     this.#sent.set(work, sent);
     return sent;
   }
@@ -308,15 +295,6 @@ export class Claimer {
     const { state, session_height, relays, upokt, reason } = earning;
     this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
   }
-}
-
-/** Returns a function that gives the rules and the windows of the session that starts at a height. */
-export function termsFinder(moment: Moment): (height: bigint) => { rules: RelayRules; windows: SessionWindows } {
-  const current = relayRules(moment.params, 0n);
-  return (height) => {
-    const rules = moment.sessionRules?.(height) ?? current;
-    return { rules, windows: sessionWindows({ height, blocks: rules.blocksPerSession }, rules.offsets) };
-  };
 }
 
 /** Identifies a claim, whether the node or the earnings file describes it. */

@@ -42,6 +42,12 @@ export class ChainRules {
     return height % current.blocksPerSession === 0n ? current : undefined;
   }
 
+  /** The session that contains a height; undefined if no known session does, and in protocol version 1. */
+  sessionAt(height: bigint): { height: bigint; rules: RelayRules } | undefined {
+    const found = [...this.#sessions].findLast(([start]) => start <= height);
+    return found && height < found[0] + found[1].blocksPerSession ? { height: found[0], rules: found[1] } : undefined;
+  }
+
   /**
    * Fetches what has changed, up to the session of the block after `height`.
    * @param paramsHash from the node's health. Nodes of earlier releases have none, and their parameters never change.

@@ -69,6 +69,11 @@ export class ChainView {
     return this.#rules.ofSession(height);
   }
 
+  /** The first height and the rules of the next block's session; undefined in protocol version 1. */
+  get nextSession(): { height: bigint; rules: RelayRules } | undefined {
+    return this.#rules.sessionAt(this.#height + 1n);
+  }
+
   start(): void {
     void this.#poll();
   }

@@ -1,12 +1,9 @@
 import * as z from 'zod';
-import { hasCode } from '../../../../runtime/errors.ts';
-import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayLogId } from '../../chain/relays/log-name.ts';
-import type { NodeApi } from '../../node-api/node-api.ts';
+import { type NodeApi, orNull } from '../../node-api/node-api.ts';
 import { fetchSession } from '../../node-api/session-api.ts';
-
-/** Accepted now, already pending, or already committed. */
-const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
+import { Submitter } from '../../node-api/submitter.ts';
 
 const amountSchema = z
   .string()
@@ -26,22 +23,17 @@ const claimSchema = z.object({
 export type OpenClaim = z.infer<typeof claimSchema>;
 
 const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int() });
-const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
-const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
-const hashesSchema = z.array(z.object({ block_hash: hashSchema, beacon: hashSchema.optional() }));
-const submitSchema = z.object({ code: z.int(), message: z.string() });
-const txSchema = z.object({ height: z.int().transform(BigInt) });
 const stakeSchema = z.object({ staked_amount: amountSchema });
 /** The node's limits for one request. */
 const PAGE = 1_000;
 const MAX_SERVICERS = 1_000;
 
 /** The miner's requests to its node. All methods throw the errors of NodeApi. */
-export class ChainApi {
+export class ChainApi extends Submitter {
   readonly #api: NodeApi;
-  #networkId: string | undefined;
 
   constructor(api: NodeApi) {
+    super(api);
     this.#api = api;
   }
 
@@ -91,39 +83,5 @@ export class ChainApi {
   async target({ application, service, sessionHeight }: RelayLogId): Promise<Uint8Array | null> {
     // Height 0 would select the next session.
     return (await fetchSession(this.#api, toHex(application), service, sessionHeight || 1n)).target;
-  }
-
-  async networkId(): Promise<string> {
-    this.#networkId ??= (await this.#api.ask('/v1/query/block', {}, blockSchema)).block.block_header.network_id;
-    return this.#networkId;
-  }
-
-  /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */
-  async beacon(height: bigint): Promise<Uint8Array | null> {
-    const [block] = await this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
-    return block === undefined ? null : fromHex(block.beacon ?? block.block_hash);
-  }
-
-  /** The height of the block that contains a transaction. Null if there is none. */
-  async heightOf(hash: Uint8Array): Promise<bigint | null> {
-    const answer = this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, txSchema);
-    return (await orNull(answer, 'TX_NOT_FOUND'))?.height ?? null;
-  }
-
-  /** Returns null if the node accepts the transaction, and the reason otherwise. */
-  async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
-    const request = { raw_hex_bytes: toHex(transaction) };
-    const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);
-    return ACCEPTED.has(answer.code) ? null : answer;
-  }
-}
-
-/** Null if the node answers with one of these error codes. */
-async function orNull<T>(answer: Promise<T>, ...codes: string[]): Promise<T | null> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (codes.some((code) => hasCode(error, code))) return null;
-    throw error;
   }
 }

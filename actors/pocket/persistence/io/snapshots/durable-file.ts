@@ -10,13 +10,3 @@ export async function writeDurable(path: string, bytes: Uint8Array): Promise<voi
     await file.close();
   }
 }
-
-/** Makes the names in a directory durable. */
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
-}

@@ -1,6 +1,7 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import type { Genesis } from '../../../chain/state/genesis.ts';
@@ -16,7 +17,6 @@ import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import { readExtent } from '../read-chain.ts';
-import { syncDirectory } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';

@@ -1,5 +1,6 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import {
   decodeSnapshotManifest,
@@ -7,7 +8,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
-import { syncDirectory, writeDurable } from './durable-file.ts';
+import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import {
   decodeSnapshotManifest,
   encodeSnapshotManifest,
@@ -9,7 +10,7 @@ import {
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
-import { syncDirectory, writeDurable } from './durable-file.ts';
+import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */

@@ -1,0 +1,58 @@
+import * as z from 'zod';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import type { Message } from '../chain/transactions/messages.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { type NodeApi, orNull } from './node-api.ts';
+
+/** Accepted now, already pending, or already committed. */
+const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
+
+const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
+const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
+const hashesSchema = z.array(z.object({ block_hash: hashSchema, beacon: hashSchema.optional() }));
+const submitSchema = z.object({ code: z.int(), message: z.string() });
+const txSchema = z.object({ height: z.int().transform(BigInt) });
+
+export interface SignedSubmission {
+  readonly bytes: Uint8Array;
+  readonly hash: Uint8Array;
+}
+
+/** Signs, submits and finds the transactions of a session's claim and proof windows. All methods throw the errors of NodeApi. */
+export class Submitter {
+  readonly #api: NodeApi;
+  #networkId: string | undefined;
+
+  constructor(api: NodeApi) {
+    this.#api = api;
+  }
+
+  /** The same arguments give the same bytes, so a transaction can be resubmitted and found after a restart. */
+  async sign(message: Message, nonce: string, validUntilHeight: bigint, seed: Uint8Array): Promise<SignedSubmission> {
+    return signTransaction({ message, nonce, networkId: await this.networkId(), validUntilHeight }, seed);
+  }
+
+  async networkId(): Promise<string> {
+    this.#networkId ??= (await this.#api.ask('/v1/query/block', {}, blockSchema)).block.block_header.network_id;
+    return this.#networkId;
+  }
+
+  /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */
+  async beacon(height: bigint): Promise<Uint8Array | null> {
+    const [block] = await this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
+    return block === undefined ? null : fromHex(block.beacon ?? block.block_hash);
+  }
+
+  /** The height of the block that contains a transaction. Null if there is none. */
+  async heightOf(hash: Uint8Array): Promise<bigint | null> {
+    const answer = this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, txSchema);
+    return (await orNull(answer, 'TX_NOT_FOUND'))?.height ?? null;
+  }
+
+  /** Returns null if the node accepts the transaction, and the reason otherwise. */
+  async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
+    const request = { raw_hex_bytes: toHex(transaction) };
+    const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);
+    return ACCEPTED.has(answer.code) ? null : answer;
+  }
+}
