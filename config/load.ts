@@ -79,11 +79,13 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
       ),
     },
     gateway: { ...config.gateway, password_file: at(config.gateway.password_file) },
+    fisherman: { ...config.fisherman, password_file: at(config.fisherman.password_file) },
   };
 }
 
 /** A backend's URL may have a key anywhere in it. */
-const SECRET_KEY = /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$/;
+const SECRET_KEY =
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|^fisherman\.gateways(?!.*application$)/;
 
 /** Builds an error that names the key and its value, with the schema's description as advice. */
 function invalid(schema: z.ZodType, name: string, parsed: ParsedText, issue: z.core.$ZodIssue): CodedError {

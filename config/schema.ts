@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { checkOwner } from '../actors/pocket/chain/governance/param-value.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
+import { fishermanConfigSchema } from '../actors/pocket/fisherman/config.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
 import { p2pConfigSchema } from '../actors/pocket/p2p/config.ts';
 import { databaseConfigSchema } from '../actors/pocket/persistence/config.ts';
@@ -140,6 +141,7 @@ export const nodeConfigSchema = z
     telemetry: section(telemetryConfigSchema),
     servicer: section(servicerConfigSchema),
     gateway: section(gatewayConfigSchema),
+    fisherman: section(fishermanConfigSchema),
   })
   .superRefine(checkRelations);
 export type NodeConfig = z.infer<typeof nodeConfigSchema>;

@@ -18,7 +18,14 @@ const REST_MS = 30_000;
  * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation, and
  * only then frees the frames that it has read.
  */
-const YOUNG_HEAP_MB: Readonly<Record<string, number>> = { signer: 3, telemetry: 3, consensus: 3, p2p: 6, rpc: 6 };
+const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
+  signer: 3,
+  telemetry: 3,
+  consensus: 3,
+  p2p: 6,
+  rpc: 6,
+  fisherman: 3,
+};
 
 /** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
 export function childSpec(

@@ -4,11 +4,12 @@ import type { NodeConfig } from '../../config/schema.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 
-/** The keys that a running gateway or servicer applies. */
+/** The keys that a running relay role applies. */
 const RELOADABLE = {
   gateway: ['applications', 'services', 'cors_origins', 'timeout_ms', 'try_timeout_ms', 'max_batch_calls'],
   servicer: ['services'],
-} as const satisfies { [Role in 'gateway' | 'servicer']: readonly (keyof NodeConfig[Role])[] };
+  fisherman: ['gateways', 'services', 'samples_per_session', 'timeout_ms'],
+} as const satisfies { [Role in 'gateway' | 'servicer' | 'fisherman']: readonly (keyof NodeConfig[Role])[] };
 
 type Role = keyof typeof RELOADABLE;
 

@@ -1,9 +1,11 @@
 import type { NodeConfig } from '../../config/schema.ts';
-import type { CodedError } from '../../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
+import type { FishermanStart } from '../pocket/fisherman/config.ts';
+import { FISHERMAN_ERRORS } from '../pocket/fisherman/errors.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
 import type { MinerStart } from '../pocket/miner/config.ts';
 import type { ServicerStart } from '../pocket/servicer/config.ts';
@@ -19,7 +21,7 @@ import { createSupervisor, type ProcessContext } from './supervisor.ts';
 const YOUNG_HEAP_MB = 96;
 
 /** A relay role. Its actors run inside a node or in a separate process. */
-export type RelayRole = 'servicer' | 'gateway';
+export type RelayRole = 'servicer' | 'gateway' | 'fisherman';
 
 export interface RelayRoleOptions extends ProcessContext {
   readonly config: NodeConfig;
@@ -32,7 +34,10 @@ export function relayGroups(config: NodeConfig, home: string): GroupSpec[] {
 
 /** The longest time for which a node's relay roles delay its shutdown. */
 export function relayDrainMs(config: NodeConfig): number {
-  return enabledRoles(config).reduce((sum, role) => sum + config[role].drain_timeout_ms, 0);
+  return enabledRoles(config).reduce(
+    (sum, role) => sum + (role === 'fisherman' ? 0 : config[role].drain_timeout_ms),
+    0,
+  );
 }
 
 /** Returns a function that applies a new configuration to the relay roles of a node. */
@@ -43,9 +48,9 @@ export function relayReloader(supervisor: Supervisor, options: RelayRoleOptions)
   };
 }
 
-/** In start order. The gateway stops first, because its requests may need the servicer. */
+/** In start order. They stop in reverse, because each is a client of the one before it. */
 function enabledRoles(config: NodeConfig): RelayRole[] {
-  return (['servicer', 'gateway'] as const).filter((role) => config[role].enabled);
+  return (['servicer', 'gateway', 'fisherman'] as const).filter((role) => config[role].enabled);
 }
 
 function reloaderOf(
@@ -66,6 +71,11 @@ function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_t
 function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
   const place = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
+  if (part === 'fisherman') {
+    const { fishermanKeys: keys, reports } = layout;
+    const start: FishermanStart = { fisherman: config.fisherman, ...place, keys, reports };
+    return backoffGroup(config, part, [childSpec(supervision, 'pocket/fisherman', start)]);
+  }
   if (part === 'gateway') {
     const start: GatewayStart = {
       ...{ gateway, ...place },
@@ -85,7 +95,7 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
   ]);
 }
 
-/** A servicer or a gateway that runs as this process. */
+/** A relay role that runs as this process. */
 export interface RunningRelayRole {
   /** Resolves with the reason if the process cannot continue. */
   readonly failed: Promise<CodedError>;
@@ -95,10 +105,14 @@ export interface RunningRelayRole {
   stop(): Promise<void>;
 }
 
-/** Starts a servicer or a gateway without a node. @throws the coded error of the actor that failed to start */
+/** Starts a relay role without a node. @throws the coded error of the actor that failed to start */
 export async function startRelayRole(part: RelayRole, options: RelayRoleOptions): Promise<RunningRelayRole> {
   const { config, home } = options;
   const layout = homeLayout(home);
+  // Two fishermen would overwrite each other's samples, and be fined for reports that they cannot prove.
+  if (part === 'fisherman' && config.fisherman.enabled) {
+    throw new CodedError('FISHERMAN_ENABLED', FISHERMAN_ERRORS.FISHERMAN_ENABLED);
+  }
   shareKernels();
   const metrics: TelemetryConfig = {
     ...config.telemetry,

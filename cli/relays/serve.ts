@@ -11,7 +11,7 @@ import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 
 /**
- * Runs a home's servicer or gateway as this process. It reloads on SIGHUP, shuts down gracefully on other signals, and exits with the error on a failure.
+ * Runs a home's servicer, gateway or fisherman as this process. It reloads on SIGHUP, shuts down gracefully on other signals, and exits with the error on a failure.
  * The node may run in the same home or anywhere else.
  */
 export async function serveRelays(part: RelayRole, home: string): Promise<never> {

@@ -5,9 +5,10 @@ import { resolveHome, type TargetFlags, withHome } from '../client/resolve-node.
 const DESCRIPTIONS: Readonly<Record<RelayRole, string>> = {
   servicer: 'Run a servicer as a separate process until interrupted',
   gateway: 'Run a gateway as a separate process until interrupted',
+  fisherman: 'Run a fisherman as a separate process until interrupted',
 };
 
-/** The `start` subcommand of `servicer` and `gateway`. */
+/** The `start` subcommand of `servicer`, `gateway` and `fisherman`. */
 export function relayRoleStartCommand(part: RelayRole): Command {
   return withHome(new Command('start'))
     .description(DESCRIPTIONS[part])

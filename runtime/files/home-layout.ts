@@ -24,14 +24,17 @@ export interface HomeLayout {
   readonly nodeFile: string;
   readonly rpcAddress: string;
   readonly metricsAddress: string;
-  /** Keys of this home's servicers and gateway. */
+  /** Keys of this home's servicers, gateway and fisherman. */
   readonly servicerKeys: string;
   readonly gatewayKeys: string;
+  readonly fishermanKeys: string;
+  /** The fisherman's samples, and the history of its reports. */
+  readonly reports: string;
   /** Unsettled relays, and the earnings. */
   readonly relays: string;
   readonly relaysAddress: string;
   readonly gatewayAddress: string;
-  /** For a servicer or gateway that runs as a separate process. */
+  /** For a servicer, gateway or fisherman that runs as a separate process. */
   partMetricsAddress(part: string): string;
   partLock(part: string): string;
   /** Unix socket of `potoroo actor`, 0600; if this path is too long for a socket, the node file has the actual path. */
@@ -59,6 +62,8 @@ export function homeLayout(directory: string): HomeLayout {
     metricsAddress: join(run, 'metrics.url'),
     servicerKeys: join(home, 'keys', 'servicer'),
     gatewayKeys: join(home, 'keys', 'gateway'),
+    fishermanKeys: join(home, 'keys', 'fisherman'),
+    reports: join(home, 'reports'),
     relays: join(home, 'relays'),
     relaysAddress: join(run, 'relays.url'),
     gatewayAddress: join(run, 'gateway.url'),

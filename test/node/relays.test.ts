@@ -5,9 +5,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
@@ -19,7 +21,7 @@ import { LocalNetwork } from '../support/local-network.ts';
 const SESSION = 10;
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** The shell block of a page in docs/relays that sets up and starts a servicer or a gateway. */
+/** The shell block of a page in docs/relays that sets up and starts a relay role. */
 function readRecipe(page: string): string {
   const blocks = readFileSync(join(ROOT, 'docs', 'relays', page), 'utf8').split('```');
   return blocks.find((block) => block.startsWith('sh\nmkdir '))!.slice('sh\n'.length);
@@ -128,6 +130,36 @@ describe('relays on a real chain', () => {
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [] } }));
     gatewayShell.child.kill('SIGHUP');
     await network.until('the reload', async () => (await fetch(url)).status === 401);
+  });
+
+  it("are sampled by the network's fisherman, and by one that is set up as the manual says", async (t) => {
+    const { home, rpc_url } = network.node(1);
+    await network.until('paid reports', () => readHistory(homeLayout(home).reports).totals.paid !== '0');
+    assert.match((await potoroo('fisherman', 'earnings', '--home', home)).stdout, / paid .*finished: \d+ reports/s);
+    assert.match(network.output, /fisherman [1-9]\d* samples/);
+    assert.match((await potoroo('fisherman', 'start', '--home', home)).stderr, /FISHERMAN_ENABLED/);
+
+    const { gateway } = network.status.relays!;
+    const { owner } = network.status.governance!;
+    const variables = {
+      NODE: rpc_url,
+      ACCOUNT: owner,
+      OWNER: owner,
+      APPLICATION: gateway.address,
+      GATEWAY: `http://127.0.0.1:${gateway.port}`,
+    };
+    const env = { ...process.env, ...variables, HOME: folder, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
+    const script = readRecipe('fisherman.md').replace(/^potoroo \w+ start/m, 'exec $&');
+    const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
+    const stderr = text(child.stderr);
+    t.after(async () => {
+      child.kill();
+      await stderr;
+    });
+    const { reports } = homeLayout(join(folder, 'fisherman'));
+    const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
+    await network.until('samples of the new fisherman', () => child.exitCode !== null || hasSamples());
+    if (child.exitCode !== null) assert.fail(await stderr);
   });
 
   it('follow a reload of their node, and are finished before it stops', async (t) => {

@@ -69,7 +69,7 @@ export async function createDeployment(
   writeFileSync(genesis, JSON.stringify({ params: { ...GENESIS.params, ...options.params } }));
   const network = new LocalNetwork(
     join(directory, 'net'),
-    ...['--validators', String(validators), '--genesis', genesis],
+    ...['--validators', String(validators), '--no-fisherman', '--genesis', genesis],
   );
   const parts: ManagedProcess[] = [];
   const end = async (): Promise<void> => {

@@ -128,7 +128,7 @@ const backend = createServer((request, response) => {
 const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
 const network = new LocalNetwork(
   join(directory, 'net'),
-  ...['--validators', '1', '--genesis', genesis, '--service', `${SERVICE}=${backendUrl}`],
+  ...['--validators', '1', '--no-fisherman', '--genesis', genesis, '--service', `${SERVICE}=${backendUrl}`],
 );
 const failed = await run(network).finally(() => Promise.all([network.end(), closeHttp(backend)]));
 for (const name of failed) say(`failed: ${name}`);

@@ -71,6 +71,7 @@ const network = new LocalNetwork(
   join(directory, 'net'),
   '--validators',
   '1',
+  '--no-fisherman',
   '--genesis',
   genesis,
   '--service',

@@ -28,6 +28,8 @@ interface Flags {
   protocolVersion?: string;
   service: Record<string, string>;
   relays: boolean;
+  fisherman: boolean;
+  sample?: string[];
   chaos?: ChaosMode;
   seed?: number;
   json: boolean;
@@ -68,6 +70,8 @@ export function localnetCommand(): Command {
       backend,
       {},
     )
+    .option('--sample <id...>', 'Ethereum services that the fisherman samples, besides the built-in one')
+    .option('--no-fisherman', 'create a network without a fisherman, so that the only relays are yours')
     .option('--no-relays', 'create a network of validators only, without servicers or a gateway')
     .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
     .addHelpText(
@@ -80,7 +84,7 @@ Examples:
   $ echo '{"leader_election": "sortition", "vote_weight": "stake"}' > drawn.json
   $ potoroo localnet --dir ./drawn --genesis drawn.json
   $ potoroo localnet node kill 2
-  $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545
+  $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545 --sample 0021
 
 Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
 are preserved.
@@ -102,6 +106,8 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         protocolVersion: flags.protocolVersion === undefined ? undefined : Number(flags.protocolVersion),
         services: flags.service,
         relays: flags.relays,
+        fisherman: flags.fisherman,
+        sampled: flags.sample,
         blocks: flags.blocks,
         seconds: flags.seconds,
         load: flags.load,

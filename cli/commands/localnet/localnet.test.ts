@@ -91,6 +91,19 @@ describe('the directory of a local network', () => {
     await assert.rejects(make('{}', 'drawn'), (error) => hasCode(error, 'LOCALNET_MISMATCH'));
   });
 
+  it('has a fisherman from protocol version 2, which samples other services only on request', async () => {
+    const options = { validators: 1, databaseUrl: undefined, services: { '0021': 'http://127.0.0.1:1' } };
+    const [current, old] = [localnetLayout(join(directory, 'current')), localnetLayout(join(directory, 'old'))];
+    const sampled = () => Object.keys(loadConfig(current.home(1)).fisherman.services);
+    await prepareNetwork(current, options);
+    assert.deepEqual(sampled(), ['0001']);
+    await prepareNetwork(current, { ...options, sampled: ['0021'] });
+    assert.deepEqual(sampled().sort(), ['0001', '0021']);
+    await assert.rejects(prepareNetwork(current, { ...options, sampled: ['0022'] }), { code: 'USAGE' });
+    await prepareNetwork(old, { ...options, protocolVersion: 1 });
+    assert.equal(loadConfig(old.home(1)).fisherman.enabled, false);
+  });
+
   it('has only validators when relays are disabled, and stays that way', async () => {
     const layout = localnetLayout(join(directory, 'plain'));
     const none = { validators: 2, databaseUrl: undefined, relays: false };

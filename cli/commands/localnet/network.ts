@@ -15,7 +15,7 @@ import type { NodeConfigInput } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { withoutPassword } from '../../../runtime/logging/secrets.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
@@ -29,6 +29,7 @@ import {
   readStatus,
   writeStatus,
 } from './files.ts';
+import { fishermanConfig, withSampled } from './fisherman.ts';
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from './ports.ts';
 import {
   planRelays,
@@ -81,6 +82,10 @@ export interface NetworkOptions {
   readonly services?: Readonly<Record<string, string>> | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean | undefined;
+  /** False for a new network without a fisherman. */
+  readonly fisherman?: boolean | undefined;
+  /** Ethereum services that the fisherman also samples. */
+  readonly sampled?: readonly string[] | undefined;
 }
 
 /**
@@ -89,15 +94,16 @@ export interface NetworkOptions {
  */
 export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
   const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
+  const relays = withSampled(made.relays, options.sampled);
   const ports = await choosePorts(
     made.validators,
     made.nodes.map((node) => node.ports),
   );
   const status: LocalnetStatus = {
     ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
-    ...(made.relays && { relays: await withGatewayPort(made.relays, ports) }),
+    ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
-  for (const node of status.nodes) updateConfig(homeLayout(node.home), nodeConfig(status, node.number, ports));
+  for (const node of status.nodes) updateConfig(status, node, ports);
   writeStatus(layout, status);
   return status;
 }
@@ -130,6 +136,7 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   }
   if (options.relays === false && status.relays !== undefined)
     throw differs('servicers and a gateway, not', '--no-relays');
+  if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
   const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
   // The directory may have been moved.
   const nodes = status.nodes.map((node) => ({ ...node, ...placeOf(layout, node.number) }));
@@ -167,8 +174,10 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   const keys = Array.from({ length: validators }, newKey);
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
-  const serving = options.relays === false ? undefined : await planServing(validators, ports, options.services);
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
+  const hasFisherman = options.fisherman !== false && hasRule(version, 'reports');
+  const serving =
+    options.relays === false ? undefined : await planServing(validators, ports, hasFisherman, options.services);
   const owner = hasRule(version, 'governance') ? await createOwner(layout) : undefined;
   const status: LocalnetStatus = {
     version: 1,
@@ -210,8 +219,13 @@ interface Serving {
   readonly relays: LocalRelays;
 }
 
-async function planServing(validators: number, taken: readonly NodePorts[], services = {}): Promise<Serving> {
-  const keys = relayKeys(newKey);
+async function planServing(
+  validators: number,
+  taken: readonly NodePorts[],
+  hasFisherman: boolean,
+  services = {},
+): Promise<Serving> {
+  const keys = relayKeys(newKey, hasFisherman);
   const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
@@ -313,8 +327,10 @@ async function writeGenesis(
  * remote signer must not start signing locally again.
  * @throws CONFIG_UNREADABLE, CONFIG_INVALID
  */
-function updateConfig(layout: HomeLayout, own: NetworkEntries): void {
-  const kept = existsSync(layout.config) ? readConfig(layout.config) : own;
+function updateConfig(status: LocalnetStatus, { home, number }: NodeStatus, ports: readonly NodePorts[]): void {
+  const layout = homeLayout(home);
+  const own = nodeConfig(status, number, ports);
+  const kept: NodeConfigInput = existsSync(layout.config) ? readConfig(layout.config) : own;
   writeConfig(layout, {
     ...kept,
     database: { ...kept.database, ...own.database },
@@ -323,6 +339,7 @@ function updateConfig(layout: HomeLayout, own: NetworkEntries): void {
     telemetry: { ...kept.telemetry, ...own.telemetry },
     ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),
     ...(own.gateway && { gateway: { ...kept.gateway, ...own.gateway } }),
+    ...fishermanConfig(status.relays, number, kept.fisherman),
   });
 }
 

@@ -5,8 +5,11 @@ import { readEarnings } from '../../relays/earnings-command.ts';
 import type { LocalRelays } from './files.ts';
 
 /** The built-in service, which is the network's own HTTP API. */
-const OWN_SERVICE = '0001';
-const SERVICERS = 2;
+export const OWN_SERVICE = '0001';
+/** The fewest among which a fisherman can find a wrong one. */
+const SERVICERS = 3;
+/** Not the last of the four default nodes, which the introduction suggests killing. */
+const GATEWAY_NODE = 3;
 
 /** uPOKT: 1,500,000 and 15,000 POKT. */
 const APPLICATION_STAKE = '1500000000000';
@@ -27,18 +30,23 @@ interface Key {
 export interface RelayKeys {
   readonly servicers: readonly Key[];
   readonly application: Key;
+  readonly fisherman: Key | undefined;
 }
 
-export function relayKeys(newKey: () => Key): RelayKeys {
-  return { servicers: Array.from({ length: SERVICERS }, newKey), application: newKey() };
+export function relayKeys(newKey: () => Key, hasFisherman: boolean): RelayKeys {
+  return {
+    servicers: Array.from({ length: SERVICERS }, newKey),
+    application: newKey(),
+    fisherman: hasFisherman ? newKey() : undefined,
+  };
 }
 
 /** The number of ports that the servicers and the gateway need. */
 export const RELAY_PORTS = SERVICERS + 1;
 
-/** Places each servicer and the gateway in a different validator's node, if there are enough validators. */
+/** Places each servicer in a different validator's node, if there are enough validators. */
 export function planRelays(
-  { servicers, application }: RelayKeys,
+  { servicers, application, fisherman }: RelayKeys,
   {
     validators,
     ports,
@@ -53,12 +61,14 @@ export function planRelays(
       const node = nodeOf(index);
       return { node, address, port: ports[node - 1]! };
     }),
-    gateway: { node: nodeOf(SERVICERS), address: application.address, port: ports[SERVICERS]! },
+    gateway: { node: Math.min(GATEWAY_NODE, validators), address: application.address, port: ports[SERVICERS]! },
+    ...(fisherman && { fisherman: { node: 1, address: fisherman.address, sampled: [] } }),
   };
 }
 
 /** The genesis entries for relays. */
-export function relayGenesis({ servicers, application }: RelayKeys, relays: LocalRelays) {
+export function relayGenesis({ servicers, application, fisherman }: RelayKeys, relays: LocalRelays) {
+  const fishermen = fisherman ? [fisherman] : [];
   const chains = Object.keys(relays.services);
   const staked = ({ address, publicKey }: Key) => ({ address, public_key: publicKey, output: address, chains });
   return {
@@ -67,14 +77,16 @@ export function relayGenesis({ servicers, application }: RelayKeys, relays: Loca
       const serviceUrl = `127.0.0.1:${relays.servicers[index]!.port}`;
       return { ...staked(key), service_url: serviceUrl, staked_amount: SERVICER_STAKE };
     }),
-    accounts: servicers.map(({ address }) => ({ address, amount: FEE_MONEY })),
-    params: PARAMS,
+    // The chain requires a service URL, although nothing connects to a fisherman.
+    fishermen: fishermen.map((key) => ({ ...staked(key), service_url: '127.0.0.1:1', staked_amount: SERVICER_STAKE })),
+    accounts: [...servicers, ...fishermen].map(({ address }) => ({ address, amount: FEE_MONEY })),
+    params: { ...PARAMS, ...(fisherman && { fisherman_allow_list: fisherman.address }) },
   };
 }
 
-/** Writes the servicer and gateway keys to the homes of the nodes that run them. */
+/** Writes the keys of the relay roles to the homes of the nodes that run them. */
 export async function writeRelayKeys(
-  { servicers, application }: RelayKeys,
+  { servicers, application, fisherman }: RelayKeys,
   relays: LocalRelays,
   home: (node: number) => string,
 ): Promise<void> {
@@ -83,6 +95,8 @@ export async function writeRelayKeys(
   }
   const { gatewayKeys } = homeLayout(home(relays.gateway.node));
   await createKey(gatewayKeys, { seed: application.seed, unencrypted: true });
+  if (fisherman === undefined || relays.fisherman === undefined) return;
+  await createKey(homeLayout(home(relays.fisherman.node)).fishermanKeys, { seed: fisherman.seed, unencrypted: true });
 }
 
 /** The servicer and gateway sections of a node's configuration. */

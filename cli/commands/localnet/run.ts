@@ -29,6 +29,10 @@ export interface LocalnetOptions {
   readonly genesis?: string | undefined;
   /** False for a new network without servicers and gateway. */
   readonly relays?: boolean;
+  /** False for a new network without a fisherman. */
+  readonly fisherman?: boolean | undefined;
+  /** Ethereum services that the fisherman also samples. */
+  readonly sampled?: readonly string[] | undefined;
   readonly protocolVersion?: number | undefined;
   /** Relay backends by service ID. */
   readonly services?: Readonly<Record<string, string>> | undefined;

@@ -5,6 +5,7 @@ import { displayPath, programName } from '../../terminal/terminal.ts';
 import { formatDuration } from '../actor/format-status.ts';
 import type { ChaosStats } from './chaos-recorder.ts';
 import type { LocalnetLayout, LocalnetStatus } from './files.ts';
+import { formatSamples } from './fisherman.ts';
 import type { Localnet } from './localnet.ts';
 import { exampleCall, formatEarnings } from './relays.ts';
 import type { LocalnetReport } from './report.ts';
@@ -71,6 +72,7 @@ export class Screen {
       if (stopped) return;
       const { relays, nodes } = network.status;
       const earned = relays ? [formatEarnings(relays, (number) => nodes[number - 1]!.home)] : [];
+      if (relays?.fisherman) earned.push(formatSamples(nodes[relays.fisherman.node - 1]!.home));
       if (this.#table.live) this.#table.draw([...formatTable(views), footer(tps, load), ...earned]);
       else
         this.print([formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));

@@ -42,7 +42,7 @@ const say = (text: string): void => void process.stderr.write(`${text}\n`);
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-cheats-'));
 const entries = join(directory, 'genesis.json');
 writeFileSync(entries, JSON.stringify(GENESIS));
-const network = new LocalNetwork(join(directory, 'net'), '--genesis', entries);
+const network = new LocalNetwork(join(directory, 'net'), '--no-fisherman', '--genesis', entries);
 const layout = localnetLayout(network.directory);
 const faults: string[] = [];
 

@@ -1,0 +1,85 @@
+import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
+import { openResources } from '../../../runtime/actor/resources.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { hasRule } from '../chain/governance/versions.ts';
+import { loadKeys } from '../keys/keystore.ts';
+import { ChainView } from '../node-api/chain-view.ts';
+import { NodeApi } from '../node-api/node-api.ts';
+import type { FishermanConfig, FishermanStart } from './config.ts';
+import { SampleStore } from './io/sample-store.ts';
+import { fishermanMetrics } from './metrics.ts';
+import { type FishermanProtocol, fishermanProtocol } from './protocol.ts';
+import { Reporter } from './reporter.ts';
+import { Scheduler } from './scheduler.ts';
+
+/** Assumed until two blocks have been seen. */
+const FIRST_INTERVAL_MS = 250;
+
+interface OpenFisherman {
+  reconfigure(config: FishermanConfig): void;
+  stop(): Promise<void>;
+}
+
+/** Loads the keys and the samples of the previous run. @throws KEYS_MISSING, KEY_*, file system errors */
+async function open(context: Context<FishermanProtocol, FishermanStart>): Promise<OpenFisherman> {
+  const { clock, random, log } = context;
+  const { fisherman: config, nodeAddressFile, reports: directory } = context.config;
+  const metrics = fishermanMetrics(context.metrics);
+  const loaded = await loadKeys(context.config.keys, config.password_file);
+  const keys = new Map(loaded.map(({ address, seed }) => [address, seed]));
+  const store = new SampleStore(directory, log);
+  const api = new NodeApi({ url: config.node_url, address_file: nodeAddressFile });
+  const scheduler = new Scheduler({ config, fishermen: [...keys.keys()], api, store, metrics, clock, random, log });
+  const reporter = new Reporter({ api, store, directory, keys, metrics, log });
+
+  let isStopped = false;
+  let working = Promise.resolve();
+  let lastBlockMs: number | undefined;
+  const warn = (error: unknown): void => {
+    if (!isStopped) log.warn({ error: toErrorRecord(error) }, 'failed to process a block: retrying at the next one');
+  };
+  const follow = async (height: bigint, intervalMs: number): Promise<void> => {
+    const { params, nextSession } = chain;
+    // Blocks that arrive while another is being processed are skipped, except for the latest.
+    if (isStopped || height !== chain.height || params === undefined) return;
+    await reporter.follow({ height, params, sessionRules: (start) => chain.sessionRules(start) }).catch(warn);
+    if (nextSession === undefined || !hasRule(nextSession.rules.version, 'reports')) return;
+    await scheduler.follow(height, nextSession.height, intervalMs).catch(warn);
+  };
+  const onHeight = (height: bigint): void => {
+    const nowMs = clock.monotonicMs();
+    const intervalMs = lastBlockMs === undefined ? FIRST_INTERVAL_MS : nowMs - lastBlockMs;
+    lastBlockMs = nowMs;
+    working = working.then(() => follow(height, intervalMs));
+  };
+  const chain = new ChainView({ api, clock, log, onHeight });
+  chain.start();
+  return {
+    reconfigure: (next) => scheduler.reconfigure(next),
+    async stop() {
+      isStopped = true;
+      chain.stop();
+      await scheduler.stop();
+      await api.close();
+      await working;
+    },
+  };
+}
+
+function start(context: Context<FishermanProtocol, FishermanStart>): Behaviour<FishermanProtocol, FishermanStart> {
+  const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
+  return {
+    tell: {},
+    ask: {},
+    ready,
+    stop,
+    reconfigure: async ({ fisherman }) => (await opened()).reconfigure(fisherman),
+  };
+}
+
+export default defineActor<FishermanProtocol, FishermanStart>({
+  protocol: fishermanProtocol,
+  uses: [],
+  listens: [],
+  start,
+});

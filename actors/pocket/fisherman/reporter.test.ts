@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Registry } from 'prom-client';
+import { RealLedger } from '../../../test/support/real-ledger.ts';
+import { parseGenesis } from '../chain/state/parse-genesis.ts';
+import { NodeApi } from '../node-api/node-api.ts';
+import { silent, testServer } from '../persistence/testing/harness.ts';
+import { healthyPeers, startNode } from '../rpc/testing/node.ts';
+import { serve } from '../utility/testing/relays.ts';
+import { APP, FISHERMAN, SERVICERS, STAKE, serviceGenesis } from '../utility/testing/service-network.ts';
+import { readHistory } from './io/history-file.ts';
+import { SampleStore } from './io/sample-store.ts';
+import { fishermanMetrics } from './metrics.ts';
+import { Reporter } from './reporter.ts';
+
+/** Reports go into blocks 11 to 15, and proofs into blocks 17 to 21. Every report needs a proof. */
+const GENESIS = serviceGenesis({ message_report_fee: '0', message_report_proof_fee: '0' });
+const ID = { fisherman: FISHERMAN.hex, application: APP.hex, service: '0001', session_height: '0' };
+
+test('a report survives a restart at every block, and the history agrees with the chain', async (t) => {
+  const server = await testServer();
+  const ledger = await RealLedger.start(server.url, { genesis: GENESIS });
+  const pending: Uint8Array[] = [];
+  const peers = healthyPeers();
+  peers.utility.submit = async (body) => {
+    pending.push(...(body as { transactions: Uint8Array[] }).transactions);
+    return { results: [{ code: 0, message: '', hash: new Uint8Array(32) }] };
+  };
+  const node = await startNode(peers, {}, server.url);
+  const api = new NodeApi({ url: node.url, address_file: '' });
+  t.after(async () => {
+    await api.close();
+    await node.behaviour.stop();
+    await ledger.stop();
+    await server.stop();
+  });
+  const place = { application: APP.address, service: '0001' };
+  const { id: sessionId } = await ledger.persistence.ask.session({ ...place, height: 0n });
+  // Each directory has the samples of one servicer: two answers, of which one is correct, and one failure.
+  const [restarted, downForProof, downForReport] = SERVICERS.map((servicer) => {
+    const directory = join(server.home, servicer.hex);
+    const session = new SampleStore(directory, silent).open(ID);
+    const { records } = serve({ ...place, sessionHeight: 0n, sessionId }, { servicer, gateway: APP }, [1n, 1n]);
+    for (const [i, record] of [...records, null].entries()) {
+      assert.ok(session.add(new Map([[servicer.hex, { record, isCorrect: i === 0, latencyMs: 1.5 }]])));
+    }
+    return directory;
+  }) as [string, string, string];
+  writeFileSync(join(restarted, 'corrupt.samples.json'), '{');
+
+  const { params } = parseGenesis(GENESIS);
+  const runOnce = (directory: string, height: bigint): Promise<void> =>
+    new Reporter({
+      ...{ api, directory, store: new SampleStore(directory, silent), log: silent },
+      ...{ keys: new Map([[FISHERMAN.hex, FISHERMAN.seed]]), metrics: fishermanMetrics(new Registry()) },
+    }).follow({ height, params });
+  for (let height = 1n; height <= 22n; height++) {
+    await ledger.advance(pending.splice(0));
+    await runOnce(restarted, height);
+    if (height <= 11n || height === 22n) await runOnce(downForProof, height);
+    if (height === 22n) await runOnce(downForReport, height);
+    if (height !== 10n) continue;
+    const late = new Map([[SERVICERS[0].hex, { record: null, isCorrect: false, latencyMs: 0 }]]);
+    assert.equal(new SampleStore(restarted, silent).open(ID).add(late), false, 'a reported session is closed');
+  }
+
+  const { body: account } = await node.post('/v1/query/balance', { address: FISHERMAN.hex });
+  const { body: actor } = await node.post('/v1/query/fisherman', { address: FISHERMAN.hex });
+  const fine = STAKE - BigInt(actor.staked_amount);
+  assert.deepEqual([BigInt(account.balance) - 10n * STAKE, fine > 0n], [20_000n, true]);
+  assert.deepEqual(
+    [restarted, downForProof, downForReport].flatMap((one) =>
+      readHistory(one).finished.map(({ state, upokt }) => `${state} ${upokt}`),
+    ),
+    ['paid 20000', `fined ${fine}`, 'missed 0'],
+  );
+  assert.deepEqual(readHistory(restarted).totals, { reports: 1, samples: 3, correct: 1, paid: '20000', fined: '0' });
+  assert.deepEqual(readdirSync(downForProof), ['history.json']);
+});

@@ -1,0 +1,206 @@
+import type { Logger } from 'pino';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { missingProofFine } from '../chain/relays/payment.ts';
+import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/relays/report-proof.ts';
+import { settlementHeight } from '../chain/relays/windows.ts';
+import type { MessageReport } from '../chain/transactions/service-messages.ts';
+import type { NodeApi } from '../node-api/node-api.ts';
+import { type Moment, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
+import { type SignedSubmission, Submitter } from '../node-api/submitter.ts';
+import { type History, isFinished, keyOf, NO_HISTORY, type ReportEntry, withFinished } from './core/history.ts';
+import { readHistory, writeHistory } from './io/history-file.ts';
+import { fetchOpenReports, type OpenReport } from './io/report-api.ts';
+import type { SampleStore, SessionSamples } from './io/sample-store.ts';
+import type { FishermanMetrics } from './metrics.ts';
+
+export interface ReporterOptions {
+  readonly api: NodeApi;
+  readonly store: SampleStore;
+  /** Directory of the history. */
+  readonly directory: string;
+  /** Seeds by address in hex. */
+  readonly keys: ReadonlyMap<string, Uint8Array>;
+  readonly metrics: FishermanMetrics;
+  readonly log: Logger;
+}
+
+/** The report on one servicer of a closed session. */
+interface PendingReport {
+  readonly session: SessionSamples;
+  readonly message: MessageReport;
+  entry: ReportEntry;
+}
+
+/**
+ * Submits reports, and proofs for the selected ones, at every block until the chain's state shows them. Both derive only from
+ * the samples on disk, so a restart builds the same transactions and reads their progress from the chain.
+ */
+export class Reporter {
+  readonly #parts: ReporterOptions;
+  readonly #submitter: Submitter;
+  readonly #closed = new Map<SessionSamples, PendingReport[]>();
+  #history: History = NO_HISTORY;
+  #written = '';
+
+  constructor(parts: ReporterOptions) {
+    this.#parts = parts;
+    this.#submitter = new Submitter(parts.api);
+    try {
+      this.#history = readHistory(parts.directory);
+    } catch (error) {
+      parts.log.error({ error: toErrorRecord(error) }, 'cannot read the history: totals restart from zero');
+    }
+  }
+
+  /** Does the work that is due at a height. @throws the errors of NodeApi, file system errors */
+  async follow(moment: Moment): Promise<void> {
+    const { api, store } = this.#parts;
+    const findTerms = termsFinder(moment);
+    const termsOf = ({ id }: SessionSamples): SessionTerms => findTerms(BigInt(id.session_height));
+    const due = store.sessions.filter((session) => moment.height + 1n >= termsOf(session).windows.claimOpen);
+    const open = new Map<string, OpenReport>();
+    for (const fisherman of new Set(due.map(({ id }) => id.fisherman))) {
+      for (const report of await fetchOpenReports(api, fisherman)) open.set(keyOf(report), report);
+    }
+    for (const session of due) {
+      for (const report of await this.#close(session)) {
+        if (isFinished(report.entry)) continue;
+        try {
+          await this.#advance(report, open.get(keyOf(report.entry)), moment.height, termsOf(session));
+        } catch (error) {
+          const { code, message } = toErrorRecord(error);
+          this.#note(report, `${code}: ${message}`);
+        }
+      }
+    }
+    this.#save();
+  }
+
+  /** A session that cannot be saved is not reported, and does not hold up the proofs of others. */
+  async #close(session: SessionSamples): Promise<PendingReport[]> {
+    try {
+      if (!this.#closed.has(session)) {
+        await session.close();
+        this.#closed.set(session, toReports(session));
+      }
+    } catch (error) {
+      this.#parts.log.error({ error: toErrorRecord(error), session: session.id }, 'failed to save samples');
+    }
+    return this.#closed.get(session) ?? [];
+  }
+
+  async #advance(
+    report: PendingReport,
+    open: OpenReport | undefined,
+    height: bigint,
+    terms: SessionTerms,
+  ): Promise<void> {
+    const { claimClose, proofOpen, proofClose } = terms.windows;
+    if (open === undefined) {
+      if (height >= claimClose) return this.#settle(report, height, terms);
+      return this.#send(report, await this.#signReport(report, terms));
+    }
+    report.entry = { ...report.entry, state: open.proved ? 'proved' : 'reported', reason: '' };
+    if (open.root !== toHex(report.message.root)) return this.#note(report, 'another process reported with this key');
+    // The beacon of the block before the proof window decides the draw.
+    if (open.proved || height < proofOpen - 1n || height >= proofClose) return;
+    const proof = await this.#signProof(report, terms);
+    if (proof !== null) await this.#send(report, proof);
+  }
+
+  /** The report is not in the state and can no longer enter it. Works out what became of it. */
+  async #settle(report: PendingReport, height: bigint, terms: SessionTerms): Promise<void> {
+    const reportedAt = await this.#submitter.heightOf((await this.#signReport(report, terms)).hash);
+    if (reportedAt === null) {
+      const reason = report.entry.reason || 'the report was not committed before its window closed';
+      return this.#finish(report, { state: 'missed', upokt: '0', reason });
+    }
+    // Still open: the pages of reports shifted between two requests, or it has just been committed.
+    if (height < settlementHeight(reportedAt, terms.windows)) return;
+    const pay = reportPay(report.message);
+    const proof = await this.#signProof(report, terms);
+    if (proof === null || (await this.#submitter.heightOf(proof.hash)) !== null) {
+      return this.#finish(report, { state: 'paid', upokt: String(pay), reason: '' });
+    }
+    const reason = report.entry.reason || 'the proof was not committed before its window closed';
+    this.#finish(report, { state: 'fined', upokt: String(missingProofFine(pay, terms.rules)), reason });
+  }
+
+  #signReport({ message, entry }: PendingReport, { windows }: SessionTerms): Promise<SignedSubmission> {
+    return this.#submitter.sign(message, `report ${entry.session_height}`, windows.claimClose, this.#seedOf(entry));
+  }
+
+  /** Null if the report needs no proof, or if the node started from a snapshot after the draw. */
+  async #signProof(
+    { session, message, entry }: PendingReport,
+    { rules, windows }: SessionTerms,
+  ): Promise<SignedSubmission | null> {
+    const beacon = await this.#submitter.beacon(windows.proofOpen - 1n);
+    if (beacon === null || !needsReportProof(message, beacon, rules)) return null;
+    const proof = buildReportProof(message, session.samplesOf(entry.servicer), beacon, message.fisherman);
+    return this.#submitter.sign(proof, `proof ${entry.session_height}`, windows.proofClose, this.#seedOf(entry));
+  }
+
+  #seedOf({ fisherman }: ReportEntry): Uint8Array {
+    const seed = this.#parts.keys.get(fisherman);
+    if (seed === undefined) throw new Error(`the key of fisherman ${fisherman} is no longer in the key directory`);
+    return seed;
+  }
+
+  async #send(report: PendingReport, { bytes }: SignedSubmission): Promise<void> {
+    const refused = await this.#submitter.submit(bytes);
+    if (refused === null) return;
+    this.#parts.metrics.refused.inc({ code: String(refused.code) });
+    this.#note(report, `rejected with code ${refused.code}: ${refused.message}`);
+  }
+
+  #note(report: PendingReport, reason: string): void {
+    report.entry = { ...report.entry, reason };
+    this.#parts.log.warn(report.entry, 'failed to process a report');
+  }
+
+  #finish(report: PendingReport, outcome: Pick<ReportEntry, 'state' | 'upokt' | 'reason'>): void {
+    const { metrics, log } = this.#parts;
+    report.entry = { ...report.entry, ...outcome };
+    metrics.reports.inc({ state: outcome.state });
+    log[outcome.state === 'paid' ? 'debug' : 'warn'](report.entry, 'report finished');
+  }
+
+  /** Writes the history, and then deletes the samples of the sessions whose reports are all finished. */
+  #save(): void {
+    const { store, directory } = this.#parts;
+    const open: ReportEntry[] = [];
+    const done: SessionSamples[] = [];
+    for (const session of store.sessions) {
+      const entries = (this.#closed.get(session) ?? toReports(session)).map(({ entry }) => entry);
+      if (this.#closed.has(session) && entries.every(isFinished)) {
+        this.#history = entries.reduce(withFinished, this.#history);
+        done.push(session);
+      } else open.push(...entries);
+    }
+    const history = { ...this.#history, open };
+    if (JSON.stringify(history) !== this.#written) writeHistory(directory, history);
+    this.#written = JSON.stringify(history);
+    for (const session of done) {
+      store.remove(session);
+      this.#closed.delete(session);
+    }
+  }
+}
+
+function toReports(session: SessionSamples): PendingReport[] {
+  const { id } = session;
+  const [fisherman, application] = [fromHex(id.fisherman), fromHex(id.application)];
+  const shared = { fisherman, application, service: id.service, sessionHeight: BigInt(id.session_height) };
+  return session.servicers.map((servicer) => {
+    const message = buildReport({ ...shared, servicer: fromHex(servicer) }, session.samplesOf(servicer), fisherman);
+    const { samples, answered, correct } = message;
+    const upokt = String(reportPay(message));
+    return {
+      session,
+      message,
+      entry: { ...id, servicer, samples, answered, correct, state: 'sampling', upokt, reason: '' },
+    };
+  });
+}

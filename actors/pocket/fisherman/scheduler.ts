@@ -1,0 +1,210 @@
+import type { Logger } from 'pino';
+import type { Clock } from '../../../runtime/clock.ts';
+import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { toHex } from '../chain/encoding/hex.ts';
+import type { Sample } from '../chain/relays/report-proof.ts';
+import type { NodeApi } from '../node-api/node-api.ts';
+import { fetchSession, type Session } from '../node-api/session-api.ts';
+import type { FishermanConfig } from './config.ts';
+import { runRound } from './core/round.ts';
+import { type Sampler, toSampler } from './core/samplers.ts';
+import { GatewayClient } from './io/gateway-client.ts';
+import { fetchAssignments } from './io/report-api.ts';
+import type { SampleStore, SessionSamples } from './io/sample-store.ts';
+import type { FishermanMetrics } from './metrics.ts';
+
+/** Further rounds are dropped. Each holds a connection and up to 1 MiB for each servicer. */
+const MAX_ROUNDS = 32;
+/** One slow servicer must not delay a round until its session is over. It is still sampled. */
+const HEIGHT_TIMEOUT_MS = 2_000;
+
+export interface SchedulerOptions {
+  readonly config: FishermanConfig;
+  /** Hex addresses of the fisherman's keys. */
+  readonly fishermen: readonly string[];
+  readonly api: NodeApi;
+  readonly store: SampleStore;
+  readonly metrics: FishermanMetrics;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+}
+
+/** A session that is being sampled. */
+interface Assignment {
+  readonly session: Session;
+  readonly sampler: Sampler;
+  readonly gateway: GatewayClient;
+  readonly samples: SessionSamples;
+  /** When the remaining rounds are due, in blocks since the session began. The fraction is a part of the block interval. */
+  times: number[];
+  /** Each reason is logged once for a session. */
+  readonly warnings: Set<string>;
+}
+
+/** Finds the fisherman's sessions, and runs their rounds at random times. */
+export class Scheduler {
+  readonly #parts: SchedulerOptions;
+  #config: FishermanConfig;
+  /** By URL and API key. */
+  readonly #gateways = new Map<string, GatewayClient>();
+  readonly #timers = new Set<() => void>();
+  #assignments: Assignment[] = [];
+  #sessionHeight = -1n;
+  /** The sessions' states that were last logged. */
+  #summary = '';
+  #rounds = 0;
+  #isStopped = false;
+
+  constructor(parts: SchedulerOptions) {
+    this.#parts = parts;
+    this.#config = parts.config;
+  }
+
+  /** Takes effect in the next session. */
+  reconfigure(config: FishermanConfig): void {
+    this.#config = config;
+  }
+
+  /**
+   * Starts the rounds that are due before the next block.
+   * @param sessionHeight the start of the session of the next block
+   * @throws the errors of NodeApi
+   */
+  async follow(height: bigint, sessionHeight: bigint, blockIntervalMs: number): Promise<void> {
+    const elapsed = Number(height + 1n - sessionHeight);
+    if (sessionHeight !== this.#sessionHeight) {
+      this.#assignments = await this.#findAssignments(height + 1n, elapsed);
+      this.#sessionHeight = sessionHeight;
+    }
+    if (this.#isStopped) return;
+    for (const assignment of this.#assignments) {
+      for (const time of assignment.times.filter((one) => one < elapsed + 1)) {
+        const cancel = this.#parts.clock.after((time % 1) * blockIntervalMs, () => {
+          this.#timers.delete(cancel);
+          void this.#sample(assignment);
+        });
+        this.#timers.add(cancel);
+      }
+      assignment.times = assignment.times.filter((one) => one >= elapsed + 1);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    for (const cancel of this.#timers) cancel();
+    await Promise.all([...this.#gateways.values()].map((gateway) => gateway.close()));
+  }
+
+  async #findAssignments(height: bigint, elapsed: number): Promise<Assignment[]> {
+    const { fishermen, api, metrics, log } = this.#parts;
+    const assignments: Assignment[] = [];
+    const counts = { sampled: 0, no_gateway: 0, no_sampler: 0, one_servicer: 0 };
+    for (const fisherman of fishermen) {
+      for (const { application, service } of await fetchAssignments(api, fisherman, height)) {
+        const gateway = this.#gatewayOf(application);
+        const settings = this.#config.services[service];
+        if (gateway === undefined || settings === undefined) {
+          counts[gateway === undefined ? 'no_gateway' : 'no_sampler']++;
+          continue;
+        }
+        const session = await fetchSession(api, application, service, height).catch((error: unknown) => {
+          if (!hasCode(error, 'SESSION_EMPTY')) throw error;
+        });
+        if (session === undefined || session.servicers.length < 2) {
+          counts.one_servicer++;
+          continue;
+        }
+        counts.sampled++;
+        const id = { fisherman, application, service, session_height: String(session.session_height) };
+        assignments.push({
+          ...{ session, gateway, sampler: toSampler(settings), samples: this.#parts.store.open(id) },
+          times: this.#drawTimes(session).filter((time) => time >= elapsed),
+          warnings: new Set(),
+        });
+      }
+    }
+    for (const [state, count] of Object.entries(counts)) metrics.sessions.set({ state }, count);
+    if (JSON.stringify(counts) !== this.#summary) {
+      this.#summary = JSON.stringify(counts);
+      if (counts.sampled > 0) log.info(counts, 'sampling sessions');
+      else
+        log.warn(
+          counts,
+          'nothing to sample: check the stake, fisherman_allow_list, fisherman.gateways and fisherman.services',
+        );
+    }
+    return assignments;
+  }
+
+  #gatewayOf(application: string): GatewayClient | undefined {
+    const entry = this.#config.gateways.find((one) => one.application === application);
+    if (entry === undefined) return undefined;
+    const key = `${entry.url} ${entry.api_key}`;
+    if (!this.#gateways.has(key)) this.#gateways.set(key, new GatewayClient(entry, this.#parts.clock));
+    return this.#gateways.get(key);
+  }
+
+  #drawTimes({ num_session_blocks }: Session): number[] {
+    const { random } = this.#parts;
+    return Array.from(
+      { length: this.#config.samples_per_session },
+      () => random.fraction() * Number(num_session_blocks),
+    );
+  }
+
+  /** Never rejects. */
+  async #sample(assignment: Assignment): Promise<void> {
+    const { random, log } = this.#parts;
+    const { timeout_ms } = this.#config;
+    const { session, sampler, gateway, samples } = assignment;
+    const { application, service } = samples.id;
+    if (session.session_height !== this.#sessionHeight) return;
+    if (this.#rounds >= MAX_ROUNDS) return this.#warn(assignment, `${MAX_ROUNDS} rounds are in progress`);
+    this.#rounds++;
+    try {
+      const round = await runRound({
+        ...{ sampler, application, random, servicers: session.servicers.length },
+        ask: async (position, request, purpose) => {
+          const timeoutMs = purpose === 'height' ? Math.min(HEIGHT_TIMEOUT_MS, timeout_ms) : timeout_ms;
+          const reply = await gateway.ask(
+            { session, service, servicer: session.servicers[position]! },
+            request,
+            timeoutMs,
+          );
+          if (reply.kind === 'unknown') this.#warn(assignment, reply.reason);
+          return reply;
+        },
+      });
+      if (!this.#isStopped) this.#save(assignment, round);
+    } catch (error) {
+      log.error({ error: toErrorRecord(error), session: samples.id }, 'failed to save samples');
+    } finally {
+      this.#rounds--;
+    }
+  }
+
+  #save({ session, samples }: Assignment, round: readonly (Sample | null)[]): void {
+    const counted = new Map(
+      round.flatMap((sample, i) => (sample === null ? [] : [[toHex(session.servicers[i]!.address), sample] as const])),
+    );
+    const isSaved = counted.size > 0 && samples.add(counted);
+    for (const sample of round) {
+      this.#parts.metrics.samples.inc({ service: samples.id.service, result: resultOf(isSaved ? sample : null) });
+    }
+  }
+
+  #warn({ session, samples, warnings }: Assignment, reason: string): void {
+    // Failures are expected once the session is over.
+    if (this.#isStopped || warnings.has(reason) || session.session_height !== this.#sessionHeight) return;
+    warnings.add(reason);
+    this.#parts.log.warn({ reason, session: samples.id }, 'a request failed without fault of the servicer');
+  }
+}
+
+function resultOf(sample: Sample | null): string {
+  if (sample === null) return 'discarded';
+  if (sample.record === null) return 'unanswered';
+  return sample.isCorrect ? 'correct' : 'wrong';
+}

@@ -1,0 +1,50 @@
+import { Command } from 'commander';
+import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
+import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+
+const HEADINGS = [
+  'session',
+  'service',
+  'application',
+  'servicer',
+  'samples',
+  'answered',
+  'correct',
+  'state',
+  'uPOKT',
+  'why',
+];
+
+export function earningsCommand(): Command {
+  return withNode(new Command('earnings'))
+    .description("Show a fisherman's latest reports, their pay, and the reason for any loss")
+    .option('--json', 'print one line of JSON', false)
+    .addHelpText(
+      'after',
+      `
+A report is sampling, reported, proved if required, and then paid, missed or fined. The fisherman does not have to be running.
+
+Examples:
+  $ potoroo fisherman earnings --home ./fisherman
+  $ potoroo fisherman earnings --node 1
+`,
+    )
+    .action((flags: TargetFlags & { json: boolean }) => {
+      const history = readHistory(resolveHome(flags).reports);
+      if (flags.json) return printJson(history);
+      const { reports, samples, correct, paid, fined } = history.totals;
+      print(formatColumns([HEADINGS, ...[...history.finished, ...history.open].map(rowOf)], [1, 2, 3, 7, 9]));
+      print(
+        `finished: ${reports} reports, ${samples} samples, ${correct} correct, ${paid} uPOKT paid, ${fined} uPOKT fined`,
+      );
+    });
+}
+
+function rowOf(entry: ReportEntry): string[] {
+  const { session_height, service, application, servicer, samples, answered, correct, state, upokt, reason } = entry;
+  const parties = [application.slice(0, 8), servicer.slice(0, 8)];
+  return [session_height, service, ...parties, samples, answered, correct, state, upokt, reason].map(String);
+}
