@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
 import { LogChain, type TestCall } from '../../actors/pocket/gateway/testing/log-chain.ts';
+import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { BIN, potoroo } from '../support/command.ts';
@@ -135,6 +136,9 @@ async function run(): Promise<string[]> {
     'the honest servicers have full scores': scores[0] === 1 && scores[1] === 1,
     'the honest servicers are paid': pay[0]! > 0 && pay[1]! > 0,
     'the lying servicer has no score and no pay': scores[2] === 0 && pay[2] === 0,
+    'its earnings say why': readEarnings(homeLayout(network.node(3).home).relays).sessions.some(
+      ({ upokt, reason }) => upokt === '0' && /report card/.test(reason),
+    ),
     'the fisherman was not fined': (await readStake()) === stake,
     'every report was paid': finished.every(({ state }) => state === 'paid'),
   };

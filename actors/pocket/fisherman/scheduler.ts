@@ -18,6 +18,8 @@ import type { FishermanMetrics } from './metrics.ts';
 const MAX_ROUNDS = 32;
 /** One slow servicer must not delay a round until its session is over. It is still sampled. */
 const HEIGHT_TIMEOUT_MS = 2_000;
+/** Servicers may be starting at the same time as the fisherman, as in a local network. Their failures count only after this. */
+const WARM_UP_MS = 30_000;
 
 export interface SchedulerOptions {
   readonly config: FishermanConfig;
@@ -46,6 +48,7 @@ interface Assignment {
 /** Finds the fisherman's sessions, and runs their rounds at random times. */
 export class Scheduler {
   readonly #parts: SchedulerOptions;
+  readonly #warmAtMs: number;
   #config: FishermanConfig;
   /** By URL and API key. */
   readonly #gateways = new Map<string, GatewayClient>();
@@ -60,6 +63,7 @@ export class Scheduler {
   constructor(parts: SchedulerOptions) {
     this.#parts = parts;
     this.#config = parts.config;
+    this.#warmAtMs = parts.clock.monotonicMs() + WARM_UP_MS;
   }
 
   /** Takes effect in the next session. */
@@ -156,12 +160,13 @@ export class Scheduler {
 
   /** Never rejects. */
   async #sample(assignment: Assignment): Promise<void> {
-    const { random, log } = this.#parts;
+    const { clock, random, log } = this.#parts;
     const { timeout_ms } = this.#config;
     const { session, sampler, gateway, samples } = assignment;
     const { application, service } = samples.id;
     if (session.session_height !== this.#sessionHeight) return;
     if (this.#rounds >= MAX_ROUNDS) return this.#warn(assignment, `${MAX_ROUNDS} rounds are in progress`);
+    const isWarm = clock.monotonicMs() >= this.#warmAtMs;
     this.#rounds++;
     try {
       const round = await runRound({
@@ -177,7 +182,8 @@ export class Scheduler {
           return reply;
         },
       });
-      if (!this.#isStopped) this.#save(assignment, round);
+      const counted = round.map((sample) => (isWarm || sample?.record ? sample : null));
+      if (!this.#isStopped) this.#save(assignment, counted);
     } catch (error) {
       log.error({ error: toErrorRecord(error), session: samples.id }, 'failed to save samples');
     } finally {

@@ -1,12 +1,14 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
+import { hasRule } from '../chain/governance/versions.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
+import { FULL_SCORE } from '../chain/state/report-cards.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { type Moment, termsFinder } from '../node-api/session-terms.ts';
 import type { SignedSubmission } from '../node-api/submitter.ts';
@@ -241,8 +243,13 @@ export class Claimer {
   async #settle(work: PendingClaim, windows: SessionWindows, rules: RelayRules, fines: Fines): Promise<void> {
     const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, windows, rules, fines);
     if (returned !== null) return this.#lose(work, returned);
-    const paid = splitPayment(work.claimed).servicer;
-    await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid) });
+    const factor = hasRule(rules.version, 'reports')
+      ? await this.#parts.api.payFactor(work.earning, BigInt(work.earning.settle_height ?? 0))
+      : FULL_SCORE;
+    const paid = (splitPayment(work.claimed).servicer * factor) / FULL_SCORE;
+    const reason =
+      factor < FULL_SCORE ? `the report card reduced the pay to ${Number(factor) / 1e4} %` : work.earning.reason;
+    await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid), reason });
     this.#parts.metrics.settled.inc({ state: 'paid' }, Number(paid));
   }
 

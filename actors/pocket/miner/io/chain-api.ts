@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayLogId } from '../../chain/relays/log-name.ts';
+import { FULL_SCORE } from '../../chain/state/report-cards.ts';
 import { type NodeApi, orNull } from '../../node-api/node-api.ts';
 import { fetchSession } from '../../node-api/session-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
@@ -24,6 +25,9 @@ export type OpenClaim = z.infer<typeof claimSchema>;
 
 const claimsSchema = z.object({ claims: z.array(claimSchema), total_pages: z.int() });
 const stakeSchema = z.object({ staked_amount: amountSchema });
+const cardsSchema = z.object({
+  report_cards: z.array(z.object({ service: z.string(), pay_ppm: z.int().transform(BigInt) })),
+});
 /** The node's limits for one request. */
 const PAGE = 1_000;
 const MAX_SERVICERS = 1_000;
@@ -77,6 +81,17 @@ export class ChainApi extends Submitter {
   async stakeAt(address: string, height: bigint): Promise<bigint | null> {
     const answer = this.#api.ask('/v1/query/servicer', { address, height: Number(height) }, stakeSchema);
     return (await orNull(answer, 'BLOCK_NOT_FOUND'))?.staked_amount ?? null;
+  }
+
+  /** The part of its pay that a servicer's report card left it in a block, in parts per million. All of it if the node cannot tell. */
+  async payFactor({ servicer, service }: { servicer: string; service: string }, height: bigint): Promise<bigint> {
+    const answer = this.#api.ask(
+      '/v1/query/report_cards',
+      { servicer, height: Number(height), per_page: PAGE },
+      cardsSchema,
+    );
+    const cards = (await orNull(answer, 'BLOCK_NOT_FOUND'))?.report_cards;
+    return cards?.find((card) => card.service === service)?.pay_ppm ?? FULL_SCORE;
   }
 
   /** The difficulty target of a session, or null if every relay counts. @throws SESSION_UNKNOWN */
