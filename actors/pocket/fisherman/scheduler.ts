@@ -54,6 +54,7 @@ export class Scheduler {
   readonly #gateways = new Map<string, GatewayClient>();
   readonly #timers = new Set<() => void>();
   #assignments: Assignment[] = [];
+  #height = -1n;
   #sessionHeight = -1n;
   /** The sessions' states that were last logged. */
   #summary = '';
@@ -77,6 +78,7 @@ export class Scheduler {
    * @throws the errors of NodeApi
    */
   async follow(height: bigint, sessionHeight: bigint, blockIntervalMs: number): Promise<void> {
+    this.#height = height;
     const elapsed = Number(height + 1n - sessionHeight);
     if (sessionHeight !== this.#sessionHeight) {
       this.#assignments = await this.#findAssignments(height + 1n, elapsed);
@@ -202,8 +204,9 @@ export class Scheduler {
   }
 
   #warn({ session, samples, warnings }: Assignment, reason: string): void {
-    // Failures are expected once the session is over.
-    if (this.#isStopped || warnings.has(reason) || session.session_height !== this.#sessionHeight) return;
+    // Failures are expected from the last block on, because the gateway may be in the next session already.
+    const isEnding = this.#height + 2n >= session.session_height + session.num_session_blocks;
+    if (this.#isStopped || isEnding || warnings.has(reason)) return;
     warnings.add(reason);
     this.#parts.log.warn({ reason, session: samples.id }, 'a request failed without fault of the servicer');
   }
