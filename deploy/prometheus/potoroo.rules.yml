@@ -115,7 +115,7 @@ groups:
         expr: potoroo_upgrade_needed_height > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} lacks a scheduled upgrade and will stop before block {{ $value | printf \"%.0f\" }}"
+          summary: '{{ $labels.instance }} lacks a scheduled upgrade and will stop before block {{ $value | printf "%.0f" }}'
           page: docs/operate/troubleshooting.md#an-upgrade-is-needed
 
       - alert: PotorooDatabaseUnsteady
@@ -139,3 +139,107 @@ groups:
         annotations:
           summary: "Many clients of {{ $labels.instance }} were disconnected for reading too slowly"
           page: docs/operate/monitoring.md
+
+  - name: potoroo-relays
+    rules:
+      - alert: PotorooRelayProcessDown
+        expr: up{job="potoroo-relays"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is unreachable"
+          page: docs/operate/troubleshooting.md#a-servicer-or-gateway-is-not-running
+
+      - alert: PotorooBackendDown
+        expr: potoroo_servicer_backend_up == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The backend of service {{ $labels.service }} at {{ $labels.instance }} is down or failing"
+          page: docs/operate/troubleshooting.md#a-backend-is-down
+
+      - alert: PotorooServicerRefusesBatches
+        expr: sum by (instance, code) (rate(potoroo_servicer_batches_refused_total{code=~"RELAY_NODE_BEHIND|RELAY_NOT_RECORDED"}[2m])) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses relays with {{ $labels.code }}"
+          page: docs/operate/troubleshooting.md#relays-are-rejected
+
+      - alert: PotorooRelayStoreDown
+        expr: potoroo_servicer_store_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses relays because Valkey is down or full"
+          page: docs/operate/troubleshooting.md#valkey-is-unavailable
+
+      - alert: PotorooServiceNotReady
+        expr: potoroo_gateway_service_ready == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} cannot serve service {{ $labels.service }}"
+          page: docs/operate/troubleshooting.md#a-gateway-cannot-serve-a-service
+
+      - alert: PotorooGatewayErrors
+        expr: >-
+          sum by (instance, service) (rate(potoroo_gateway_requests_total{status=~"5.."}[5m]))
+          / sum by (instance, service) (rate(potoroo_gateway_requests_total[5m])) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests for {{ $labels.service }} fail at {{ $labels.instance }}"
+          page: docs/operate/troubleshooting.md#gateway-requests-fail
+
+      - alert: PotorooGatewayUsesFallback
+        expr: sum by (instance, service) (rate(potoroo_gateway_fallbacks_total[2m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} sends requests for {{ $labels.service }} to its fallback URL"
+          page: docs/operate/troubleshooting.md#gateway-requests-fail
+
+      - alert: PotorooApplicationUnusable
+        expr: potoroo_gateway_applications{state!~"staked|unknown"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "An application of the gateway {{ $labels.instance }} is {{ $labels.state }}"
+          page: docs/operate/troubleshooting.md#a-gateway-cannot-serve-a-service
+
+      - alert: PotorooRateLimitsNotShared
+        expr: rate(potoroo_gateway_local_rate_checks_total[2m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} cannot reach Valkey, and limits rates by itself"
+          page: docs/operate/troubleshooting.md#valkey-is-unavailable
+
+      - alert: PotorooServicerKeyUnusable
+        expr: potoroo_servicer_keys{state!~"staked|unknown"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A servicer key of {{ $labels.instance }} is {{ $labels.state }}"
+          page: docs/operate/troubleshooting.md#a-servicer-gets-no-relays
+
+      - alert: PotorooRelaysRejected
+        expr: >-
+          sum by (instance, service) (rate(potoroo_servicer_relays_total{code!="0"}[5m]))
+          / sum by (instance, service) (rate(potoroo_servicer_relays_total[5m])) > 0.05
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} rejects {{ $value | humanizePercentage }} of the relays for {{ $labels.service }}"
+          page: docs/operate/troubleshooting.md#relays-are-rejected
+
+      # A few relays are not worth the fee of their claim, and count as lost.
+      - alert: PotorooEarningsLost
+        expr: >-
+          (sum by (instance) (increase(potoroo_miner_relays_settled_total{state="lost"}[1h])) > 100)
+          / sum by (instance) (increase(potoroo_miner_relays_settled_total[1h])) > 0.05
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} lost earnings: potoroo servicer earnings shows the cause"
+          page: docs/operate/troubleshooting.md#earnings-are-lost

@@ -177,3 +177,85 @@ tests:
             exp_annotations:
               summary: outdated lacks a scheduled upgrade and will stop before block 1200000
               page: docs/operate/troubleshooting.md#an-upgrade-is-needed
+
+  - name: servicers and gateways alert on lasting faults, not on brief or rare ones
+    interval: 1m
+    input_series:
+      - series: up{instance="bad", job="potoroo-relays"}
+        values: 0x30
+      - series: potoroo_servicer_backend_up{instance="bad", service="0021"}
+        values: 0x30
+      - series: potoroo_servicer_batches_refused_total{instance="bad", code="RELAY_NODE_BEHIND"}
+        values: 0+5x30
+      - series: potoroo_servicer_store_up{instance="bad"}
+        values: 0x30
+      - series: potoroo_gateway_service_ready{instance="bad", service="0021"}
+        values: 0x30
+      - series: potoroo_gateway_requests_total{instance="bad", service="0021", status="200"}
+        values: 0+90x30
+      - series: potoroo_gateway_requests_total{instance="bad", service="0021", status="502"}
+        values: 0+10x30
+      - series: potoroo_gateway_fallbacks_total{instance="bad", service="0021", result="answered"}
+        values: 0+5x30
+      - series: potoroo_gateway_applications{instance="bad", state="not_delegated"}
+        values: 1x30
+      - series: potoroo_gateway_local_rate_checks_total{instance="bad"}
+        values: 0+5x30
+      - series: potoroo_servicer_keys{instance="bad", state="paused"}
+        values: 1x30
+      - series: potoroo_servicer_relays_total{instance="bad", service="0021", code="0"}
+        values: 0+90x30
+      - series: potoroo_servicer_relays_total{instance="bad", service="0021", code="5"}
+        values: 0+10x30
+      - series: potoroo_miner_relays_settled_total{instance="bad", state="paid"}
+        values: 0+900x30
+      - series: potoroo_miner_relays_settled_total{instance="bad", state="lost"}
+        values: 0+100x30
+      - series: up{instance="good", job="potoroo-relays"}
+        values: 1x18 0 1x10
+      - series: potoroo_servicer_backend_up{instance="good", service="0021"}
+        values: 1x19 0 1x10
+      - series: potoroo_servicer_batches_refused_total{instance="good", code="RELAY_SESSION_OVER"}
+        values: 0+5x30
+      - series: potoroo_servicer_store_up{instance="good"}
+        values: 1x30
+      - series: potoroo_gateway_service_ready{instance="good", service="0021"}
+        values: 1x30
+      - series: potoroo_gateway_requests_total{instance="good", service="0021", status="200"}
+        values: 0+90x30
+      - series: potoroo_gateway_requests_total{instance="good", service="0021", status="429"}
+        values: 0+50x30
+      - series: potoroo_gateway_requests_total{instance="good", service="0021", status="502"}
+        values: 0+1x30
+      - series: potoroo_gateway_fallbacks_total{instance="good", service="0021", result="answered"}
+        values: 0x17 5x12
+      - series: potoroo_gateway_applications{instance="good", state="staked"}
+        values: 1x30
+      - series: potoroo_gateway_local_rate_checks_total{instance="good"}
+        values: 7x30
+      - series: potoroo_servicer_keys{instance="good", state="staked"}
+        values: 1x30
+      - series: potoroo_servicer_relays_total{instance="good", service="0021", code="0"}
+        values: 0+99x30
+      - series: potoroo_servicer_relays_total{instance="good", service="0021", code="1"}
+        values: 0+1x30
+      - series: potoroo_miner_relays_settled_total{instance="good", state="paid"}
+        values: 0+990x30
+      - series: potoroo_miner_relays_settled_total{instance="good", state="lost"}
+        values: 0+10x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="PotorooRelayProcessDown", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooBackendDown", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooServicerRefusesBatches", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooRelayStoreDown", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooServiceNotReady", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooGatewayErrors", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooGatewayUsesFallback", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooApplicationUnusable", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooRateLimitsNotShared", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooServicerKeyUnusable", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooRelaysRejected", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooEarningsLost", instance="bad"}', value: 1 }

@@ -8,3 +8,10 @@ scrape_configs:
   - job_name: potoroo
     static_configs:
       - targets: ["127.0.0.1:9100"]
+  # Servicers and gateways that run as separate processes. Set servicer.metrics_port and gateway.metrics_port to these
+  # ports, and uncomment the targets that you run. Inside a node, they are scraped with the node.
+  - job_name: potoroo-relays
+    static_configs:
+      - targets:
+          # - "127.0.0.1:9101" # servicer
+          # - "127.0.0.1:9102" # gateway

@@ -22,7 +22,7 @@ const PRODUCT = [
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^docs\/(operate|relays|byron|reference|develop)\/[\w.-]+\.(md|json)$/,
   /^docs\/(concepts\.md|images\/page\.png)$/,
-  /^deploy\/(systemd\/potoroo\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
+  /^deploy\/(systemd\/potoroo(-\w+)?\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
 ];
 /** Beyond this something is in it that was not meant to be. */
 const MAX_PACKED_BYTES = 8_500_000;

@@ -2,7 +2,16 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 
 export function minerMetrics(registry: Registry) {
   const registers = [registry];
+  const relays = new Counter({
+    name: 'potoroo_miner_relays_settled_total',
+    help: 'Logged relays of settled sessions, by state: paid or lost. Lost relays include those that were never claimed.',
+    labelNames: ['state'] as const,
+    registers,
+  });
+  // Prometheus sees the first loss as an increase only if the series existed before it.
+  for (const state of ['paid', 'lost']) relays.inc({ state }, 0);
   return {
+    relays,
     recorded: new Counter({
       name: 'potoroo_miner_relays_recorded_total',
       help: 'Relays recorded for claiming.',

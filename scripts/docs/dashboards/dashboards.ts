@@ -1,4 +1,5 @@
 import { type Dashboard, gauge, p99, panel, rate } from './panels.ts';
+import { RELAYS_DASHBOARD } from './relays.ts';
 
 /** The dashboards, by file name in deploy/grafana. */
 export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
@@ -194,51 +195,5 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
       ],
     },
   },
-  relays: {
-    title: 'relays',
-    rows: {
-      Servicer: [
-        panel('Relays', 'reqps', 'By service and code; 0 is served, the others are refusals.', [
-          rate('potoroo_servicer_relays_total', 'service', 'code'),
-          '{{instance}} {{service}} {{code}}',
-        ]),
-        panel('Batch stages, p99', 's', 'check, backend, record.', [
-          p99('potoroo_servicer_stage_duration_seconds', 'stage'),
-          '{{instance}} {{stage}}',
-        ]),
-        panel('Backend calls', 'none', 'In flight or queued. A rise indicates a slow backend.', [
-          gauge('potoroo_servicer_backend_calls'),
-          '{{instance}} {{service}}',
-        ]),
-      ],
-      Earnings: [
-        panel('uPOKT per hour', 'none', 'claimed, then paid or lost.', [
-          'sum by (instance, state) (increase(potoroo_miner_upokt_total{instance=~"$node"}[1h]))',
-          '{{instance}} {{state}}',
-        ]),
-        panel('Unsettled sessions', 'none', 'Relay logs that claims and proofs are built from.', [
-          gauge('potoroo_miner_logs'),
-          '{{instance}}',
-        ]),
-        panel('Claims and proofs refused', 'short', 'Per second, by error code. They are resubmitted.', [
-          rate('potoroo_miner_transactions_refused_total', 'code'),
-          '{{instance}} {{code}}',
-        ]),
-      ],
-      Gateway: [
-        panel('Client requests', 'reqps', 'By service and status.', [
-          rate('potoroo_gateway_requests_total', 'service', 'status'),
-          '{{instance}} {{service}} {{status}}',
-        ]),
-        panel('Request duration, p99', 's', 'Including retries.', [
-          p99('potoroo_gateway_request_duration_seconds', 'service'),
-          '{{instance}} {{service}}',
-        ]),
-        panel('Failed attempts', 'short', 'Per second, by reason. The gateway retried with another servicer.', [
-          rate('potoroo_gateway_failed_tries_total', 'reason'),
-          '{{instance}} {{reason}}',
-        ]),
-      ],
-    },
-  },
+  relays: RELAYS_DASHBOARD,
 };

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
+import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
+import { ROOT } from '../test/support/pages.ts';
+
+const UNITS = join(ROOT, 'deploy', 'systemd');
+/** The time that a process needs to stop after it has drained. */
+const MARGIN_MS = 10_000;
+
+const readUnit = (name: string): string => readFileSync(join(UNITS, name), 'utf8');
+
+test('systemd waits longer than a servicer and a gateway drain', () => {
+  const servicerMs = servicerConfigSchema.parse({}).drain_timeout_ms;
+  const gatewayMs = gatewayConfigSchema.parse({}).drain_timeout_ms;
+  const drains = { 'potoroo-servicer': servicerMs, 'potoroo-gateway': gatewayMs, potoroo: servicerMs + gatewayMs };
+  for (const [unit, drainMs] of Object.entries(drains)) {
+    const stopMs = 1_000 * Number(/^TimeoutStopSec=(\d+)$/m.exec(readUnit(`${unit}.service`))?.[1]);
+    assert.ok(stopMs >= drainMs + MARGIN_MS, unit);
+  }
+});
+
+test("every unit has the sandbox of the node's unit", () => {
+  const sandboxOf = (name: string): string | undefined => /^NoNewPrivileges.*/ms.exec(readUnit(name))?.[0];
+  for (const name of readdirSync(UNITS)) assert.equal(sandboxOf(name), sandboxOf('potoroo.service') ?? '', name);
+});
+
+test('systemd accepts the units', (context) => {
+  const files = readdirSync(UNITS).map((name) => join(UNITS, name));
+  const { error, status, stderr } = spawnSync('systemd-analyze', ['verify', ...files], { encoding: 'utf8' });
+  if (error !== undefined) return context.skip('systemd-analyze is not installed: it is in the Debian package systemd');
+  // An unknown setting is only a warning.
+  assert.deepEqual([status, stderr.split('\n').filter((line) => line.includes('potoroo'))], [0, []]);
+});
