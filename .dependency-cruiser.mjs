@@ -19,7 +19,7 @@ const LAYERS = [
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|keys|node-api|shared-log|ledger|peering)';
+const LIBRARIES = '(chain|keys|node-api|relay-status|shared-log|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
@@ -69,7 +69,7 @@ const rules = [
     from: { path: '^web/' },
     to: {
       path: '^(actors|runtime|config)/',
-      pathNot: '^actors/pocket/(chain|rpc/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
+      pathNot: '^actors/pocket/(chain|rpc/core|relay-status/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true, dependencyTypesNot: ['type-only'] } },

@@ -16,9 +16,10 @@ import { Find } from './views/find.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
 import { Parameters } from './views/parameters.tsx';
+import { Relays } from './views/relays.tsx';
 import { Reports } from './views/reports.tsx';
 import { Services } from './views/services.tsx';
-import { Relays, Staked, Supply } from './views/state.tsx';
+import { Staked, Supply } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
 /** The views, by the first segment of the route. */
@@ -43,7 +44,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
 };
 
 /** The navigation tab of a view. All other views belong to Explore. */
-const PARTS: Readonly<Record<string, string>> = { network: 'network', node: 'node', crash: 'node' };
+const PARTS: Readonly<Record<string, string>> = { network: 'network', node: 'node', crash: 'node', relays: 'relays' };
 
 const route = signal(parseRoute(location.hash));
 addEventListener('hashchange', () => {
@@ -83,6 +84,7 @@ export function App() {
 const LINKS = [
   ['Network', HOME],
   ['Node', 'node'],
+  ['Relays', 'relays'],
   ['Explore', 'explore'],
 ] as const;
 

@@ -167,7 +167,7 @@ export function supervisionGroups(
   ];
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);
-  const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes })];
+  const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes, home })];
   const observation = [child<TelemetryConfig>('telemetry', telemetry)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },

@@ -25,6 +25,7 @@ export async function openapiReference(built: string): Promise<string> {
     genesis: '',
     validatorLimit: 0,
     crashes: '',
+    home: '',
     log: pino({ level: 'silent' }),
     clock: systemClock,
     metrics,

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
-import { order } from '../support/command.ts';
+import { order, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 /** The built page, served by a real node, in a real browser. `npm run test:page` is the longer version. */
@@ -22,7 +24,7 @@ describe('the web page in a browser', { skip }, () => {
     chmodSync(directory, 0o755);
     browser = await launchBrowser();
     // Four is the smallest network whose quorum omits a validator.
-    network = LocalNetwork.quick(join(directory, 'net'), '--no-relays');
+    network = LocalNetwork.quick(join(directory, 'net'));
     await network.reaches(3);
     accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
     await order('account', 'send', accounts[0]!, accounts[1]!, '123456789012', '--wait', '--dir', network.directory);
@@ -92,6 +94,33 @@ describe('the web page in a browser', { skip }, () => {
       rows,
       counted.map((missed) => ({ missed, signed: `${(((due - missed) / due) * 100).toFixed(0)} %` })),
     );
+  });
+
+  test('the Relays view and `status` show traffic and a failing backend, but no URL or key', async (context) => {
+    const { node, port } = network.status.relays!.gateway;
+    const { home, pid, rpc_url } = network.node(node);
+    const backend = createServer((request, response) => response.writeHead(401).end(request.url));
+    const url = new URL(await listenHttp(backend, { host: '127.0.0.1', port: 0, section: '', address_file: '' }));
+    context.after(() => closeHttp(backend));
+    const config = JSON.parse(readFileSync(join(home, 'config.json'), 'utf8'));
+    config.servicer.services['0099'] = { url: `http://me:secret1@${url.host}/secret2`, health_check: { path: '/' } };
+    config.gateway.applications.push({ ...config.gateway.applications[0], api_keys: ['secret3secret3secret3'] });
+    writeFileSync(join(home, 'config.json'), JSON.stringify(config));
+    process.kill(pid!, 'SIGHUP');
+    assert.equal((await fetch(`http://127.0.0.1:${port}/v1/0001/v1/query/height`)).status, 200);
+
+    await page.goto(`${rpc_url}/#/relays`);
+    await page.getByLabel('Servicer problems').getByText('BACKEND_DOWN: service 0099, STATUS_401').waitFor();
+    await page.locator('td[data-label="Requests"]', { hasText: /^[1-9]/ }).waitFor();
+    assert.deepEqual(await findCutContent(page), []);
+    const { code, stdout } = await potoroo('status', '--home', home);
+    assert.equal(code, 1);
+    assert.match(stdout, /^gateway {2}ready at height \d+$/m);
+    assert.match(stdout, /STATUS_401\nto do {4}check the credentials/);
+    const json = await (await fetch(`${rpc_url}/v1/node/relays`)).text();
+    for (const text of [await page.content(), json, stdout]) {
+      assert.ok(!text.includes('secret') && !text.includes(url.host), text);
+    }
   });
 
   test('no view clips its content at 390 px', async () => {

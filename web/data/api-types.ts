@@ -5,6 +5,8 @@ import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts'
 import type * as api from '../../actors/pocket/rpc/core/responses.ts';
 import type { ReportCardResponse } from '../../actors/pocket/rpc/core/service-responses.ts';
 
+export type { GatewayStatus, RelayStatus, ServicerStatus } from '../../actors/pocket/relay-status/core/schema.ts';
+
 /** An API response as JSON.parse returns it, with integers as numbers. */
 type Parsed<T> = T extends bigint ? never : T extends object ? { readonly [K in keyof T]: Parsed<T[K]> } : T;
 

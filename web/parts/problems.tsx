@@ -1,4 +1,4 @@
-import { findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
+import { type Advice, findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
 import { connection, node, nowMs } from '../data/live.ts';
 
 /** Shorter disconnects, such as a restart of the rpc actor, are not shown. */
@@ -9,21 +9,28 @@ export function Problems() {
   const { value: link } = connection;
   if (link.state === 'away') return nowMs.value - link.sinceMs < READ_MS ? null : <Away reason={link.reason} />;
   const causes = findRootCauses(node.value?.health.reasons ?? []);
-  if (causes.length === 0) return null;
+  return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
+}
+
+export function ProblemList({
+  label,
+  problems,
+}: {
+  label: string;
+  problems: readonly (Advice & { reason: string })[];
+}) {
+  if (problems.length === 0) return null;
   return (
-    <section class="notice down" aria-label="Problems">
-      {causes.map((cause) => {
-        const { todo, page } = getAdvice(cause);
-        return (
-          // A cause may contain a running counter. It is still the same problem.
-          <div key={cause.replaceAll(/\d+/g, '')}>
-            <strong>{cause}</strong>
-            <p role="status">
-              {todo.charAt(0).toUpperCase() + todo.slice(1).replaceAll('`', '')}. <span class="soft">See {page}</span>
-            </p>
-          </div>
-        );
-      })}
+    <section class="notice down" aria-label={label}>
+      {problems.map(({ reason, todo, page }, index) => (
+        // A reason may contain a running counter. It is still the same problem.
+        <div key={`${index} ${reason.replaceAll(/\d+/g, '')}`}>
+          <strong>{reason}</strong>
+          <p role="status">
+            {todo.charAt(0).toUpperCase() + todo.slice(1).replaceAll('`', '')}. <span class="soft">See {page}</span>
+          </p>
+        </div>
+      ))}
     </section>
   );
 }

@@ -11,7 +11,6 @@ const SECTIONS = [
   ['Gateways', 'staked', 'gateways'],
   ['Fishermen', 'staked', 'fishermen'],
   ['Services', 'services', ''],
-  ['Relays', 'relays', ''],
   ['Report cards', 'reports', ''],
   ['Supply', 'supply', ''],
   ['Parameters', 'parameters', ''],

@@ -2,10 +2,8 @@ import { useQuery } from '../data/api.ts';
 import type { Actor } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Claims } from '../parts/claims.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Session } from '../parts/session.tsx';
 import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address, Amount, ChainText } from '../parts/values.tsx';
@@ -77,44 +75,6 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
           ))}
         </tbody>
       </table>
-    </div>
-  );
-}
-
-/** The number of applications whose sessions are shown next to the claims. */
-const SESSIONS = 6;
-
-export function Relays({ page }: Route) {
-  const answer = useQuery<{ apps: readonly Actor[] }>('v1/query/apps', { per_page: SESSIONS });
-  return (
-    <>
-      <Title>Relays</Title>
-      <section>
-        <h2>Claims</h2>
-        <Claims page={page} />
-      </section>
-      <section>
-        <h2>Sessions</h2>
-        <QueryResult answer={answer} what="applications">
-          {({ apps }) => <Sessions apps={apps} />}
-        </QueryResult>
-      </section>
-    </>
-  );
-}
-
-function Sessions({ apps }: { apps: readonly Actor[] }) {
-  if (apps.length === 0) return <Empty>No applications are staked.</Empty>;
-  return (
-    <div class="sessions">
-      {apps.flatMap(({ address, chains }) =>
-        chains.map((chain) => (
-          <div key={`${address} ${chain}`}>
-            <Address value={address} />
-            <Session application={address} chain={chain} />
-          </div>
-        )),
-      )}
     </div>
   );
 }

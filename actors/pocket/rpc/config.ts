@@ -111,4 +111,6 @@ export interface RpcStart {
   readonly validatorLimit: number;
   /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
+  /** The node's home. Its servicer and gateway are reported at /v1/node/relays. */
+  readonly home: string;
 }

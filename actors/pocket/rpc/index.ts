@@ -16,7 +16,7 @@ import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
   const { clock, log } = context;
-  const { rpc: config, version, genesis, validatorLimit, crashes } = context.config;
+  const { rpc: config, version, genesis, validatorLimit, crashes, home } = context.config;
   const metrics = rpcMetrics(context.metrics);
   const database = new Database({
     ...context.config.database,
@@ -32,6 +32,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     genesis,
     validatorLimit,
     crashes,
+    home,
     tracer: context.tracer,
     clock,
     log,

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/table.ts';
@@ -13,7 +14,7 @@ interface Flags extends TargetFlags {
 
 export function statusCommand(): Command {
   return withNode(new Command('status'))
-    .description('Show node health and suggested fixes')
+    .description('Show the health of a node, servicer or gateway, and suggested fixes')
     .option('--watch', 'refresh every second until Ctrl-C', false)
     .option('--json', 'print JSON', false)
     .addHelpText(
@@ -22,17 +23,19 @@ export function statusCommand(): Command {
 Examples:
   $ potoroo status
   $ potoroo status --node 1 --watch
+  $ potoroo status --home ./servicer
   $ potoroo status --home ./node --json || alert
 
-Exit codes: 0 the node is healthy and in sync; 1 it is not running or has a problem;
-3 it is starting or syncing and has no problem.
+Exit codes: 0 everything in the home is healthy and in sync; 1 something is not running or has a problem;
+3 something is starting or syncing, and there is no problem.
 `,
     )
     .action(async (flags: Flags) => {
       const layout = resolveHome(flags);
       const table = new LiveTable(process.stdout);
       for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
-        const verdict = buildStatusReport(view, Date.now());
+        const node = view.hasNode ? { actors: view.actors.map(({ name }) => name) } : null;
+        const verdict = buildStatusReport(view, Date.now(), await probeRelayRoles(layout, node));
         process.exitCode = verdict.exit;
         if (flags.json) printJson(verdict);
         else if (flags.watch && table.live) table.draw(formatStatusReport(verdict));

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
@@ -41,6 +41,8 @@ export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
 
 /** The raw observations that a status is built from. */
 export interface NodeProbe {
+  /** False for a home that is only a servicer's or a gateway's. */
+  readonly hasNode: boolean;
   /** The process that holds the home, or null if none is running. */
   readonly pid: number | null;
   /** The host name of that process, if it runs in another container or on another machine. */
@@ -62,7 +64,8 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   const node = pid === null ? null : readNodeFile(layout);
   if (node === null) {
     const unknown = { startedMs: null, health: null, sync: null, rssBytes: null };
-    return { ...unknown, pid, host, silence: '', actors: [] };
+    const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
+    return { ...unknown, hasNode, pid, host, silence: '', actors: [] };
   }
   const [health, sync, actors, metrics] = await Promise.all([
     ask(node.rpc_url, '/v1/health', healthSchema),
@@ -71,6 +74,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     text(node.metrics_url, '/metrics').catch(() => ''),
   ]);
   return {
+    hasNode: true,
     pid,
     host,
     startedMs: Date.parse(node.started),

@@ -1,6 +1,8 @@
+import type { RelayStatus } from '../../../actors/pocket/relay-status/core/schema.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
 import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe } from './probe.ts';
+import { formatRelayRoles } from './relay-lines.ts';
 
 /** Exit codes of `status`, for scripts. */
 const WELL = 0;
@@ -8,6 +10,7 @@ const WRONG = 1;
 const ON_ITS_WAY = 3;
 
 type NodeState =
+  | 'no_node'
   | 'stopped'
   | 'starting'
   | 'silent'
@@ -22,8 +25,8 @@ interface Problem extends Advice {
   readonly reason: string;
 }
 
-/** The status of a node. `--json` prints it, so the field names are stable. */
-export interface StatusReport {
+/** The status of a home. `--json` prints it, so the field names are stable. */
+export interface StatusReport extends RelayStatus {
   readonly state: NodeState;
   readonly exit: number;
   readonly height: number | null;
@@ -38,14 +41,22 @@ export interface StatusReport {
   readonly memory_bytes: number | null;
   readonly restarts: number;
   readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
+  /** The problems of the node, the servicer and the gateway. */
   readonly problems: readonly Problem[];
 }
 
-export function buildStatusReport(view: NodeProbe, nowMs: number): StatusReport {
+const NO_ROLES: RelayStatus = { servicer: null, gateway: null };
+
+export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_ROLES): StatusReport {
   const { health, sync, actors } = view;
-  const state = stateOf(view);
-  const problems = problemsOf(view, state);
-  const isOnItsWay = state === 'starting' || state === 'syncing';
+  const roles = [relays.servicer, relays.gateway].filter((role) => role !== null);
+  const state = !view.hasNode && roles.length > 0 ? 'no_node' : stateOf(view);
+  const isNodeOnItsWay = state === 'starting' || state === 'syncing';
+  // The roles of a home cannot be ready before its node is.
+  const roleProblems = isNodeOnItsWay ? [] : roles.flatMap((role) => role.problems);
+  const problems = [...problemsOf(view, state), ...roleProblems];
+  // A role that is not ready and has no problem is waiting for its first checks.
+  const isOnItsWay = isNodeOnItsWay || roles.some((role) => role.state !== 'ready');
   const sinceBlockMs = health?.block_time ? nowMs - Date.parse(health.block_time) : null;
   return {
     state,
@@ -62,6 +73,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number): StatusReport 
     memory_bytes: view.rssBytes,
     restarts: actors.reduce((sum, { restarts }) => sum + restarts, 0),
     last_death: lastDeath(actors, nowMs),
+    ...relays,
     problems,
   };
 }
@@ -96,6 +108,7 @@ function known(value: number | undefined): number | null {
 }
 
 const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
+  no_node: 'this home has no node',
   stopped: 'stopped',
   starting: 'starting',
   silent: 'running, but the HTTP API does not respond',
@@ -106,14 +119,15 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
   following: 'following the chain',
 };
 
-/** The text output: four lines, and two for each further problem. */
+/** The text output: four lines for a node, those of its relay roles, and two for each further problem. */
 export function formatStatusReport(verdict: StatusReport): string[] {
   const { state, height, problems } = verdict;
   const at = height === null ? '' : ` at height ${height}${targetText(verdict)}`;
   const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
-  if (state !== 'stopped') {
+  if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
   }
+  lines.push(...formatRelayRoles(verdict));
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;

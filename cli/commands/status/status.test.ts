@@ -17,6 +17,7 @@ const HEALTH: Health = {
   sync_state: 'pacemaker',
 };
 const WELL: NodeProbe = {
+  hasNode: true,
   pid: 4711,
   host: null,
   startedMs: NOW_MS - 7_200_000,

@@ -34,6 +34,7 @@ export interface ApiParts extends ServerParts {
   readonly validatorLimit: number;
   /** Directory of crash reports. */
   readonly crashes: string;
+  readonly home: string;
   readonly tracer?: Tracer | undefined;
   readonly database: Database;
   readonly utility: Peer<UtilityProtocol>;
@@ -59,7 +60,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     const recorder = new Recorder({ clock, state, queries: read, utility, p2p, figures });
     app.addHook('onListen', async () => recorder.start());
     app.addHook('onClose', async () => recorder.stop());
-    registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes });
+    registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes, home: parts.home });
   }
   registerClientRoutes(app, {
     utility,

@@ -128,6 +128,7 @@ export async function startNode(
       genesis: GENESIS,
       validatorLimit: 100,
       crashes,
+      home: crashes,
     },
     clock: systemClock,
     random: systemRandom,

@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { getBackendAdvice } from '../../relay-status/core/backend-advice.ts';
 import type { BackendConfig } from '../config.ts';
 import { BackendHealth } from '../core/backend-health.ts';
 import type { BackendClient } from './backend-client.ts';
@@ -10,19 +11,6 @@ const CHECK_MS = 5_000;
 const RECHECK_MS = 1_000;
 /** Statuses that concern the operator's account or the backend's own upstream, and not the client's request. */
 const FAILURE_STATUSES: ReadonlySet<number> = new Set([401, 402, 403, 407, 429, 502, 503, 504]);
-
-const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/ALTNAME/, 'Use a host name in the URL that the certificate lists.'],
-  [/CERT_HAS_EXPIRED|CERT_NOT_YET_VALID/, "Renew the backend's certificate, or correct this machine's clock."],
-  [/CERT|UNABLE_TO_VERIFY/, 'If a private authority signed the certificate, set ca_file for this service.'],
-  [/ERR_SSL|EPROTO/, 'Check whether the URL should start with http:// or https://.'],
-  [/ENOTFOUND|EAI_AGAIN/, 'Check the host name in the URL.'],
-  [/ECONNREFUSED|UNREACH|ETIMEDOUT|CONNECT_TIMEOUT/, 'Check that the backend is running, and the address in the URL.'],
-  [/STATUS_40[137]/, "Check the credentials in this service's URL and headers."],
-  [/STATUS_402|STATUS_429/, "The backend's quota or rate limit is used up."],
-  [/QUEUE_TIMEOUT/, 'The backend is overloaded. If it has spare capacity, raise connections.'],
-  [/HTTP_TIMEOUT/, 'Check the load of the backend, or raise timeout_ms.'],
-];
 
 export interface BackendMonitorOptions {
   readonly config: BackendConfig;
@@ -79,7 +67,7 @@ export class BackendMonitor {
     this.#hasAnswered = false;
     const isDown = isCheck || (code === 'HTTP_UNREACHABLE' && cause !== 'QUEUE_TIMEOUT');
     if (!this.health.fail(cause, isDown, performance.now())) return;
-    const advice = ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
+    const advice = getBackendAdvice(cause);
     log.warn(
       { cause, reason: filter.logText(message.trim()), advice },
       isDown ? 'backend is down' : 'backend request failed',

@@ -2,7 +2,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { homeLayout } from '../../../../../runtime/files/home-layout.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records.ts';
+import { relayStatusSchema } from '../../../relay-status/core/schema.ts';
+import { probeRelayRoles } from '../../../relay-status/probe.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
@@ -19,7 +22,7 @@ import { RPC_ERRORS } from '../../errors.ts';
 import type { NodeStats } from '../live/node-stats.ts';
 import type { Recorder } from '../live/recorder.ts';
 
-/** Report files are read at most once per second. */
+/** Report files and the relay roles are read at most once per second. */
 const CACHE_MS = 1_000;
 
 interface InsideParts {
@@ -29,14 +32,19 @@ interface InsideParts {
   readonly recorder: Recorder;
   /** Directory of crash reports. */
   readonly crashes: string;
+  readonly home: string;
 }
 
-/** Diagnostic routes for the operator: actor status, recent figures and crash reports. */
+/** Diagnostic routes for the operator: actor status, recent figures, relay roles and crash reports. */
 export function registerDiagnosticRoutes(
   app: FastifyInstance,
-  { clock, config, figures, recorder, crashes }: InsideParts,
+  { clock, config, figures, recorder, crashes, home }: InsideParts,
 ): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
+  const relays = cached(clock, CACHE_MS, async () => {
+    const actors = (await figures.actors()).map(({ name }) => name);
+    return probeRelayRoles(homeLayout(home), { actors });
+  });
   const onRequest = async ({ headers }: FastifyRequest): Promise<void> => {
     const visitor = { host: headers.host, origin: headers.origin };
     checkOrigin(visitor, config.cors_origins);
@@ -53,6 +61,11 @@ export function registerDiagnosticRoutes(
   app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyResponse), async () => ({
     samples: await recorder.history(),
   }));
+  app.get(
+    '/v1/node/relays',
+    about("Get the state of this home's servicer and gateway. Extension of V1.", relayStatusSchema),
+    () => relays(),
+  );
   app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesResponse), () => reports());
   app.get<{ Params: { name: string } }>(
     '/v1/node/crashes/:name',

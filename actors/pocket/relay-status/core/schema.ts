@@ -1,0 +1,98 @@
+import * as z from 'zod';
+
+const amount = z.string().describe('uPOKT.');
+const countsByCode = z.record(z.string(), z.number());
+
+const node = z
+  .object({ ready: z.boolean(), height: z.number(), block_age_ms: z.number().nullable() })
+  .describe('The node that the role queries.');
+
+/** The body of a servicer's `/v1/ready`. Parsing drops all other fields. */
+export const servicerReadinessSchema = z.object({
+  ready: z.boolean(),
+  node,
+  store: z.object({ ready: z.boolean(), cause: z.string() }),
+  services: z.record(
+    z.string(),
+    z.object({
+      ready: z.boolean(),
+      backend: z.object({ state: z.string(), cause: z.string(), calls: z.number(), streams: z.number() }),
+    }),
+  ),
+  servicers: z.record(z.string(), z.object({ state: z.string(), services: z.array(z.string()) })),
+});
+export type ServicerReadiness = z.infer<typeof servicerReadinessSchema>;
+
+/** The body of a gateway's `/v1/ready`. Parsing drops all other fields. */
+export const gatewayReadinessSchema = z.object({
+  ready: z.boolean(),
+  node,
+  services: z.record(
+    z.string(),
+    z.object({
+      ready: z.boolean(),
+      cause: z.string(),
+      has_fallback: z.boolean(),
+      session_height: z.number().nullable(),
+      servicers: z.record(z.string(), z.object({ state: z.string(), score: z.number(), last_failure: z.string() })),
+    }),
+  ),
+  applications: countsByCode,
+});
+export type GatewayReadiness = z.infer<typeof gatewayReadinessSchema>;
+
+/** The part of earnings.json that is reported. A session's `reason` is left out, because it can quote error messages. */
+export const earningsSummarySchema = z.object({
+  settled: z.object({ relays: z.number(), claimed: amount, paid: amount, lost: z.number().describe('Relays.') }),
+  sessions: z
+    .array(
+      z.object({
+        application: z.string(),
+        servicer: z.string(),
+        service: z.string(),
+        session_height: z.string(),
+        relays: z.number(),
+        state: z.string().describe('served, claimed, proved, paid or lost.'),
+        upokt: amount,
+      }),
+    )
+    .describe('The latest sessions, oldest first.'),
+});
+
+const problem = z.strictObject({
+  reason: z.string(),
+  todo: z.string().describe('The suggested fix.'),
+  page: z.string().describe('The section of the manual that explains it.'),
+});
+export type RelayProblem = z.infer<typeof problem>;
+
+const traffic = z.strictObject({
+  services: z.record(z.string(), z.strictObject({ total: z.number(), failed: z.number() })),
+  errors: countsByCode.describe('Failures by cause.'),
+});
+export type Traffic = z.infer<typeof traffic>;
+
+const role = {
+  state: z.enum(['stopped', 'starting', 'silent', 'not_ready', 'ready']),
+  pid: z.int().nullable().describe('Null unless it runs as a separate process.'),
+  traffic: traffic.nullable().describe('Counts since it started. Null if its metrics are unavailable.'),
+  problems: z.array(problem),
+};
+
+const servicer = z.strictObject({
+  ...role,
+  readiness: servicerReadinessSchema.nullable(),
+  earnings: earningsSummarySchema.nullable(),
+});
+export type ServicerStatus = z.infer<typeof servicer>;
+
+const gateway = z.strictObject({ ...role, readiness: gatewayReadinessSchema.nullable() });
+export type GatewayStatus = z.infer<typeof gateway>;
+
+export const relayStatusSchema = z
+  .strictObject({ servicer: servicer.nullable(), gateway: gateway.nullable() })
+  .describe('The servicer and the gateway of a home; null if it has none. Extension of V1.');
+export type RelayStatus = z.infer<typeof relayStatusSchema>;
+
+export type Role = keyof RelayStatus;
+export type RoleState = ServicerStatus['state'];

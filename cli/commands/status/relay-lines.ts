@@ -1,0 +1,57 @@
+import type {
+  GatewayStatus,
+  RelayStatus,
+  RoleState,
+  ServicerStatus,
+} from '../../../actors/pocket/relay-status/core/schema.ts';
+
+const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
+  stopped: 'stopped',
+  starting: 'starting',
+  silent: 'running, but its port does not respond',
+  not_ready: 'not ready',
+  ready: 'ready',
+};
+
+/** One line for each role of a home, followed by one for each of its services. */
+export function formatRelayRoles({ servicer, gateway }: RelayStatus): string[] {
+  return [...(servicer ? servicerLines(servicer) : []), ...(gateway ? gatewayLines(gateway) : [])];
+}
+
+function servicerLines(servicer: ServicerStatus): string[] {
+  const { readiness, earnings } = servicer;
+  const lines = [`servicer ${roleText(servicer)}`];
+  if (readiness !== null) lines.push(`  keys   ${countStates(readiness.servicers)}`);
+  for (const [id, { backend }] of Object.entries(readiness?.services ?? {})) {
+    lines.push(`  ${id}   backend ${backend.state}${trafficText(servicer, id, 'relays')}`);
+  }
+  if (earnings !== null) {
+    const { paid, relays, lost } = earnings.settled;
+    lines.push(`  earned ${paid} uPOKT; relays settled: ${relays}, lost: ${lost}`);
+  }
+  return lines;
+}
+
+function gatewayLines(gateway: GatewayStatus): string[] {
+  const services = Object.entries(gateway.readiness?.services ?? {}).map(
+    ([id, { servicers }]) => `  ${id}   servicers: ${countStates(servicers)}${trafficText(gateway, id, 'requests')}`,
+  );
+  return [`gateway  ${roleText(gateway)}`, ...services];
+}
+
+function roleText({ state, pid, readiness }: ServicerStatus | GatewayStatus): string {
+  const height = readiness?.node.height ?? -1;
+  return STATE_TEXTS[state] + (height < 0 ? '' : ` at height ${height}`) + (pid === null ? '' : `; process ${pid}`);
+}
+
+function trafficText({ traffic }: ServicerStatus | GatewayStatus, service: string, what: string): string {
+  const { total = 0, failed = 0 } = traffic?.services[service] ?? {};
+  return traffic === null ? '' : `; ${what}: ${total}, failed: ${failed}`;
+}
+
+/** For example `2 healthy, 1 failing`. */
+function countStates(members: Readonly<Record<string, { readonly state: string }>>): string {
+  const counts = new Map<string, number>();
+  for (const { state } of Object.values(members)) counts.set(state, (counts.get(state) ?? 0) + 1);
+  return [...counts].map(([state, count]) => `${count} ${state}`).join(', ') || 'none';
+}

@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { SECTIONS } from '../../../actors/pocket/relay-status/core/problems.ts';
+import type { Role } from '../../../actors/pocket/relay-status/core/schema.ts';
+import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/http/listen.ts';
+import { ROOT } from '../../../test/support/pages.ts';
+import { acquireLock } from '../../process/lock.ts';
+import { probeNode } from './probe.ts';
+import { buildStatusReport, formatStatusReport } from './report.ts';
+
+const NODE = { ready: true, height: 9, block_age_ms: 5 };
+const backend = (state: string, cause = '') => ({
+  ready: state === 'up',
+  backend: { state, cause, calls: 0, streams: 0 },
+});
+const SERVICER = {
+  ready: true,
+  node: NODE,
+  store: { ready: true, cause: '' },
+  services: { '0021': backend('up') },
+  servicers: { ab: { state: 'staked', services: ['0021'] } },
+};
+const METRICS = `# HELP potoroo_servicer_relays_total Relays.
+potoroo_servicer_relays_total{service="0021",code="0",actor="servicer"} 40
+potoroo_servicer_relays_total{service="0021",code="5",actor="servicer"} 2
+potoroo_servicer_relays_counted_total{service="0021",actor="servicer"} 7
+`;
+
+/** A home with the keys of one role and no node. */
+function createHome(context: TestContext, role: Role) {
+  const layout = homeLayout(mkdtempSync(join(tmpdir(), 'potoroo-status-')));
+  context.after(() => rmSync(layout.home, { recursive: true }));
+  mkdirSync(join(layout.keys, role), { recursive: true });
+  const status = async () => buildStatusReport(await probeNode(layout), 0, await probeRelayRoles(layout, null));
+  return {
+    layout,
+    status,
+    reasons: async () => (await status()).problems.map(({ reason }) => reason),
+    lock: () => acquireLock(layout.partLock(role), role),
+    /** Answers in place of the role. */
+    async serve(readiness: () => unknown): Promise<void> {
+      const server = createServer(({ url }, response) =>
+        response.end(url === '/metrics' ? METRICS : JSON.stringify(readiness())),
+      );
+      context.after(() => closeHttp(server));
+      const address_file = role === 'servicer' ? layout.relaysAddress : layout.gatewayAddress;
+      const url = await listenHttp(server, { host: '127.0.0.1', port: 0, section: role, address_file });
+      writeAddressFile(layout.partMetricsAddress(role), url);
+    },
+  };
+}
+
+test("status follows a servicer's home from stopped to ready and back", async (context) => {
+  const home = createHome(context, 'servicer');
+  assert.deepEqual(await home.reasons(), ['servicer: NOT_RUNNING']);
+  const release = home.lock();
+  assert.equal((await home.status()).exit, 3);
+  await home.serve(() => SERVICER);
+  mkdirSync(home.layout.relays);
+  const earnings = { settled: { relays: 30, claimed: '1260', paid: '1071', lost: 1 }, sessions: [] };
+  writeFileSync(join(home.layout.relays, 'earnings.json'), JSON.stringify(earnings));
+  const report = await home.status();
+  assert.deepEqual([report.exit, report.servicer?.traffic?.errors], [0, { BACKEND_DOWN: 2 }]);
+  assert.deepEqual(formatStatusReport(report), [
+    'state    this home has no node',
+    `servicer ready at height 9; process ${process.pid}`,
+    '  keys   1 staked',
+    '  0021   backend up; relays: 42, failed: 2',
+    '  earned 1071 uPOKT; relays settled: 30, lost: 1',
+    'problem  none',
+  ]);
+  release();
+  assert.deepEqual(await home.reasons(), ['servicer: NOT_RUNNING']);
+});
+
+test('each fault of a servicer is a problem, and an unexpected response is one too', async (context) => {
+  const home = createHome(context, 'servicer');
+  let readiness: unknown = {
+    ready: false,
+    node: { ...NODE, ready: false },
+    store: { ready: false, cause: 'VALKEY_FULL' },
+    services: { E001: backend('down', 'ECONNREFUSED'), E002: backend('missing'), E003: backend('unknown') },
+    servicers: { ab: { state: 'paused', services: [] } },
+  };
+  home.lock();
+  await home.serve(() => readiness);
+  assert.deepEqual(await home.reasons(), [
+    'servicer: NODE_BEHIND',
+    'servicer: VALKEY_FULL',
+    'servicer: BACKEND_DOWN: service E001, ECONNREFUSED',
+    'servicer: BACKEND_MISSING: service E002',
+    'servicer: KEY_PAUSED: ab',
+  ]);
+  readiness = 'another program';
+  assert.deepEqual(await home.reasons(), ['servicer: NOT_RESPONDING']);
+});
+
+test('a gateway that is ready only by its fallback has a problem, and a missing node hides its consequences', async (context) => {
+  const home = createHome(context, 'gateway');
+  const service = { ready: true, cause: 'NO_APPLICATION', has_fallback: true, session_height: null, servicers: {} };
+  const readiness = { ready: true, node: NODE, services: { '0021': service }, applications: { not_delegated: 1 } };
+  home.lock();
+  await home.serve(() => readiness);
+  assert.deepEqual(await home.reasons(), [
+    'gateway: APPLICATION_NOT_DELEGATED: 1 of gateway.applications',
+    'gateway: NO_APPLICATION: service 0021, which now uses its fallback URL',
+  ]);
+  readiness.node = { ...NODE, ready: false };
+  assert.deepEqual(await home.reasons(), ['gateway: NODE_UNREACHABLE']);
+});
+
+test("unused keys in a node's home are not a role", async (context) => {
+  const { layout } = createHome(context, 'servicer');
+  assert.deepEqual(await probeRelayRoles(layout, { actors: ['rpc'] }), { servicer: null, gateway: null });
+});
+
+test('every fix links to a section of the troubleshooting page', () => {
+  const headings = readFileSync(join(ROOT, 'docs/operate/troubleshooting.md'), 'utf8')
+    .toLowerCase()
+    .replaceAll(' ', '-');
+  for (const section of Object.values(SECTIONS)) assert.ok(headings.includes(`\n##-${section}\n`), section);
+});

@@ -1,0 +1,61 @@
+import { useQuery } from '../data/api.ts';
+import type { Actor, RelayStatus } from '../data/api-types.ts';
+import { nowMs } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
+import { Claims } from '../parts/claims.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { Gateway, Servicer } from '../parts/relay-roles.tsx';
+import { Session } from '../parts/session.tsx';
+import { Title } from '../parts/title.tsx';
+import { Address } from '../parts/values.tsx';
+
+/** The number of applications whose sessions are shown. */
+const SESSIONS = 6;
+/** Each refresh makes the node collect its metrics. It follows the clock, because backends also fail while no blocks arrive. */
+const REFRESH_MS = 3_000;
+
+/** This node's servicer and gateway, and the network's claims and sessions. */
+export function Relays({ page }: Route) {
+  const roles = useQuery<RelayStatus>('v1/node/relays', undefined, Math.floor(nowMs.value / REFRESH_MS));
+  const applications = useQuery<{ apps: readonly Actor[] }>('v1/query/apps', { per_page: SESSIONS });
+  return (
+    <>
+      <Title>Relays</Title>
+      <QueryResult answer={roles} what="the servicer and the gateway">
+        {({ servicer, gateway }) => (
+          <>
+            {gateway && <Gateway status={gateway} />}
+            {servicer && <Servicer status={servicer} />}
+            {!gateway && !servicer && <Empty>This node runs no servicer and no gateway.</Empty>}
+          </>
+        )}
+      </QueryResult>
+      <section>
+        <h2>Open claims of the network</h2>
+        <Claims page={page} />
+      </section>
+      <section>
+        <h2>Sessions</h2>
+        <QueryResult answer={applications} what="applications">
+          {({ apps }) => <Sessions apps={apps} />}
+        </QueryResult>
+      </section>
+    </>
+  );
+}
+
+function Sessions({ apps }: { apps: readonly Actor[] }) {
+  if (apps.length === 0) return <Empty>No applications are staked.</Empty>;
+  return (
+    <div class="sessions">
+      {apps.flatMap(({ address, chains }) =>
+        chains.map((chain) => (
+          <div key={`${address} ${chain}`}>
+            <Address value={address} />
+            <Session application={address} chain={chain} />
+          </div>
+        )),
+      )}
+    </div>
+  );
+}
