@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { lockHolder } from '../../../runtime/files/file-lock.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
+import { buildFishermanStatus, buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
 import type { RelayStatus, Role } from './core/schema.ts';
 
 /** The roles answer from memory, except that a gateway may have to ask its node for a session. */
@@ -14,33 +14,42 @@ const TIMEOUT_MS = 4_000;
 /** The node of a home, with the names of its actors. Null if the home has no node. */
 type HomeNode = { readonly actors: readonly string[] } | null;
 
-/** Reports the servicer and the gateway of a home, whether they run inside its node or as separate processes. Never rejects. */
+/** Reports the relay roles of a home, whether they run inside its node or as separate processes. Never rejects. */
 export async function probeRelayRoles(layout: HomeLayout, node: HomeNode): Promise<RelayStatus> {
-  const [servicer, gateway] = await Promise.all([
-    probeRole('servicer', layout, node),
-    probeRole('gateway', layout, node),
+  const [servicer, gateway, fisherman] = await Promise.all([
+    probeRole('servicer', layout.relaysAddress, layout, node),
+    probeRole('gateway', layout.gatewayAddress, layout, node),
+    probeRole('fisherman', null, layout, node),
   ]);
   return {
     servicer: servicer && buildServicerStatus(servicer, await readText(join(layout.relays, 'earnings.json'))),
     gateway: gateway && buildGatewayStatus(gateway),
+    fisherman: fisherman && buildFishermanStatus(fisherman),
   };
 }
 
-/** Returns null if the home does not have this role. */
-async function probeRole(role: Role, layout: HomeLayout, node: HomeNode): Promise<RoleProbe | null> {
-  const [keys, addressFile] =
-    role === 'servicer' ? [layout.servicerKeys, layout.relaysAddress] : [layout.gatewayKeys, layout.gatewayAddress];
+/**
+ * Returns null if the home does not have this role.
+ * @param addressFile where the role publishes its URL; null if it serves only metrics
+ */
+async function probeRole(
+  role: Role,
+  addressFile: string | null,
+  layout: HomeLayout,
+  node: HomeNode,
+): Promise<RoleProbe | null> {
   const pid = lockHolder(layout.partLock(role));
   const ownMetricsFile = layout.partMetricsAddress(role);
   if (pid === null && !node?.actors.includes(role)) {
     // A node's home may hold keys that are not in use, so there the role must have run as a process before.
-    const isExpected = existsSync(keys) && (node === null || existsSync(ownMetricsFile));
+    const isExpected = existsSync(join(layout.keys, role)) && (node === null || existsSync(ownMetricsFile));
     return isExpected ? { process: 'stopped', pid, readiness: null, metrics: null } : null;
   }
   // A role inside a node that cannot start backs off for ever, so only a process counts as starting.
-  if (pid !== null && !existsSync(addressFile)) return { process: 'starting', pid, readiness: null, metrics: null };
+  const isStarting = pid !== null && !existsSync(addressFile ?? ownMetricsFile);
+  if (isStarting) return { process: 'starting', pid, readiness: null, metrics: null };
   const [readiness, metrics] = await Promise.all([
-    fetchText(addressFile, '/v1/ready'),
+    addressFile === null ? null : fetchText(addressFile, '/v1/ready'),
     fetchText(pid === null ? layout.metricsAddress : ownMetricsFile, '/metrics'),
   ]);
   return { process: 'listening', pid, readiness, metrics };

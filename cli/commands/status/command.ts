@@ -14,7 +14,7 @@ interface Flags extends TargetFlags {
 
 export function statusCommand(): Command {
   return withNode(new Command('status'))
-    .description('Show the health of a node, servicer or gateway, and suggested fixes')
+    .description('Show the health of a node, servicer, gateway or fisherman, and suggested fixes')
     .option('--watch', 'refresh every second until Ctrl-C', false)
     .option('--json', 'print JSON', false)
     .addHelpText(

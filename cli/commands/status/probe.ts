@@ -41,7 +41,7 @@ export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
 
 /** The raw observations that a status is built from. */
 export interface NodeProbe {
-  /** False for a home that is only a servicer's or a gateway's. */
+  /** False for a home that has only relay roles. */
   readonly hasNode: boolean;
   /** The process that holds the home, or null if none is running. */
   readonly pid: number | null;

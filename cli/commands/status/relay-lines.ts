@@ -1,4 +1,5 @@
 import type {
+  FishermanStatus,
   GatewayStatus,
   RelayStatus,
   RoleState,
@@ -14,8 +15,12 @@ const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
 };
 
 /** One line for each role of a home, followed by one for each of its services. */
-export function formatRelayRoles({ servicer, gateway }: RelayStatus): string[] {
-  return [...(servicer ? servicerLines(servicer) : []), ...(gateway ? gatewayLines(gateway) : [])];
+export function formatRelayRoles({ servicer, gateway, fisherman }: RelayStatus): string[] {
+  return [
+    ...(servicer ? servicerLines(servicer) : []),
+    ...(gateway ? gatewayLines(gateway) : []),
+    ...(fisherman ? [fishermanLine(fisherman)] : []),
+  ];
 }
 
 function servicerLines(servicer: ServicerStatus): string[] {
@@ -37,6 +42,12 @@ function gatewayLines(gateway: GatewayStatus): string[] {
     ([id, { servicers }]) => `  ${id}   servicers: ${countStates(servicers)}${trafficText(gateway, id, 'requests')}`,
   );
   return [`gateway  ${roleText(gateway)}`, ...services];
+}
+
+function fishermanLine({ state, pid, samples }: FishermanStatus): string {
+  if (state !== 'ready') return `fisherman ${STATE_TEXTS[state]}`;
+  const counts = Object.entries(samples).map(([result, count]) => `${count} ${result}`);
+  return `fisherman running${pid === null ? '' : `; process ${pid}`}; samples: ${counts.join(', ') || 'none'}`;
 }
 
 function roleText({ state, pid, readiness }: ServicerStatus | GatewayStatus): string {

@@ -30,6 +30,8 @@ const METRICS = `# HELP potoroo_servicer_relays_total Relays.
 potoroo_servicer_relays_total{service="0021",code="0",actor="servicer"} 40
 potoroo_servicer_relays_total{service="0021",code="5",actor="servicer"} 2
 potoroo_servicer_relays_counted_total{service="0021",actor="servicer"} 7
+potoroo_fisherman_samples_total{service="0021",result="correct"} 3
+potoroo_fisherman_samples_total{service="0001",result="correct"} 1
 `;
 
 /** A home with the keys of one role and no node. */
@@ -115,9 +117,22 @@ test('a gateway that is ready only by its fallback has a problem, and a missing 
   assert.deepEqual(await home.reasons(), ['gateway: NODE_UNREACHABLE']);
 });
 
+test("a fisherman's home is healthy while the fisherman runs", async (context) => {
+  const home = createHome(context, 'fisherman');
+  assert.deepEqual(await home.reasons(), ['fisherman: NOT_RUNNING']);
+  home.lock();
+  await home.serve(() => null);
+  const { exit, fisherman } = await home.status();
+  assert.deepEqual([exit, fisherman?.samples], [0, { correct: 4 }]);
+});
+
 test("unused keys in a node's home are not a role", async (context) => {
   const { layout } = createHome(context, 'servicer');
-  assert.deepEqual(await probeRelayRoles(layout, { actors: ['rpc'] }), { servicer: null, gateway: null });
+  assert.deepEqual(await probeRelayRoles(layout, { actors: ['rpc'] }), {
+    servicer: null,
+    gateway: null,
+    fisherman: null,
+  });
 });
 
 test('every fix links to a section of the troubleshooting page', () => {

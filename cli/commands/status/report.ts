@@ -41,15 +41,15 @@ export interface StatusReport extends RelayStatus {
   readonly memory_bytes: number | null;
   readonly restarts: number;
   readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
-  /** The problems of the node, the servicer and the gateway. */
+  /** The problems of the node and of the relay roles. */
   readonly problems: readonly Problem[];
 }
 
-const NO_ROLES: RelayStatus = { servicer: null, gateway: null };
+const NO_ROLES: RelayStatus = { servicer: null, gateway: null, fisherman: null };
 
 export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_ROLES): StatusReport {
   const { health, sync, actors } = view;
-  const roles = [relays.servicer, relays.gateway].filter((role) => role !== null);
+  const roles = Object.values(relays).filter((role) => role !== null);
   const state = !view.hasNode && roles.length > 0 ? 'no_node' : stateOf(view);
   const isNodeOnItsWay = state === 'starting' || state === 'syncing';
   // The roles of a home cannot be ready before its node is.

@@ -4,6 +4,7 @@ import { readSeries, type Series, sumBy } from './counters.ts';
 import { findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
 import {
   earningsSummarySchema,
+  type FishermanStatus,
   type GatewayStatus,
   gatewayReadinessSchema,
   type RoleState,
@@ -30,7 +31,7 @@ export interface RoleProbe {
 export function buildServicerStatus(probe: RoleProbe, earningsJson: string | null): ServicerStatus {
   const readiness = parse(servicerReadinessSchema, probe.readiness);
   const earnings = parse(earningsSummarySchema, earningsJson);
-  const state = stateOf(probe, readiness);
+  const state = stateOf(probe.process, readiness);
   return {
     state,
     pid: probe.pid,
@@ -43,7 +44,7 @@ export function buildServicerStatus(probe: RoleProbe, earningsJson: string | nul
 
 export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
   const readiness = parse(gatewayReadinessSchema, probe.readiness);
-  const state = stateOf(probe, readiness);
+  const state = stateOf(probe.process, readiness);
   return {
     state,
     pid: probe.pid,
@@ -53,7 +54,14 @@ export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
   };
 }
 
-function stateOf({ process }: RoleProbe, readiness: { ready: boolean } | null): RoleState {
+export function buildFishermanStatus({ process, pid, metrics }: RoleProbe): FishermanStatus {
+  const state = stateOf(process, metrics === null ? null : { ready: true });
+  const samples = sumBy(readSeries(metrics ?? '', 'potoroo_fisherman_samples_total'), 'result');
+  const problems = state === 'ready' ? [] : findProcessProblems('fisherman', state);
+  return { state, pid, samples: Object.fromEntries(samples), problems };
+}
+
+function stateOf(process: RoleProbe['process'], readiness: { ready: boolean } | null): RoleState {
   if (process !== 'listening') return process;
   if (readiness === null) return 'silent';
   return readiness.ready ? 'ready' : 'not_ready';

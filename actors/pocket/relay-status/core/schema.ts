@@ -89,9 +89,17 @@ export type ServicerStatus = z.infer<typeof servicer>;
 const gateway = z.strictObject({ ...role, readiness: gatewayReadinessSchema.nullable() });
 export type GatewayStatus = z.infer<typeof gateway>;
 
+const fisherman = z.strictObject({
+  state: role.state.describe('`ready` while it runs. It has no readiness route.'),
+  pid: role.pid,
+  samples: countsByCode.describe('Samples since it started, by result.'),
+  problems: role.problems,
+});
+export type FishermanStatus = z.infer<typeof fisherman>;
+
 export const relayStatusSchema = z
-  .strictObject({ servicer: servicer.nullable(), gateway: gateway.nullable() })
-  .describe('The servicer and the gateway of a home; null if it has none. Extension of V1.');
+  .strictObject({ servicer: servicer.nullable(), gateway: gateway.nullable(), fisherman: fisherman.nullable() })
+  .describe('The relay roles of a home. A role that it does not have is null. Extension of V1.');
 export type RelayStatus = z.infer<typeof relayStatusSchema>;
 
 export type Role = keyof RelayStatus;

@@ -63,7 +63,7 @@ export function registerDiagnosticRoutes(
   }));
   app.get(
     '/v1/node/relays',
-    about("Get the state of this home's servicer and gateway. Extension of V1.", relayStatusSchema),
+    about("Get the state of this home's relay roles. Extension of V1.", relayStatusSchema),
     () => relays(),
   );
   app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesResponse), () => reports());
