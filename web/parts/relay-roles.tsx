@@ -47,7 +47,7 @@ export function Servicer({ status }: { status: ServicerStatus }) {
         <ul class="plain">
           {Object.entries(readiness?.servicers ?? {}).map(([address, { state }]) => (
             <li key={address}>
-              <Address value={address} /> <State state={state} />
+              Key <Address value={address} /> <State state={state} />
             </li>
           ))}
         </ul>
@@ -104,7 +104,7 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<S
           <Amount upokt={settled.paid} />
         </p>
       </header>
-      <Table headings={['Session start', 'Service', 'Application', 'State']} figures={['Relays', 'Amount']}>
+      <Table headings={['Session start', 'Service', 'Servicer', 'Application', 'State']} figures={['Relays', 'Amount']}>
         {sessions.toReversed().map(({ servicer, application, service, session_height, state, relays, upokt }) => (
           <tr key={`${servicer} ${application} ${service} ${session_height}`}>
             <td data-label="Session start">
@@ -113,7 +113,10 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<S
             <td>
               <ChainText value={service} />
             </td>
-            <td>
+            <td data-label="Servicer">
+              <Address value={servicer} />
+            </td>
+            <td data-label="Application">
               <Address value={application} />
             </td>
             <td>
