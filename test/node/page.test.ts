@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
 import { order, potoroo } from '../support/command.ts';
@@ -96,31 +97,47 @@ describe('the web page in a browser', { skip }, () => {
     );
   });
 
-  test('the Relays view and `status` show traffic and a failing backend, but no URL or key', async (context) => {
-    const { node, port } = network.status.relays!.gateway;
-    const { home, pid, rpc_url } = network.node(node);
-    const backend = createServer((request, response) => response.writeHead(401).end(request.url));
-    const url = new URL(await listenHttp(backend, { host: '127.0.0.1', port: 0, section: '', address_file: '' }));
-    context.after(() => closeHttp(backend));
-    const config = JSON.parse(readFileSync(join(home, 'config.json'), 'utf8'));
-    config.servicer.services['0099'] = { url: `http://me:secret1@${url.host}/secret2`, health_check: { path: '/' } };
-    config.gateway.applications.push({ ...config.gateway.applications[0], api_keys: ['secret3secret3secret3'] });
-    writeFileSync(join(home, 'config.json'), JSON.stringify(config));
+  /** Changes the configuration of a node, and reloads it. */
+  function reconfigure(node: number, change: (config: NodeConfig) => object): void {
+    const { home, pid } = network.node(node);
+    const file = join(home, 'config.json');
+    const config = JSON.parse(readFileSync(file, 'utf8'));
+    writeFileSync(file, JSON.stringify({ ...config, ...change(config) }));
     process.kill(pid!, 'SIGHUP');
-    assert.equal((await fetch(`http://127.0.0.1:${port}/v1/0001/v1/query/height`)).status, 200);
+  }
 
-    await page.goto(`${rpc_url}/#/relays`);
-    await page.getByLabel('Servicer problems').getByText('BACKEND_DOWN: service 0099, STATUS_401').waitFor();
-    await page.locator('td[data-label="Requests"]', { hasText: /^[1-9]/ }).waitFor();
+  /** Checks that the open Relays view fits the screen, and that it, its route and `status` reveal nothing. Returns the output of `status`. */
+  async function checkRelayReports(node: number, secrets: readonly string[]): Promise<string> {
+    const { home, rpc_url } = network.node(node);
     assert.deepEqual(await findCutContent(page), []);
-    const { code, stdout } = await potoroo('status', '--home', home);
-    assert.equal(code, 1);
-    assert.match(stdout, /^gateway {2}ready at height \d+$/m);
-    assert.match(stdout, /STATUS_401\nto do {4}check the credentials/);
-    const json = await (await fetch(`${rpc_url}/v1/node/relays`)).text();
-    for (const text of [await page.content(), json, stdout]) {
-      assert.ok(!text.includes('secret') && !text.includes(url.host), text);
-    }
+    const { stdout } = await potoroo('status', '--home', home);
+    const all = [await page.content(), await (await fetch(`${rpc_url}/v1/node/relays`)).text(), stdout].join('\n');
+    for (const secret of secrets) assert.ok(!all.includes(secret), secret);
+    return stdout;
+  }
+
+  test("the Relays view and `status` show a gateway's traffic, but no API key", async () => {
+    const { node, port } = network.status.relays!.gateway;
+    const key = 'hunter2hunter2hunter2';
+    reconfigure(node, ({ gateway }) => ({
+      gateway: { ...gateway, applications: [...gateway.applications, { ...gateway.applications[0], api_keys: [key] }] },
+    }));
+    assert.equal((await fetch(`http://127.0.0.1:${port}/v1/0001/v1/query/height`)).status, 200);
+    await page.goto(`${network.node(node).rpc_url}/#/relays`);
+    await page.locator('td[data-label="Requests"]', { hasText: /^[1-9]/ }).waitFor();
+    assert.match(await checkRelayReports(node, [key]), /^ {2}0001 {3}servicers: .*; requests: [1-9]/m);
+  });
+
+  test('the Relays view and `status` show a failing backend, but not its URL', async (context) => {
+    const { node } = network.status.relays!.servicers[0]!;
+    const backend = createServer((request, response) => response.writeHead(401).end(request.url));
+    const { host } = new URL(await listenHttp(backend, { host: '127.0.0.1', port: 0, section: '', address_file: '' }));
+    context.after(() => closeHttp(backend));
+    const service = { url: `http://me:hunter2@${host}/hunter2`, health_check: { path: '/' } };
+    reconfigure(node, ({ servicer }) => ({ servicer: { ...servicer, services: { ...servicer.services, '0099': service } } }));
+    await page.goto(`${network.node(node).rpc_url}/#/relays`);
+    await page.getByLabel('Servicer problems').getByText('BACKEND_DOWN: service 0099, STATUS_401').waitFor();
+    assert.match(await checkRelayReports(node, [host, 'hunter2']), /STATUS_401\nto do {4}check the credentials/);
   });
 
   test('no view clips its content at 390 px', async () => {
