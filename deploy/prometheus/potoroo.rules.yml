@@ -243,3 +243,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lost earnings: potoroo servicer earnings shows the cause"
           page: docs/operate/troubleshooting.md#earnings-are-lost
+
+      # The series appears with the first fine, which increase() alone would miss.
+      - alert: PotorooFishermanFined
+        expr: >-
+          increase(potoroo_fisherman_reports_total{state="fined"}[1h]) > 0
+          or (potoroo_fisherman_reports_total{state="fined"} > 0 unless potoroo_fisherman_reports_total offset 1h)
+        labels: { severity: warning }
+        annotations:
+          summary: "The fisherman of {{ $labels.instance }} was fined for a report that it did not prove"
+          page: docs/operate/troubleshooting.md#a-fisherman-is-fined

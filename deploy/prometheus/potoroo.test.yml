@@ -211,6 +211,10 @@ tests:
         values: 0+900x30
       - series: potoroo_miner_relays_settled_total{instance="bad", state="lost"}
         values: 0+100x30
+      - series: potoroo_fisherman_reports_total{instance="bad", state="fined"}
+        values: _x10 1x20
+      - series: potoroo_fisherman_reports_total{instance="good", state="paid"}
+        values: 1+1x30
       - series: up{instance="good", job="potoroo-relays"}
         values: 1x18 0 1x10
       - series: potoroo_servicer_backend_up{instance="good", service="0021"}
@@ -259,3 +263,4 @@ tests:
           - { labels: '{alertname="PotorooServicerKeyUnusable", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooRelaysRejected", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooEarningsLost", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooFishermanFined", instance="bad"}', value: 1 }

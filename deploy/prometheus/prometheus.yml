@@ -8,10 +8,11 @@ scrape_configs:
   - job_name: potoroo
     static_configs:
       - targets: ["127.0.0.1:9100"]
-  # Servicers and gateways that run as separate processes. Set servicer.metrics_port and gateway.metrics_port to these
+  # Servicers, gateways and fishermen that run as separate processes. Set the metrics_port of each role to these
   # ports, and uncomment the targets that you run. Inside a node, they are scraped with the node.
   - job_name: potoroo-relays
     static_configs:
       - targets:
           # - "127.0.0.1:9101" # servicer
           # - "127.0.0.1:9102" # gateway
+          # - "127.0.0.1:9103" # fisherman

@@ -134,7 +134,9 @@ describe('the web page in a browser', { skip }, () => {
     const { host } = new URL(await listenHttp(backend, { host: '127.0.0.1', port: 0, section: '', address_file: '' }));
     context.after(() => closeHttp(backend));
     const service = { url: `http://me:hunter2@${host}/hunter2`, health_check: { path: '/' } };
-    reconfigure(node, ({ servicer }) => ({ servicer: { ...servicer, services: { ...servicer.services, '0099': service } } }));
+    reconfigure(node, ({ servicer }) => ({
+      servicer: { ...servicer, services: { ...servicer.services, '0099': service } },
+    }));
     await page.goto(`${network.node(node).rpc_url}/#/relays`);
     await page.getByLabel('Servicer problems').getByText('BACKEND_DOWN: service 0099, STATUS_401').waitFor();
     assert.match(await checkRelayReports(node, [host, 'hunter2']), /STATUS_401\nto do {4}check the credentials/);

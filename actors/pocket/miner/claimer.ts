@@ -300,6 +300,7 @@ export class Claimer {
     await this.#parts.settled(earning, work.claimed, work.place);
     await this.#parts.logs.remove(work);
     const { state, session_height, relays, upokt, reason } = earning;
+    this.#parts.metrics.relays.inc({ state }, relays);
     this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
   }
 }

@@ -119,5 +119,19 @@ export const RELAYS_DASHBOARD: Dashboard = {
         '{{instance}} {{cause}}',
       ]),
     ],
+    Fisherman: [
+      panel('Samples', 'short', 'Per second: correct, wrong, unanswered or discarded.', [
+        rate('potoroo_fisherman_samples_total', 'service', 'result'),
+        '{{instance}} {{service}} {{result}}',
+      ]),
+      panel('Sessions', 'none', 'Any state but sampled says why a session is not sampled.', [
+        gauge('potoroo_fisherman_sessions'),
+        '{{instance}} {{state}}',
+      ]),
+      panel('Reports per hour', 'none', 'paid, missed or fined.', [
+        'sum by (instance, state) (increase(potoroo_fisherman_reports_total{instance=~"$node"}[1h]))',
+        '{{instance}} {{state}}',
+      ]),
+    ],
   },
 };
