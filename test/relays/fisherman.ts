@@ -20,15 +20,15 @@ import { BIN, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 const SERVICE = '0021';
-const SESSION_BLOCKS = 10;
+const SESSION_BLOCKS = 14;
 const KILLS = 4;
 /** The windows are long enough for a restart, and every report must be proved. */
 const GENESIS = {
   ...{ block_interval_ms: 500, empty_block_interval_ms: 500 },
   params: {
     ...{ claim_window_close_offset: '12', proof_window_close_offset: '12', proof_request_probability_ppm: '1000000' },
-    ...{ app_unstaking_blocks: '60', servicer_unstaking_blocks: '60', fisherman_unstaking_blocks: '60' },
-    ...{ message_claim_fee: '0', message_proof_fee: '0' },
+    ...{ app_unstaking_blocks: '90', servicer_unstaking_blocks: '90', fisherman_unstaking_blocks: '90' },
+    ...{ blocks_per_session: String(SESSION_BLOCKS), message_claim_fee: '0', message_proof_fee: '0' },
   },
 };
 
