@@ -3,7 +3,7 @@ import { parseBlockNumber } from '../../core/block-number.ts';
 import { parseHash } from './ethereum.ts';
 
 /** Remembers the events that a subscription has delivered, so that it can move to another backend without repeating any. */
-export interface EventHistory {
+interface EventHistory {
   /** Records the event. Returns false if the client must not get it, because it has it already. */
   add(event: unknown): boolean;
 }
