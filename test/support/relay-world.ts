@@ -70,6 +70,8 @@ export class RelayWorld {
       ...{
         port: 0,
         node_url: this.node.url,
+        // The stand-in node makes a block only when a test says so.
+        max_chain_age_ms: 3_600_000,
         services: { '0021': { url: backend } },
       },
       ...config,

@@ -154,7 +154,7 @@ test('each batch validation failure has its own status and code', async () => {
     const found = await send(body);
     assert.deepEqual([found.status, found.answers.error.split(':')[0]], [status, code]);
   }
-  node.ageMs = 60_000;
+  node.ageMs = 7_200_000;
   node.height++;
   assert.match((await sendUntil(503)).error, /^RELAY_NODE_BEHIND/);
   node.ageMs = 0;
