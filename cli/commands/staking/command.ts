@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
@@ -118,8 +119,9 @@ function stakeCommand(kind: ActorType): Command {
   else if (reached !== null) command.argument('<service-url>', `${reached}, http(s)://host:port`);
   if (!isOfHome) command.option('--geo-zone <zone>', `${GEO_ZONE} (default: none)`);
   const standard = isOfHome ? 'the validator key of the home' : '<key>';
+  if (!stakesItself(kind.type))
+    command.option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`);
   return command
-    .option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`)
     .option('--output <address>', 'address that receives the stake after unstaking (default: <key>)')
     .addHelpText('after', isOfHome ? VALIDATOR_HELP : helpOf(kind))
     .action((...given: unknown[]) => {
@@ -143,6 +145,8 @@ Examples:
 
 function helpOf(kind: ActorType): string {
   const stake = `$ potoroo ${kind.name} stake alice 20000000000${examplesOf(kind).join('')}`;
+  if (stakesItself(kind.type))
+    return `\n<key> pays the stake and becomes the ${kind.name}.\n\nExample:\n  ${stake} --wait\n`;
   return `
 <key> pays the stake and receives it back. It also becomes the ${kind.name}, unless --operator names another key.
 

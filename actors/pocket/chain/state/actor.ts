@@ -15,6 +15,14 @@ export const ACTOR_GATEWAY = 5;
 /** Names of the types as the earlier node prints them, by number. */
 export const ACTOR_TYPE_NAMES: readonly string[] = ['', 'application', 'servicer', 'fisherman', 'validator', 'gateway'];
 
+/**
+ * True for the types whose stake only their own key can sign. Others trust these addresses, and a stranger who staked one
+ * would control it as its output address: it could report as a listed fisherman, or publish a URL for a delegated gateway.
+ */
+export function stakesItself(type: number): boolean {
+  return type === ACTOR_FISHERMAN || type === ACTOR_GATEWAY;
+}
+
 /** Height of an event that has not happened: not paused, not unstaking. */
 export const NO_HEIGHT = -1n;
 

@@ -5,6 +5,7 @@ import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
+import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
@@ -159,11 +160,8 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
     case 'utility.MessageStake':
       requireNoPool(message.output, rules, height);
       checkStakeTerms(message, rules, height);
-      if (equalBytes(message.signer, addressOf(message.publicKey)) || equalBytes(message.signer, message.output))
-        return;
-      throw new CodedError('TX_SIGNER_INVALID', 'A stake must be signed by the operator or the output address.', {
-        signer: toHex(message.signer),
-      });
+      checkStakeSigner(message);
+      return;
     case 'utility.MessageEditStake':
       checkStakeTerms(message, rules, height);
       return;
@@ -177,6 +175,15 @@ function requireRule({ version }: LedgerRules, rule: ProtocolRule, what: string)
   if (hasRule(version, rule)) return;
   const text = `${what} needs protocol version ${RULES_SINCE[rule]}. This network is at version ${version}.`;
   throw new CodedError('TX_UNKNOWN_MESSAGE', text, { version });
+}
+
+function checkStakeSigner({ actorType, publicKey, output, signer }: MessageStake): void {
+  if (equalBytes(signer, addressOf(publicKey))) return;
+  if (equalBytes(signer, output) && !stakesItself(actorType)) return;
+  const who = stakesItself(actorType)
+    ? `the ${ACTOR_TYPE_NAMES[actorType]} itself`
+    : 'the operator or the output address';
+  throw new CodedError('TX_SIGNER_INVALID', `A stake must be signed by ${who}.`, { signer: toHex(signer) });
 }
 
 function checkStakeTerms(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildReport, buildReportProof } from '../../../chain/relays/report-proof.ts';
-import { ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import { reportCardsJson } from '../../../chain/state/record-json.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
@@ -176,6 +176,19 @@ test('only listed fishermen can stake and are seated', () => {
     chain.to(height);
     assert.deepEqual(seated(), [OWNER.address]);
   }
+});
+
+test("a stranger cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
+  const chain = new ServiceChain({ fisherman_allow_list: OWNER.hex });
+  const stake = (actorType: number, { address: signer }: TestKey): Message => ({
+    ...{ type: 'utility.MessageStake', actorType, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' },
+    ...{ publicKey: OWNER.publicKey, output: APP.address, signer },
+  });
+  for (const type of [ACTOR_FISHERMAN, ACTOR_GATEWAY]) {
+    assert.throws(() => chain.check(stake(type, APP)), { code: 'TX_SIGNER_INVALID' });
+    assert.deepEqual(chain.do(stake(type, OWNER)), [0]);
+  }
+  assert.deepEqual(chain.do(stake(ACTOR_SERVICER, APP)), [0]);
 });
 
 test('a fisherman stays until its reports are settled, and the cards of a servicer leave with its stake', () => {
