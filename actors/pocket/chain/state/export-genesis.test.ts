@@ -25,6 +25,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
   const previous = parseGenesis(
     genesisText([active, paused], [[leaver, 1n]], {
       protocol_version: 2,
+      allow_v1_transactions: true,
       applications: [{ ...stakedEntry(app, 1_000n), gateways: [owner.hex], geo_zone: 'eu' }],
       servicers: [
         { ...stakedEntry(leaver, 500n), unstaking_height: 900 },
@@ -57,6 +58,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
     },
     { networkId: 'again', owner: owner.hex },
   );
+  assert.equal(exported.allowV1Transactions, false, 'unbound transactions of the old chain cannot be replayed');
   assert.deepEqual(exported.applications, previous.applications);
   assert.deepEqual(exported.servicers, previous.servicers.slice(1));
   assert.deepEqual(

@@ -78,6 +78,8 @@ export function exportGenesis(
   const servicers = new Set(ofType(ACTOR_SERVICER).map(({ address }) => toHex(address)));
   const draft: Genesis = {
     ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true },
+    // These transactions name no network, so all that the old chain committed could be replayed on the new one.
+    allowV1Transactions: false,
     accounts: toAccounts(accounts),
     pools: toAccounts(pools),
     validators: ofType(ACTOR_VALIDATOR),
