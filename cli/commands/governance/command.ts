@@ -1,11 +1,10 @@
 import { Argument, Command } from 'commander';
 import * as z from 'zod';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
-import { PARAM_SPECS } from '../../../actors/pocket/chain/governance/parameters.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
-import { isOwnerParam } from '../../../actors/pocket/chain/state/params.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -43,23 +42,12 @@ function changeParameterCommand(): Command {
     .argument('<name>', 'name of the parameter')
     .argument('<value>', 'a whole number, an address, or addresses separated by commas')
     .action((wanted: string, name: string, text: string, flags: SubmitFlags) => {
-      const value = normalizeValue(name, text);
+      const value = normalizeParamValue(name, text.trim());
       return submitMessage(wanted, flags, (key) => ({
         message: { type: 'utility.MessageChangeParameter', name, value, signer: fromHex(key.address) },
         shown: { name, value },
       }));
     });
-}
-
-/** The chain accepts one spelling of each value: lower-case addresses without 0x, in ascending order. */
-function normalizeValue(name: string, text: string): string {
-  if (isOwnerParam(name)) return normalizeHex(text.trim());
-  if (PARAM_SPECS.get(name)?.type.kind !== 'addresses') return text.trim();
-  const addresses = text.split(',').map((one) => normalizeHex(one.trim()));
-  return [...new Set(addresses)]
-    .filter((one) => one !== '')
-    .sort()
-    .join(',');
 }
 
 function upgradeCommand(): Command {

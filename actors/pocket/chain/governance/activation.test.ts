@@ -4,6 +4,7 @@ import { genesisText, testKey } from '../../utility/testing/fixtures.ts';
 import { genesisJson } from '../state/genesis.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '../state/params.ts';
 import { parseGenesis } from '../state/parse-genesis.ts';
+import { decodeService, defaultService, encodeService } from '../state/service.ts';
 import { activatedAt, paramsAt, scheduleOf } from './activation.ts';
 import { protocolVersion } from './protocol-state.ts';
 
@@ -61,4 +62,29 @@ test('the switch to version 2 adds its parameters and replaces only the built-in
     names.map((name) => params.get(name)),
     ['2', owner, owner, keeper, '7'],
   );
+});
+
+test('version 2 does not begin with so many open sessions that the terms of a service could not be stored', () => {
+  const withWindow = (blocks: number) => ({
+    proof_window_close_offset: blocks,
+    app_unstaking_blocks: 1_000_000,
+    servicer_unstaking_blocks: 1_000_000,
+  });
+  const [fitting, oversized] = [withWindow(99 * 60), withWindow(100 * 60)];
+  genesisOf({ protocol_version: 2, params: fitting });
+  for (const params of [oversized, { ...fitting, app_max_gateways: 1_000 }]) {
+    assert.throws(() => genesisOf({ protocol_version: 2, params }), { code: 'GENESIS_INVALID' });
+    const older = genesisOf({ relays_from_height: 0, params });
+    assert.throws(() => scheduleOf(older, { upgrade_v2: { height: 60, owner } }), { code: 'UPGRADE_CONFIG_INVALID' });
+  }
+  const methods = Array.from({ length: 64 }, (_, i) => ({ name: String(i).padEnd(64, 'x'), units: 2n ** 20n }));
+  const now = { computeUnits: 2n ** 20n, methods, target: new Uint8Array(32).fill(1) };
+  const terms = Array.from({ length: 103 }, (_, i) => ({ ...now, until: 2n ** 62n + BigInt(i) }));
+  assert.equal(decodeService(encodeService({ ...defaultService('0001'), now, terms })).terms.length, 103);
+});
+
+test('a genesis file can spell its list of fishermen in any case and order', () => {
+  const listed = (list: string) => genesisOf({ protocol_version: 2, params: { fisherman_allow_list: list } }).params;
+  const sorted = [owner, keeper].sort();
+  assert.deepEqual(listed(`0x${sorted[1]!.toUpperCase()}, ${sorted[0]}`), listed(sorted.join()));
 });

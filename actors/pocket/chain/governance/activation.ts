@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { relayRulesOf } from '../relays/relay-rules.ts';
 import { addedByRelays, DEFAULT_OWNER, decodeParam, isOwnerParam, V2_PARAMS } from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
+import { findOversizedTerms } from './conditions.ts';
 import {
   featureEntry,
   listFeatures,
@@ -45,7 +46,10 @@ export function scheduleOf(
     throw new CodedError('UPGRADE_CONFIG_INVALID', `upgrade_v2 in config.json is invalid: ${fix}.`, { ...upgradeV2 });
   };
   if (protocolVersion(genesis.params) > 1) refuse('remove it, because this network began at protocol version 2');
-  const { from, blocksPerSession } = relayRulesOf(genesis, configured ?? (genesis.hasRelays ? null : 0))!;
+  const rules = relayRulesOf(genesis, configured ?? (genesis.hasRelays ? null : 0))!;
+  if (findOversizedTerms(rules) !== null)
+    refuse('remove it, because this network keeps too many sessions open for version 2');
+  const { from, blocksPerSession } = rules;
   const height = BigInt(upgradeV2.height);
   if (height % blocksPerSession !== 0n) refuse(`the height must be a session start, a multiple of ${blocksPerSession}`);
   if (height < from) refuse(`the height must be at least relays_from_height, ${from}`);

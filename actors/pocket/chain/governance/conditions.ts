@@ -1,4 +1,5 @@
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { type RelayRules, relayRules } from '../relays/relay-rules.ts';
 import { sessionRules } from '../relays/session-rules.ts';
 import { sessionWindows } from '../relays/windows.ts';
@@ -9,6 +10,10 @@ import { listFeatures, type Params, pendingUpgrade } from './protocol-state.ts';
 
 /** Every open session adds a term to the actors that change in it, and a state value has a size limit. */
 const MAX_OPEN_SESSIONS = 16n;
+
+/** A term with the largest price table, rounded up. */
+const SERVICE_TERM_BYTES = 5_000;
+const STAKED_WITH_TERMS = ['app', 'servicer', 'fisherman', 'gateway'];
 
 /** The chain in the block that changes a parameter. */
 export interface ChainMoment {
@@ -49,6 +54,21 @@ export function findConflict(name: string, params: Params, moment: ChainMoment):
   }
   const conditions = [...staticConditions(params, next), ...sessionConditions(params, next, moment)];
   return conditions.find(({ names, holds }) => !holds && names.includes(name))?.fix ?? null;
+}
+
+/**
+ * Checks the parameters that a network enters version 2 with. They need not meet the conditions, but an actor or a service
+ * with a term for every open session must fit a state value, or no block could store it.
+ * @returns how to fix them, or null if they fit
+ */
+export function findOversizedTerms({ params, blocksPerSession, offsets, maxGateways }: RelayRules): string | null {
+  const chains = STAKED_WITH_TERMS.map((actor) => Number(params.get(`${actor}_max_chains`) ?? 0));
+  // Governance can raise both limits to 100. A service ID takes 6 bytes, a gateway 22, and the other fields at most 400.
+  const actorBytes = 400 + 6 * Math.min(1_000, Math.max(100, ...chains)) + 22 * Math.max(100, maxGateways);
+  const most = Math.floor(MAX_VALUE_BYTES / Math.max(SERVICE_TERM_BYTES, actorBytes)) - 2;
+  const { lastSettlement } = sessionWindows({ height: 0n, blocks: blocksPerSession }, offsets);
+  if (lastSettlement / blocksPerSession < most) return null;
+  return `a session must be settled within ${most} sessions. Shorten the windows or lengthen the session`;
 }
 
 /** The conditions that the parameters alone decide. relay-rules.ts has those that also hold in version 1. */

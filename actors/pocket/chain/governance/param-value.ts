@@ -1,4 +1,4 @@
-import { toHex } from '../encoding/hex.ts';
+import { normalizeHex, toHex } from '../encoding/hex.ts';
 import { DEFAULT_OWNER, isOwnerParam } from '../state/params.ts';
 import { isPoolAddress } from '../state/pools.ts';
 import { PARAM_SPECS } from './parameters.ts';
@@ -21,6 +21,17 @@ export function checkParamValue(name: string, value: string): string | null {
   const list = splitAddresses(value);
   const isValid = list.length <= type.max && list.every((one, i) => ADDRESS.test(one) && one > (list[i - 1] ?? ''));
   return isValid ? null : `expected at most ${type.max} different addresses, ascending and separated by commas`;
+}
+
+/** The state stores values as text, so each has one spelling: lower-case addresses without 0x, in ascending order. */
+export function normalizeParamValue(name: string, text: string): string {
+  if (isOwnerParam(name)) return normalizeHex(text);
+  if (PARAM_SPECS.get(name)?.type.kind !== 'addresses') return text;
+  const addresses = text.split(',').map((one) => normalizeHex(one.trim()));
+  return [...new Set(addresses)]
+    .filter((one) => one !== '')
+    .sort()
+    .join(',');
 }
 
 /** How to fix an address that could never govern; null if it can. */

@@ -6,7 +6,7 @@ import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText } from '../encoding/text.ts';
-import { checkParamValue, MAX_PARAM_CHARACTERS } from '../governance/param-value.ts';
+import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../governance/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import {
@@ -126,18 +126,13 @@ const paramValue = z.union(
   `expected a whole number, or a string of at most ${MAX_PARAM_CHARACTERS} characters`,
 );
 
-/** Normalizes owner addresses, because the state stores them as text and each value must have one encoding. */
-function plainOwners(values: Record<string, string>): Record<string, string> {
-  const plain = ([name, value]: [string, string]): [string, string] => [
-    name,
-    isOwnerParam(name) ? normalizeHex(value) : value,
-  ];
-  return Object.fromEntries(Object.entries(values).map(plain));
+function normalizeParams(values: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, normalizeParamValue(name, value)]));
 }
 
 const params = z
   .record(z.string(), paramValue)
-  .overwrite(plainOwners)
+  .overwrite(normalizeParams)
   .superRefine((values, context) => {
     for (const [name, value] of Object.entries(values)) {
       const fix = paramFix(name, value);

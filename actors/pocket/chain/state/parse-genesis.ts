@@ -2,7 +2,9 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { findOversizedTerms } from '../governance/conditions.ts';
 import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
+import { hasRule } from '../governance/versions.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from './account.ts';
 import { type Actor, isActive } from './actor.ts';
@@ -97,8 +99,14 @@ function checkWhole(genesis: Genesis): void {
       'set a stake above 0: with vote_weight "stake", no validator would have voting power',
     );
   }
-  if (genesis.hasRelays) relayRules(genesis.params, 0n);
+  if (genesis.hasRelays) checkRelayParams(genesis.params);
   checkSupply(genesis);
+}
+
+function checkRelayParams(params: Params): void {
+  const rules = relayRules(params, 0n);
+  const fix = hasRule(rules.version, 'services') ? findOversizedTerms(rules) : null;
+  if (fix !== null) throw invalid('params.blocks_per_session', params.get('blocks_per_session'), fix);
 }
 
 /** Bounding the supply bounds every balance. Stakes are counted in the pools. */
