@@ -99,8 +99,7 @@ function rankPreimage(seed: Uint8Array, address: Uint8Array): Uint8Array {
 export function assignSeats<T>(line: readonly T[], id: Uint8Array, seats: number, near: readonly T[] = []): T[] {
   const drawn = new DataView(id.buffer, id.byteOffset).getBigUint64(0);
   const first = stretch(near, drawn, Math.floor(seats / 2));
-  const others = stretch(line, drawn, seats + first.length).filter((one) => !first.includes(one));
-  return [...first, ...others].slice(0, seats);
+  return [...new Set([...first, ...stretch(line, drawn, seats)])].slice(0, seats);
 }
 
 function stretch<T>(line: readonly T[], drawn: bigint, length: number): T[] {
