@@ -8,6 +8,7 @@ import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
+import { dropOutdated } from './core/admission.ts';
 import type { BlockLimits } from './core/block-space.ts';
 import { type Dropped, Mempool } from './core/mempool.ts';
 import { type PreparedTransaction, payersOf } from './core/prepared-transaction.ts';
@@ -158,10 +159,12 @@ export class MempoolSync {
   }
 
   #moveTo(height: bigint, params: Params): void {
+    const isChanged = params !== this.#params;
     this.#height = height;
     this.#params = params;
     this.#rules = rulesAt(this.#genesisRules, params, height + 1n);
     this.#left('expired', this.mempool.expire(height + 1n));
+    if (isChanged) this.#left('outdated', dropOutdated(this.mempool, this.#rules, height + 1n));
   }
 
   #dropUnpayable(sender: string, balance: bigint): void {

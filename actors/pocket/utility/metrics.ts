@@ -20,7 +20,7 @@ export function utilityMetrics(registry: Registry) {
     }),
     dropped: new Counter({
       name: 'potoroo_mempool_dropped_total',
-      help: 'Transactions dropped from the mempool without being committed, by reason (expired, unpayable, unfunded, superseded)',
+      help: 'Transactions dropped from the mempool without being committed, by reason (expired, unpayable, unfunded, superseded, outdated)',
       labelNames: ['reason'],
       registers,
     }),

@@ -2,8 +2,13 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { isGovernanceMessage } from '../../chain/transactions/governance-messages.ts';
 import { checkGovernanceMessage } from './governance/messages.ts';
 import { costOf } from './ledger.ts';
-import type { Mempool } from './mempool.ts';
-import { type PreparedTransaction, requireBoundClaim, requirePrintableUrl } from './prepared-transaction.ts';
+import type { Dropped, Mempool } from './mempool.ts';
+import {
+  checkStatelessRules,
+  type PreparedTransaction,
+  requireBoundClaim,
+  requirePrintableUrl,
+} from './prepared-transaction.ts';
 import type { RecentBlocks } from './recent-blocks.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import { validateSubmission } from './relays/submissions.ts';
@@ -49,6 +54,24 @@ export function checkGovernance(
     sessions: tip.relays!.sessions,
     daoBalance: tip.daoBalance,
   });
+}
+
+/**
+ * After a parameter change or an upgrade, drops the pending transactions that the new rules refuse. They would otherwise
+ * be tried for every proposal until they expire, and outdated evidence would keep out its replacement.
+ */
+export function dropOutdated(mempool: Mempool, rules: LedgerRules, height: bigint): Dropped[] {
+  const isOutdated = (prepared: PreparedTransaction): boolean => {
+    try {
+      checkStatelessRules(prepared, rules, height);
+      return false;
+    } catch (error) {
+      if (error instanceof CodedError) return true;
+      throw error;
+    }
+  };
+  const outdated = mempool.page(0, mempool.size).filter(isOutdated);
+  return mempool.drop(outdated.map(({ hashHex }) => hashHex));
 }
 
 /** @throws CodedError TX_DUPLICATE */
