@@ -130,7 +130,12 @@ const network = new LocalNetwork(
   join(directory, 'net'),
   ...['--validators', '1', '--no-fisherman', '--genesis', genesis, '--service', `${SERVICE}=${backendUrl}`],
 );
-const failed = await run(network).finally(() => Promise.all([network.end(), closeHttp(backend)]));
+let failed: string[];
+try {
+  failed = await run(network);
+} finally {
+  await Promise.all([network.end(), closeHttp(backend)]);
+}
 for (const name of failed) say(`failed: ${name}`);
 if (failed.length === 0) rmSync(directory, { recursive: true });
 else say(`The network is in ${directory}.`);
