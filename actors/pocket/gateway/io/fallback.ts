@@ -4,7 +4,7 @@ import { type HttpCallResult, HttpClient } from '../../../../runtime/http/client
 import { decodeBody } from '../../../../runtime/http/content-coding.ts';
 import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
 import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
-import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
+import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import type { Settings } from '../core/settings.ts';
@@ -13,7 +13,7 @@ import type { RelayOutcome, SendOptions } from '../transport/types.ts';
 const CONNECTIONS = 64;
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location']);
 /** The body is decompressed here, and `link` would reveal the endpoint's path. */
-const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link', 'via']);
+const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link']);
 
 /** The operator's own endpoints, which are called without a relay. Their addresses and credentials never reach a client. */
 export class Fallbacks {
@@ -43,20 +43,16 @@ class Endpoint {
   readonly #url: BackendUrl;
   readonly #http: HttpClient;
   readonly #maxBytes: number;
-  /** For headers and errors. A result is not searched for short credentials, which may occur in it by chance. */
-  readonly #strict: Redactor;
-  readonly #results: Redactor;
+  readonly #masks: ResponseMasks;
   readonly #log: Logger;
   /** Ensures that an outage is logged once. */
   #isDown = false;
 
   constructor(url: string, maxBytes: number, log: Logger) {
-    const { credentials, shortCredentials, addresses } = findSecrets([url], {});
     this.#url = new BackendUrl(url);
     this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes });
     this.#maxBytes = maxBytes;
-    this.#strict = new Redactor([...credentials, ...shortCredentials, ...addresses]);
-    this.#results = new Redactor([...credentials, ...addresses]);
+    this.#masks = new ResponseMasks(findSecrets([url], {}));
     this.#log = log;
   }
 
@@ -87,11 +83,12 @@ class Endpoint {
 
   async #toOutcome({ status, headers: received, body: raw }: HttpCallResult, path: string): Promise<RelayOutcome> {
     const coding = raw.length === 0 ? '' : String(received['content-encoding'] ?? '');
-    const body = (status >= 300 ? this.#strict : this.#results).bytes(await decodeBody(coding, raw, this.#maxBytes));
+    const body = this.#masks.body(status, await decodeBody(coding, raw, this.#maxBytes));
     const headers = Object.entries(received).flatMap(([name, values]): HttpHeader[] =>
       [values ?? []].flat().flatMap((text) => {
         const value = LINK_HEADERS.has(name) ? this.#url.toClientLink(text, path) : text;
-        return value === null || DROPPED_HEADERS.has(name) ? [] : { name, value: this.#strict.text(value) };
+        if (value === null || DROPPED_HEADERS.has(name) || UPSTREAM_HEADER.test(name)) return [];
+        return { name, value: this.#masks.strict.text(value) };
       }),
     );
     const response = toClientResponse({ status, headers, body });

@@ -3,10 +3,10 @@ import type { HttpCallResult } from '../../../../runtime/http/client.ts';
 import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
 import type { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
 import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
+import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
 import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import type { BackendConfig } from '../config.ts';
-import { toByteText } from '../core/json-spans.ts';
 
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
 /** One entry of a `link` header: its target and its parameters. */
@@ -19,33 +19,25 @@ const BYTE_HEADERS: ReadonlySet<string> = new Set([
   'content-digest',
   'repr-digest',
 ]);
-/** These name the backend's machines by addresses that the configuration does not contain. */
-const UPSTREAM_HEADER = /^(?:via|x-served-by|x-(?:backend|upstream|forwarded)(?:-.*)?|x-real-ip|forwarded)$/;
-/** The `error` member of a JSON-RPC response follows only its version and id. */
-const ERROR_START_BYTES = 96;
 const EMPTY = new Uint8Array();
 
 /** Turns a backend's response into one for the client, without the backend's address and credentials. */
 export class ResponseFilter {
   readonly #url: BackendUrl;
-  /** For headers and error responses. */
-  readonly #strict: Redactor;
-  /** For results, in which a short credential may be a coincidence. */
-  readonly #results: Redactor;
+  readonly #masks: ResponseMasks;
   readonly #credentials: Redactor;
 
   constructor({ url, ws_url, headers, mask_results }: BackendConfig, backendUrl: BackendUrl) {
-    const { credentials, shortCredentials, addresses } = findSecrets([url, ws_url || url], headers);
+    const secrets = findSecrets([url, ws_url || url], headers);
     this.#url = backendUrl;
-    this.#strict = new Redactor([...credentials, ...shortCredentials, ...addresses]);
-    this.#results = new Redactor(mask_results ? [...credentials, ...addresses] : []);
-    this.#credentials = new Redactor([...credentials, ...shortCredentials]);
+    this.#masks = new ResponseMasks(secrets, mask_results);
+    this.#credentials = new Redactor([...secrets.credentials, ...secrets.shortCredentials]);
   }
 
   response({ method, path }: HttpRequest, result: HttpCallResult): HttpResponse {
     const { status } = result;
     const hasNoBody = method === 'HEAD' || status === 204 || status === 304;
-    const body = hasNoBody ? EMPTY : this.#redactorFor(status, result.body).bytes(result.body);
+    const body = hasNoBody ? EMPTY : this.#masks.body(status, result.body);
     const isDecoded = result.headers['content-encoding'] !== undefined;
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
     const headers: HttpHeader[] = [];
@@ -53,7 +45,7 @@ export class ResponseFilter {
       if ((isChanged && BYTE_HEADERS.has(name)) || UPSTREAM_HEADER.test(name)) continue;
       const rewritten =
         isChanged && name === 'etag' ? value.replace(/^"/, 'W/"') : this.#rewriteLinks(name, value, path);
-      if (rewritten !== null) headers.push({ name, value: this.#strict.text(rewritten) });
+      if (rewritten !== null) headers.push({ name, value: this.#masks.strict.text(rewritten) });
     }
     // Here the length is that of the resource, so the gateway cannot derive it from the body.
     const length = result.headers['content-length'];
@@ -64,7 +56,7 @@ export class ResponseFilter {
 
   /** Destroying the result destroys the source. */
   stream(source: Readable): Readable {
-    const mask = this.#results.stream();
+    const mask = this.#masks.results.stream();
     const masking = new Transform({
       transform: (chunk: Buffer, _encoding, done) => done(null, mask(chunk)),
       flush: (done) => done(null, mask(null)),
@@ -74,18 +66,12 @@ export class ResponseFilter {
   }
 
   message(message: Uint8Array): Uint8Array {
-    return this.#redactorFor(200, message).bytes(message);
+    return this.#masks.body(200, message);
   }
 
   /** The operator's log may contain the backend's address, but not its credentials. */
   logText(text: string): string {
     return this.#credentials.text(text);
-  }
-
-  /** JSON-RPC sends its errors with status 200. */
-  #redactorFor(status: number, body: Uint8Array): Redactor {
-    const start = toByteText(body.subarray(0, ERROR_START_BYTES));
-    return status >= 300 || (start.includes('"error"') && !start.includes('"result"')) ? this.#strict : this.#results;
   }
 
   #rewriteLinks(name: string, value: string, path: string): string | null {
