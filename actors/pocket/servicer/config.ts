@@ -48,7 +48,9 @@ const backendSchema = z.strictObject({
     .min(0)
     .max(100_000)
     .default(1_024)
-    .describe('Maximum number of open streams and WebSockets to the backend, in addition to `connections`.'),
+    .describe(
+      'Maximum number of open streams and WebSockets to the backend, in addition to `connections`. Further HTTP streams may use half of those.',
+    ),
   backend_batch: z
     .int()
     .min(0)

@@ -2,7 +2,7 @@
 export const RELAY_TRANSPORT_ERRORS = {
   RELAY_CANCELLED: 'The client left, or another servicer answered first.',
   RELAY_NO_ROOM:
-    'The answer did not fit into servicer.max_buffered_bytes, or into the response to its batch. It was not paid. Retry shortly.',
+    'The answer did not fit into servicer.max_buffered_bytes, max_streams or the response to its batch. It was not paid. Retry shortly.',
   RELAY_STREAMS_UNSUPPORTED:
     'The servicer accepts no WebSocket on /v1/relays. Its operator must upgrade it, or let its reverse proxy forward upgrades.',
   RELAY_BACKEND_CLOSED: "The servicer's backend closed the stream or WebSocket.",

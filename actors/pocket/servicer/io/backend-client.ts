@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, isIP } from 'node:net';
+import type { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { WebSocket } from 'ws';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
@@ -33,6 +34,8 @@ export class BackendClient {
   /** Names of the configured headers. A client cannot add a second value to them. */
   readonly #configuredNames: ReadonlySet<string>;
   #streams = 0;
+  /** Streams beyond max_streams, which hold a request's connection. */
+  #extraStreams = 0;
 
   /** @throws BACKEND_CA_UNREADABLE */
   constructor(config: BackendConfig) {
@@ -62,7 +65,10 @@ export class BackendClient {
     return { method, path: this.url.toTarget(path), headers: list, body: body.length === 0 ? null : body };
   }
 
-  /** Sends a request once a connection is free. The result is decompressed, but keeps its `content-encoding` header. */
+  /**
+   * Sends a request once a connection is free. The result is decompressed, but keeps its `content-encoding` header.
+   * @throws RELAY_NO_ROOM for one stream too many
+   */
   async send(request: BackendRequest, options: SendOptions): Promise<HttpCallResult> {
     const timeoutMs = this.#requests.tryTake() ? options.timeoutMs : await this.#waitInQueue(options);
     let result: HttpCallResult | undefined;
@@ -72,15 +78,7 @@ export class BackendClient {
       if (result?.stream === undefined) this.#requests.release();
     }
     const { body, stream } = result;
-    if (stream !== undefined) {
-      // A stream beyond max_streams cannot be refused any more, so it keeps its place among the requests.
-      const isExtra = this.#streams++ >= this.#config.max_streams;
-      if (!isExtra) this.#requests.release();
-      stream.once('close', () => {
-        this.#streams--;
-        if (isExtra) this.#requests.release();
-      });
-    }
+    if (stream !== undefined) this.#adopt(stream);
     const coding = result.headers['content-encoding']?.toString();
     if (coding === undefined || (stream === undefined && body.length === 0)) return result;
     if (stream === undefined)
@@ -144,6 +142,29 @@ export class BackendClient {
 
   close(): Promise<void> {
     return this.#http.close();
+  }
+
+  /**
+   * A request has been executed when it turns out to be a stream, so one beyond max_streams keeps its connection. Half of the
+   * connections stay free of them, because streams can last for hours.
+   */
+  #adopt(stream: Readable): void {
+    const { connections, max_streams } = this.#config;
+    const isExtra = this.#streams - this.#extraStreams >= max_streams;
+    if (isExtra && 2 * (this.#extraStreams + 1) > connections) {
+      stream.destroy();
+      this.#requests.release();
+      throw new CodedError('RELAY_NO_ROOM', 'Too many streams are open.');
+    }
+    this.#streams++;
+    if (isExtra) this.#extraStreams++;
+    else this.#requests.release();
+    stream.once('close', () => {
+      this.#streams--;
+      if (!isExtra) return;
+      this.#extraStreams--;
+      this.#requests.release();
+    });
   }
 
   /** Returns the time that is left for the request. */

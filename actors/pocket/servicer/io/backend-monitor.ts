@@ -59,8 +59,9 @@ export class BackendMonitor {
 
   onError(error: unknown, isCheck = false): void {
     const { code, message, data } = toErrorRecord(error);
-    // These are caused by the client.
-    if (this.#isStopped || code === 'HTTP_ABORTED' || (code === 'HTTP_TOO_LARGE' && !isCheck)) return;
+    const isCausedByClient =
+      code === 'HTTP_ABORTED' || code === 'RELAY_NO_ROOM' || (code === 'HTTP_TOO_LARGE' && !isCheck);
+    if (this.#isStopped || isCausedByClient) return;
     const { filter, log, countFailure } = this.#options;
     const cause = String(data.cause ?? code);
     countFailure(cause);

@@ -260,6 +260,17 @@ test('a stream arrives event by event, masked, without blocking other calls, and
   assert.equal(backend.streams, 0);
 });
 
+test('streams never take all connections from ordinary calls', async (t) => {
+  const { host } = await listen(t, (response, { url }) =>
+    url === '/' ? response.end('ok') : response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders(),
+  );
+  const { call } = open(t, { url: `http://${host}`, connections: 2, max_streams: 1 });
+  const codes = [];
+  for (let i = 0; i < 4; i++) codes.push((await call({ path: '/events' }, { canStream: true })).code);
+  assert.deepEqual(codes, [ANSWER.SERVED, ANSWER.SERVED, ANSWER.NO_ROOM, ANSWER.NO_ROOM]);
+  assert.equal((await call()).body, 'ok');
+});
+
 test('a stream that the backend breaks off fails its reader', async (t) => {
   let streaming: ServerResponse;
   const { host } = await listen(t, (response) => {

@@ -173,5 +173,6 @@ function isStream(status: number, headers: IncomingHttpHeaders): boolean {
 function toAnswerCode(error: unknown): number {
   const { code, data } = toErrorRecord(error);
   if (code === 'HTTP_UNREACHABLE' || (code === 'HTTP_ABORTED' && !data.isSent)) return ANSWER.BACKEND_DOWN;
+  if (code === 'RELAY_NO_ROOM') return ANSWER.NO_ROOM;
   return code === 'HTTP_TOO_LARGE' ? ANSWER.ANSWER_TOO_LARGE : ANSWER.BACKEND_TIMEOUT;
 }

@@ -11,6 +11,8 @@ const MIN_JOINED_TIMEOUT_MS = 250;
 const MAX_JOINED_BYTES = 2 ** 20;
 /** Joining pauses this long after a joined call fails, because each failure doubles the backend's work. */
 const PAUSE_MS = 10_000;
+/** The pause after the backend has refused a batch. It is not for ever, because a client's path or header may have been the cause. */
+const REFUSED_PAUSE_MS = 600_000;
 /** Statuses that say nothing about whether the backend accepts batches. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
 /** These describe the joined body, not its parts. */
@@ -40,6 +42,7 @@ export class CallJoiner {
   /** Calls are joined only if their paths and headers are identical, so no client's headers apply to another's call. */
   #groups = new Map<string, { readonly request: BackendRequest; readonly waiting: Waiting[] }>();
   #pausedUntilMs: number;
+  #hasLoggedRefusal = false;
 
   constructor(options: CallJoinerOptions) {
     this.#options = options;
@@ -85,7 +88,7 @@ export class CallJoiner {
     );
     if (TRANSIENT_STATUSES.has(status)) return this.#pause();
     const bodies = status === 200 ? splitResponses(calls, body) : null;
-    if (bodies === null) return this.#turnOff(status);
+    if (bodies === null) return this.#onRefusal(status);
     const answered = bodies.filter((one) => one !== null).length;
     if (answered === 0) return this.#pause();
     joined.inc(answered);
@@ -93,15 +96,15 @@ export class CallJoiner {
     return bodies.map((one) => one && { status, headers: shared, body: one });
   }
 
-  #pause(): [] {
-    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, performance.now() + PAUSE_MS);
+  #pause(durationMs = PAUSE_MS): [] {
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, performance.now() + durationMs);
     return [];
   }
 
-  #turnOff(status: number): [] {
-    if (Number.isFinite(this.#pausedUntilMs))
-      this.#options.log.info({ status }, 'backend refused a JSON-RPC batch: its calls are no longer joined');
-    this.#pausedUntilMs = Number.POSITIVE_INFINITY;
-    return [];
+  #onRefusal(status: number): [] {
+    if (!this.#hasLoggedRefusal)
+      this.#options.log.info({ status }, 'backend refused a JSON-RPC batch: joining pauses for ten minutes each time');
+    this.#hasLoggedRefusal = true;
+    return this.#pause(REFUSED_PAUSE_MS);
   }
 }

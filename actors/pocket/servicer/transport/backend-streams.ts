@@ -1,5 +1,6 @@
 import { finished, type Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { PART_FLAG, STREAM_METHOD } from '../../chain/relays/frames.ts';
 import { ANSWER, encodeHttpResponse } from '../../chain/relays/relay.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
@@ -10,6 +11,9 @@ import type { OutboundStream, StreamInput } from './outbound-stream.ts';
 const SEND_TIMEOUT_MS = 10_000;
 /** The time that a backend has to complete the closing handshake. */
 const CLOSE_TIMEOUT_MS = 1_000;
+/** Pings find a backend that is frozen or cut off, and keep a proxy from closing an idle socket. */
+const PING_TICKS = 10_000 / TICK_MS;
+const SILENCE_TICKS = 30_000 / TICK_MS;
 /** WebSocket close codes: a normal closure, and a connection that ended without a close frame. */
 const NORMAL_CLOSURE = 1_000;
 const ABNORMAL_CLOSURE = 1_006;
@@ -25,13 +29,19 @@ export function pipeBody(body: Readable, stream: OutboundStream): StreamInput {
 export class BackendSocket implements StreamInput {
   readonly stream: OutboundStream;
   readonly #webSocket: WebSocket;
-  readonly #backend: Backend;
+  readonly #backend: Pick<Backend, 'canSend' | 'redact'>;
+  #silentTicks = 0;
 
-  constructor(webSocket: WebSocket, backend: Backend, stream: OutboundStream) {
+  constructor(webSocket: WebSocket, backend: Pick<Backend, 'canSend' | 'redact'>, stream: OutboundStream) {
     this.stream = stream;
     this.#webSocket = webSocket;
     this.#backend = backend;
+    const onLife = (): void => {
+      this.#silentTicks = 0;
+    };
+    webSocket.on('ping', onLife).on('pong', onLife);
     webSocket.on('message', (data: Buffer, isBinary) => {
+      onLife();
       stream.push(backend.redact(data), PART_FLAG.ENDS_MESSAGE | (isBinary ? PART_FLAG.BINARY : 0));
     });
     webSocket.once('close', (closeCode) => {
@@ -62,6 +72,13 @@ export class BackendSocket implements StreamInput {
         resolve(error ? ANSWER.BACKEND_TIMEOUT : ANSWER.SERVED);
       });
     });
+  }
+
+  tick(): void {
+    // A paused socket cannot hear the backend.
+    if (this.#webSocket.isPaused) return;
+    if (++this.#silentTicks > SILENCE_TICKS) this.#webSocket.terminate();
+    else if (this.#silentTicks % PING_TICKS === 0) this.#webSocket.ping();
   }
 
   pause(): void {

@@ -22,6 +22,8 @@ export interface StreamInput {
   pause(): void;
   resume(): void;
   destroy(): void;
+  /** Called once a second. */
+  tick?(): void;
 }
 
 /** Sends a backend's stream to the gateway in sealed intervals, as far as credit and payment allow. */
@@ -131,6 +133,7 @@ export class OutboundStream implements FrameSource {
 
   tick(): void {
     const ticks = this.#ticks;
+    this.#input.tick?.();
     if (this.#intervals.isOpen) ticks.interval++;
     if (this.#waitsFor !== undefined && ++ticks.waiting > WAIT_TICKS[this.#waitsFor])
       this.#abort({ reason: this.#waitsFor });
