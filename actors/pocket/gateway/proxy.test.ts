@@ -147,21 +147,29 @@ describe('tries', () => {
     await fetch(`${url}/broadcast_tx_sync?tx=0x01`);
     assert.equal(three.received.length, 2);
     assert.match((await post(url, callOf('eth_call'))).json.result, /^\/rpc\?\*+$/);
-    assert.equal(three.received.at(-1)!.request.headers.authorization, `Basic ${btoa('user:secret')}`);
+    assert.equal(three.received.find(({ backend }) => backend === 3)!.request.headers.authorization, `Basic ${btoa('user:secret')}`);
     assert.equal((await post(`${root}/v1/x001`, callOf('eth_sendRawTransaction'))).status, 200, 'without a session');
+  });
+
+  test("an error of the fallback URL shows neither a short password nor the provider's machines", async () => {
+    const fallback_url = three.backendUrls[3]!.replace('//', '//user:secret@');
+    const { root } = await startGateway({ services: { x001: { fallback_url } } });
+    three.reset(({ response }) => response.setHeader('x-served-by', 'node-7').end('{"id":7,"error":"secret"}'));
+    const { json, headers } = await post(`${root}/v1/x001`, callOf('eth_call'));
+    assert.deepEqual([json.error, headers.get('x-served-by')], ['******', null]);
   });
 
   test('the deadline and a client that leaves both cancel the backend call', async () => {
     const { url, reload } = await startGateway();
     const leave = new AbortController();
-    three.reset(() => leave.abort());
-    await assert.rejects(post(url, callOf('eth_call'), { signal: leave.signal }));
-    const { response } = three.received[0]!;
+    three.reset(({ call }) => call?.id === 'left' && leave.abort());
+    await assert.rejects(post(url, callOf('eth_call', [], 'left'), { signal: leave.signal }));
+    const { response } = three.received.find(({ call }) => call?.id === 'left')!;
     if (!response.destroyed) await once(response, 'close');
     await reload({ services: { '0021': { timeout_ms: 100 } } });
     const late = await post(url, [callOf('eth_call', [], 'a'), callOf('eth_call', [], 'b')]);
     assert.deepEqual([late.status, late.json.map(({ id }: { id: string }) => id)], [502, ['a', 'b']]);
-    assert.ok(three.received.every(({ call }, i) => i === 0 || call?.id === 'a'));
+    assert.equal(three.received.filter(({ call }) => call?.id === 'left').length, 1);
   });
 
   test('a hedge answers while the first servicer hangs', async () => {
@@ -175,12 +183,14 @@ describe('tries', () => {
     const { url } = await startGateway({
       services: { '0021': { denied_servicers: [third], preferred_servicers: [first] } },
     });
-    const pinned = await post(url, callOf('eth_call'), { headers: { 'relay-servicer': second } });
+    const pinned = await post(url, callOf('eth_gasPrice'), { headers: { 'relay-servicer': second } });
     const { meta } = decodeCountedRelay(Buffer.from(pinned.headers.get('relay-record')!, 'base64'));
     assert.deepEqual([pinned.json.result, toHex(decodeRelayMeta(meta).servicer)], [1, second]);
-    const usual = await post(url, callOf('eth_call'));
+    const usual = await post(url, callOf('eth_gasPrice'));
     assert.deepEqual([usual.json.result, usual.headers.get('relay-record')], [0, null]);
-    const [pinnedHeaders, usualHeaders] = three.received.map(({ request }) => ({ ...request.headers, host: '' }));
+    // A cancelled call of an earlier test can still arrive.
+    const own = three.received.filter(({ call }) => call?.method === 'eth_gasPrice');
+    const [pinnedHeaders, usualHeaders] = own.map(({ request }) => ({ ...request.headers, host: '' }));
     assert.deepEqual(pinnedHeaders, usualHeaders);
     assert.equal((await post(url, callOf('eth_call'), { headers: { 'relay-servicer': third } })).status, 409);
   });
@@ -210,6 +220,20 @@ describe('quality of service', () => {
       answer();
     });
     await waitForState(root, 0, 'state', 'slow', ask);
+  });
+
+  test("a client's wrong path, or its choice of a servicer, costs no servicer its traffic", async () => {
+    const [first] = three.addresses as [string];
+    const { url, root } = await startGateway({ services: { '0021': { preferred_servicers: [first] } } });
+    await waitForState(root, 0, 'state', 'healthy', () => post(url, callOf('eth_chainId')));
+    await fetch(`${url}/known`);
+    three.reset(({ request, response }) => response.writeHead(request.method === 'GET' ? 403 : 404).end());
+    assert.equal((await post(`${url}/wrong`, callOf('eth_chainId'))).status, 404);
+    assert.equal((await fetch(`${url}/admin`)).status, 403);
+    assert.equal((await post(url, callOf('eth_chainId'), { headers: { 'relay-servicer': first } })).status, 404);
+    assert.doesNotMatch(JSON.stringify(await readReport(root)), /failing/);
+    await fetch(`${url}/known`);
+    assert.equal((await readReport(root)).services['0021'].servicers[first].state, 'failing');
   });
 
   test('calls for old state go to the archive, and a service that has not opted in is not probed', async () => {

@@ -3,10 +3,12 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
+import { KnownRequests } from './core/known-requests.ts';
 import { Latencies } from './core/latency.ts';
 import { priceWithin } from './core/price-limit.ts';
 import { isBuiltInRead, isRead } from './core/read-calls.ts';
-import { checkResponse } from './core/response-check.ts';
+import { Reputation } from './core/reputation.ts';
+import { checkResponse, OUTAGES } from './core/response-check.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import type { BatchSender } from './io/batch-sender.ts';
@@ -27,6 +29,7 @@ const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
 const SERVICERS_TIME_SHARE = 2 / 3;
 /** Takes the place of a servicer's address for the fallback URL. */
 const FALLBACK = 'fallback';
+const STREAM_TYPE = /event-stream|ndjson/i;
 
 export interface RelayerOptions {
   readonly picker: RoutePicker;
@@ -48,7 +51,8 @@ export interface RelayCall {
   readonly untilMs?: number | undefined;
   /** If set, only the servicer with this address is asked, once. */
   readonly servicer?: string | undefined;
-  readonly wantsRecord?: boolean | undefined;
+  /** True if the client chose the servicer. It gets the relay's record, and the outcome does not change the servicer's score. */
+  readonly isClientsChoice?: boolean | undefined;
 }
 
 export interface RelayResult extends RelaySuccess {
@@ -72,6 +76,8 @@ interface Delivery {
   readonly owners: Set<string>;
   /** For each servicer that has rejected a session: the height of that session. */
   readonly rejections: Map<string, bigint>;
+  /** Set while a request for a stream looks for a servicer that can stream: the addresses of those that cannot. */
+  withoutStreams: Set<string> | undefined;
   /** True once a backend may have executed the request. */
   mayBeDone: boolean;
   /** The latest response that was not an answer. The client gets it if nobody does better. */
@@ -83,6 +89,7 @@ interface Delivery {
 export class Relayer {
   readonly #parts: RelayerOptions;
   readonly #latencies = new Latencies();
+  readonly #known = new KnownRequests();
   readonly #decompressor = new Decompressor();
   readonly #probes: Probes;
 
@@ -123,6 +130,7 @@ export class Relayer {
       payload: encodeHttpRequest(request),
       owners: new Set(),
       rejections: new Map(),
+      withoutStreams: call.servicer === undefined && acceptsStream(request) ? new Set() : undefined,
       mayBeDone: false,
       lastFailure: 'no servicer is available',
     };
@@ -133,6 +141,11 @@ export class Relayer {
     let sessionRetries = 0;
     while (call.servicer !== FALLBACK && this.#canTry(delivery)) {
       const seat = await this.#pick(delivery);
+      if (seat === undefined && delivery.withoutStreams?.size) {
+        // A stream that ends soon also works with POST.
+        delivery.withoutStreams = undefined;
+        continue;
+      }
       if (seat === undefined) {
         if (rejections.size === 0 || owners.size > 0 || ++sessionRetries > MAX_SESSION_RETRIES) break;
         // No session has this height, so they are all asked again.
@@ -191,6 +204,7 @@ export class Relayer {
         exclude: ({ address, owner, route }) =>
           (servicer !== undefined && address !== servicer) ||
           owners.has(owner) ||
+          delivery.withoutStreams?.has(address) === true ||
           rejections.get(address) === route.session.session_height,
         trials: !isFirst ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
         slowAboveMs: this.#latencies.slowAboveMs(delivery.kind),
@@ -204,7 +218,9 @@ export class Relayer {
     }
     if (seat === undefined && servicer !== undefined && isFirst) throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     // The wait for the session may have used up the time.
-    return this.#canTry(delivery) ? seat : undefined;
+    if (seat === undefined || !this.#canTry(delivery)) return undefined;
+    // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
+    return call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
   }
 
   /** Asks a second servicer if the first takes longer than 95 % of such requests do. The first answer cancels the other try. */
@@ -242,13 +258,19 @@ export class Relayer {
   /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
     const { picker, sender, settings, metrics, clock } = this.#parts;
-    const { service, request, wantsRecord } = delivery.call;
+    const { service, request, isClientsChoice: wantsRecord } = delivery.call;
     const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
     const units = priceWithin(delivery.settings.max_compute_units, request.body, seat.route.session.prices);
     const begunMs = clock.monotonicMs();
     delivery.owners.add(seat.owner);
     seat.reputation.begin(begunMs);
-    const sent = await sender.send(seat.route, delivery.payload, units, { timeoutMs, signal, wantsRecord });
+    const needsStream = delivery.withoutStreams !== undefined;
+    const sent = await sender.send(seat.route, delivery.payload, units, {
+      timeoutMs,
+      signal,
+      wantsRecord,
+      needsStream,
+    });
     seat.reputation.end();
     const latencyMs = clock.monotonicMs() - begunMs;
     if ('response' in sent) metrics.units.inc({ service }, Number(units));
@@ -265,11 +287,16 @@ export class Relayer {
     const { isAnswer, fault } = outcome.stream
       ? { isAnswer: true, fault: null }
       : checkResponse(request.rpc, outcome.response);
+    const { status } = outcome.response;
+    // Every backend serves the reads at its root, and they are most requests.
+    const isUsual = delivery.isRead && request.path === '/' && request.rpc.form === 'json-rpc';
     if (fault !== null) {
-      await picker.reportFailure(seat, fault, isAnswer);
+      const isDoubtful = !isUsual && !OUTAGES.has(status) && !this.#known.has(service, request);
+      await picker.reportFailure(seat, fault, { wasNoticed: isAnswer, isDoubtful });
       delivery.poorResult = result;
       return isAnswer ? result : undefined;
     }
+    if (!isUsual && status < 300) this.#known.add(service, request);
     picker.reportSuccess(seat);
     seat.reputation.recordLatency(latencyMs, isSlow);
     this.#latencies.add(delivery.kind, latencyMs);
@@ -277,6 +304,11 @@ export class Relayer {
   }
 
   async #fail(delivery: Delivery, seat: Seat, reason: string): Promise<void> {
+    if (reason === 'RELAY_STREAMS_UNSUPPORTED') {
+      delivery.owners.delete(seat.owner);
+      delivery.withoutStreams?.add(seat.address);
+      return;
+    }
     delivery.lastFailure = reason;
     await this.#parts.picker.reportFailure(seat, reason);
     // Every backend would produce the same large answer.
@@ -291,6 +323,10 @@ export class Relayer {
 /** A request that may have written something is never sent again. */
 function maySend({ call, isRead, mayBeDone }: Delivery): boolean {
   return (isRead || !mayBeDone) && !call.signal?.aborted;
+}
+
+function acceptsStream({ headers }: ParsedRequest): boolean {
+  return headers.some(({ name, value }) => name === 'accept' && STREAM_TYPE.test(value));
 }
 
 /** Clients choose method names, so only known ones are kept apart. */

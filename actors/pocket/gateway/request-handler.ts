@@ -78,7 +78,7 @@ export class RequestHandler implements Handler {
         request,
         untilMs,
         servicer,
-        wantsRecord: servicer !== undefined,
+        isClientsChoice: servicer !== undefined,
         signal: exchange.signal,
       };
       return await this.#relay(incoming, head, call, begunMs);

@@ -7,7 +7,7 @@ import { RateLimiter } from '../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../node-api/session-api.ts';
-import { blame, Scoreboard } from './core/scoreboard.ts';
+import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
@@ -95,14 +95,13 @@ export class RoutePicker {
   /**
    * Accepts any failure, and ignores those that are not the servicer's fault. After one of the SESSION_CODES it resolves when the
    * session has been fetched again. Never rejects.
-   * @param wasNoticed true if the client gets this failure as its answer
    */
-  async reportFailure(seat: Seat, reason: string, wasNoticed = false): Promise<void> {
+  async reportFailure(seat: Seat, reason: string, circumstances: Circumstances = {}): Promise<void> {
     const { sessions, metrics, clock } = this.#parts;
     const { session, service } = seat.route;
     if (reason !== 'RELAY_CANCELLED') metrics.failures.inc({ reason });
     if (SESSION_CODES.has(reason) && (await sessions.hasEnded(session, service))) return;
-    if (blame(seat.reputation, clock.monotonicMs(), reason, wasNoticed)) this.#warn(seat, reason);
+    if (blame(seat.reputation, clock.monotonicMs(), reason, circumstances)) this.#warn(seat, reason);
   }
 
   #warn({ route, address }: Seat, reason: string): void {

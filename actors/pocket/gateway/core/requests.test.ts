@@ -128,7 +128,9 @@ test('the calls of a batch are counted even if it is not valid JSON', () => {
 test("a service's error is an answer, and a refusal or a wrong response is not", () => {
   const [one, rest] = [requestOf('POST /', call('a')), requestOf('GET /')];
   const many = requestOf('POST /', [call('a'), call('a', 'x'), { method: 'notified' }, 5]);
+  const unusual = requestOf('POST /', [call('a'), call('a'), call('a', 2.5), { id: 3, result: 0 }]);
   const error = { code: -5, message: 'no' };
+  const invalid = { code: -32_600, message: 'invalid request' };
   const cases: [typeof one, number, unknown, boolean, string | null][] = [
     [one, 200, { id: 1, result: 0 }, true, null],
     [one, 500, { id: 1, error }, true, null],
@@ -143,6 +145,14 @@ test("a service's error is an answer, and a refusal or a wrong response is not",
     [one, 200, `[${'{},'.repeat(1_100_000)}{}]`, true, null],
     [many, 200, [{ id: 'x' }, { id: null, error }, { id: 1 }], true, null],
     [many, 200, [{ id: 1 }], false, 'ANSWER_FAULTY'],
+    [many, 200, [{ id: 1 }, { id: null, error: invalid }], true, null],
+    [many, 200, [{ id: 1 }, { id: 2 }], false, 'ANSWER_FAULTY'],
+    [one, 500, { id: null, error: invalid }, true, null],
+    [one, 503, { id: null, error: invalid }, false, 'ANSWER_FAULTY'],
+    [unusual, 200, [{ id: 1 }, { id: 2 }], true, null],
+    [unusual, 200, [{ id: 1 }, { message: 'quota' }], false, 'ANSWER_FAULTY'],
+    [requestOf('POST /', call('a', null)), 404, 'no such path', false, 'BACKEND_REFUSED'],
+    [requestOf('POST /', call('a', null)), 404, { id: null, error }, true, null],
     [requestOf('POST /', { method: 'notified' }), 204, '', true, null],
     [rest, 404, '', true, null],
     [rest, 401, '', true, 'BACKEND_REFUSED'],

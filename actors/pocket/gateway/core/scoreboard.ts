@@ -19,9 +19,21 @@ const EXCUSES: ReadonlySet<string> = new Set([
   'RELAY_REQUEST_FORBIDDEN',
 ]);
 
-/** Counts a failure against a servicer. Returns false if it is not at fault. @param wasNoticed true if no retry hid the failure */
-export function blame(reputation: Reputation, nowMs: number, reason: string, wasNoticed: boolean): boolean {
-  if (NO_FAULTS.has(reason) || (EXCUSES.has(reason) && reputation.acceptExcuse())) return false;
+export interface Circumstances {
+  /** True if no retry hid the failure from the client. */
+  readonly wasNoticed?: boolean;
+  /** True if the request may have caused the failure. That counts as an excuse. */
+  readonly isDoubtful?: boolean;
+}
+
+/** Counts a failure against a servicer. Returns false if it is not at fault. */
+export function blame(
+  reputation: Reputation,
+  nowMs: number,
+  reason: string,
+  { wasNoticed = false, isDoubtful = false }: Circumstances = {},
+): boolean {
+  if (NO_FAULTS.has(reason) || ((isDoubtful || EXCUSES.has(reason)) && reputation.acceptExcuse())) return false;
   const penalty = MAJOR_FAULTS.has(reason) ? MAJOR_PENALTY : MINOR_PENALTY;
   reputation.recordFailure(nowMs, { reason, penalty, wasNoticed: wasNoticed || reason === 'RELAY_ANSWER_TOO_LARGE' });
   return true;

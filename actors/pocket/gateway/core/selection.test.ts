@@ -70,7 +70,7 @@ test('a servicer that hangs is avoided before its requests time out', () => {
 
 test('a servicer is not blamed for large answers unless it has no others', () => {
   const reputation = new Reputation();
-  const excuse = (): boolean => blame(reputation, 0, 'RELAY_ANSWER_TOO_LARGE', false);
+  const excuse = (): boolean => blame(reputation, 0, 'RELAY_ANSWER_TOO_LARGE');
   assert.ok(!Array.from({ length: 10 }, excuse).includes(true));
   reputation.recordSuccess(0);
   assert.equal(Array.from({ length: 11 }, excuse).indexOf(true), 10);

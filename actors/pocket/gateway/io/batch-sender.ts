@@ -73,7 +73,8 @@ export class BatchSender {
     const link = this.#linkTo(route);
     if (link === undefined) return UNREACHABLE;
     const relay = new PendingRelay(route, payload, units, options);
-    link.submit(relay);
+    if (options.needsStream) link.submitToSocket(relay);
+    else link.submit(relay);
     const outcome = await relay.outcome;
     if ('reason' in outcome) return outcome;
     const { record, stream } = outcome;

@@ -56,7 +56,7 @@ export class BackendDialer {
       if (seat === undefined) {
         if (!isPatient && !SESSION_CODES.has(reason)) break;
         failed.clear();
-        await sleep(Math.min(RETRY_MS * 2 ** rounds++, untilMs - clock.monotonicMs()));
+        await sleep(Math.max(0, Math.min(RETRY_MS * 2 ** rounds++, untilMs - clock.monotonicMs())));
         continue;
       }
       try {
@@ -77,6 +77,11 @@ export class BackendDialer {
   async isSeated({ address }: Seat): Promise<boolean> {
     const seats = await this.#parts.picker.seats(this.#application, this.#head.service).catch(() => undefined);
     return seats?.some((seat) => seat.address === address) ?? true;
+  }
+
+  /** True if the sync check has found the servicer's backend behind, and the client has not chosen that servicer. */
+  isBehind({ reputation }: Seat): boolean {
+    return reputation.isBehind && this.#head.servicer === undefined;
   }
 
   /** The client chooses the path, and a backend may serve HTTP only, so a failed WebSocket does not lower the servicer's score. */

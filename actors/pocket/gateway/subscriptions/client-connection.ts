@@ -10,7 +10,7 @@ import {
 import { decodeText } from '../../chain/json-rpc/json-text.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { toErrorResponse } from '../core/error-response.ts';
-import { checkResponse } from '../core/response-check.ts';
+import { checkResponse, isRpcResponse } from '../core/response-check.ts';
 import { gatewayError } from '../errors.ts';
 import type { SocketMessage } from '../transport/types.ts';
 import type { BackendDialer, PaidSocket } from './backend-dialer.ts';
@@ -121,10 +121,14 @@ export class ClientConnection {
   async #relay(request: ParsedRequest): Promise<string> {
     const { application, head, signal } = this.#client;
     const { service, servicer } = head;
-    const { response, stream } = await this.#parts.relayer.relay({ application, service, servicer, request, signal });
+    const call = { application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
+    const { response, stream } = await this.#parts.relayer.relay(call);
     stream?.destroy();
     if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
-    if (checkResponse(request.rpc, response).isAnswer && stream === undefined) return decodeText(response.body);
+    // A WebSocket has no statuses, so its client could not match a redirect or an error page to its call.
+    const isRpc = response.status < 300 || isRpcResponse(response.body);
+    if (isRpc && checkResponse(request.rpc, response).isAnswer && stream === undefined)
+      return decodeText(response.body);
     throw gatewayError('GATEWAY_NO_ANSWER', `The backend responded with status ${response.status}.`);
   }
 

@@ -12,6 +12,8 @@ const ID_BYTES = 16;
 const CHECKPOINT_MS = 600_000;
 /** A backend that drops every socket would otherwise be paid in a tight loop. */
 const MIN_MOVE_INTERVAL_MS = 500;
+/** A backend that is behind may be the only one with WebSockets, so leaving it is tried only this often. */
+const BEHIND_MOVE_INTERVAL_MS = 60_000;
 
 export interface SubscriptionListener {
   onEvent(id: string, event: unknown): void;
@@ -31,6 +33,7 @@ export class SubscriptionSet {
   #changes: Promise<unknown> = Promise.resolve();
   #isChecking = false;
   #movedMs = Number.NEGATIVE_INFINITY;
+  #leftBehindMs = Number.NEGATIVE_INFINITY;
   #checkpointMs: number;
 
   constructor(parts: SocketParts, dialer: BackendDialer, listener: SubscriptionListener) {
@@ -82,8 +85,9 @@ export class SubscriptionSet {
     this.#isChecking = true;
     void this.#change(async () => {
       if (socket !== this.#socket) return;
-      if (await this.#dialer.isSeated(socket.seat)) await this.#checkpoint(socket);
-      else await this.#recover('session');
+      if (!(await this.#dialer.isSeated(socket.seat))) await this.#recover('session');
+      else if (this.#dialer.isBehind(socket.seat)) await this.#leaveBehind();
+      else await this.#checkpoint(socket);
     }).finally(() => {
       this.#isChecking = false;
     });
@@ -132,6 +136,14 @@ export class SubscriptionSet {
       this.#subscriptions.clear();
       this.#listener.onLost(new CodedError('GATEWAY_EVENTS_LOST', toErrorRecord(error).message));
     }
+  }
+
+  /** A backend that has stopped following its chain keeps its socket open, and sends nothing. */
+  async #leaveBehind(): Promise<void> {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs < this.#leftBehindMs + BEHIND_MOVE_INTERVAL_MS) return;
+    this.#leftBehindMs = nowMs;
+    await this.#recover('failure');
   }
 
   async #checkpoint(socket: RpcSocket): Promise<void> {

@@ -102,6 +102,7 @@ test('subscriptions miss and repeat nothing when their socket breaks or their se
 test('calls are answered with their ids, and errors leave the connection open', async (t) => {
   const client = await connect(t);
   assert.equal((await client.call('eth_chainId')).result, '0x1');
+  assert.match((await client.call('eth_tooLarge')).error.message, /status 413/);
   assert.equal((await client.call('eth_subscribe', 'unknown')).error.message, 'refused');
   assert.equal((await client.call('eth_subscribe')).error.code, -32_602);
   assert.equal((await client.call('eth_unsubscribe', '0x1')).result, false);
@@ -145,6 +146,22 @@ test('other protocols pass through unchanged, with their subprotocol and close c
   assert.deepEqual(client.texts.slice(1), sent);
   client.socket.send('close');
   assert.equal(await client.closed, 4321);
+});
+
+test('subscriptions leave a backend that the sync check finds behind', async (t) => {
+  const address = `${await world.gateway({ services: { '0021': { sync_check: true } } })}/v1/0021`;
+  const socket = new WebSocket(address);
+  await once(socket, 'open');
+  socket.send('{"id":1,"method":"eth_subscribe","params":["newHeads"]}');
+  await once(socket, 'message');
+  const [stuck, other] = await findActive(1);
+  t.after(() => stuck.advanceTo(other.head));
+  const event = once(socket, 'message');
+  other.advanceTo(stuck.head + 10);
+  await fetch(address, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' });
+  assert.deepEqual(JSON.parse(String((await event)[0])).params.result, headerAt(stuck.head + 1));
+  socket.terminate();
+  await until('the backends to be released', () => backends.every((one) => one.subscriptionCount === 0));
 });
 
 test('a client is disconnected if its subscriptions cannot be continued', async (t) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { WebSocket } from 'ws';
@@ -13,6 +13,7 @@ import {
   startSocketServer,
 } from '../../../../test/support/relay-transport.ts';
 import { RelayWorld } from '../../../../test/support/relay-world.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import { verifyRecord } from '../../chain/relays/counted-relay.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess, SendOptions, SocketMessage } from './types.ts';
 
@@ -243,4 +244,24 @@ test('the address guard also applies to sockets', async (t) => {
     reason: 'HTTP_ADDRESS_BLOCKED',
     mayBeDone: false,
   });
+});
+
+test('a client that accepts a stream gets a servicer with a WebSocket, and one with POST only if there is no other', async (t) => {
+  const { world, servicer, arrivals } = await start(t);
+  const other = await world.servicer(2, await world.backend((_request, response) => response.end('buffered')));
+  const withoutUpgrades = await world.backend((request, response) => {
+    if (request.method !== 'POST') return void response.writeHead(404).end();
+    request.pipe(httpRequest(other.url + request.url, { method: 'POST' }, (answer) => answer.pipe(response)));
+  });
+  world.node.unstakeServicer(other.key);
+  world.node.stake_servicer(other.key, withoutUpgrades);
+  world.node.height += 10;
+  const { url, reload } = await world.startGateway({
+    services: { '0021': { preferred_servicers: [toHex(other.key.address)] } },
+  });
+  const get = () => fetch(`${url}/v1/0021/events`, { headers: { accept: 'text/event-stream' } });
+  arrivals.once('response', (response: ServerResponse) => response.end('streamed'));
+  assert.equal(await (await get()).text(), 'streamed');
+  await reload({ services: { '0021': { denied_servicers: [toHex(servicer.key.address)] } } });
+  assert.equal(await (await get()).text(), 'buffered');
 });

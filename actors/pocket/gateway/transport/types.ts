@@ -16,6 +16,8 @@ export interface SendOptions {
   /** Fails the relay with RELAY_CANCELLED, and cancels the backend call. It has no effect once there is an outcome. */
   readonly signal?: AbortSignal | undefined;
   readonly wantsRecord?: boolean | undefined;
+  /** If true, the relay fails with RELAY_STREAMS_UNSUPPORTED instead of using POST, which cannot stream. */
+  readonly needsStream?: boolean | undefined;
 }
 
 export interface RelaySuccess {

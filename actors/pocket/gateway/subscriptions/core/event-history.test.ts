@@ -44,6 +44,15 @@ test('a reorganization that two backends report is delivered once, and so is the
   assert.equal(history.add(log(6, 0, { removed: true })), false, 'the client never had this log');
 });
 
+test('logs whose index starts again in each transaction are all delivered', () => {
+  const history = new BlockHistory(4n);
+  const events = ['0x0', '0x1'].flatMap((transactionIndex) => [0, 1].map((i) => ({ ...log(5, i), transactionIndex })));
+  assert.deepEqual(
+    [...events, ...events].filter((event) => history.add(event)),
+    events,
+  );
+});
+
 test('headers from before the subscription are dropped, and a replaced header is delivered', () => {
   const history = new BlockHistory(4n);
   const add = (number: string, hash: string) => history.add({ number, hash });

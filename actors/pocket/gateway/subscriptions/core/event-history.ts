@@ -1,4 +1,4 @@
-import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import { isObject, type JsonObject } from '../../../chain/json-rpc/json-text.ts';
 import { parseBlockNumber } from '../../core/block-number.ts';
 import { parseHash } from './ethereum.ts';
 
@@ -17,7 +17,7 @@ interface SeenBlock {
   /** A block that returns after a reorganization gets a new id, so that it can be removed again. */
   readonly id: number;
   readonly number: bigint;
-  /** The highest log index that was delivered. Backends report the logs of a block in order. */
+  /** The highest position that was delivered. Backends report the logs of a block in order. */
   readonly lastIndex: bigint;
   isRemoved: boolean;
 }
@@ -59,7 +59,7 @@ export class BlockHistory implements EventHistory {
     const isLog = event.logIndex !== undefined;
     const hash = parseHash(isLog ? event.blockHash : event.hash);
     const number = parseBlockNumber(isLog ? event.blockNumber : event.number);
-    const index = isLog ? parseBlockNumber(event.logIndex) : 0n;
+    const index = isLog ? positionOf(event) : 0n;
     // Pending logs belong to no block yet, so they cannot be recognized again.
     if (hash === null || number === null || index === null) return true;
     const seen = this.#blocks.get(hash);
@@ -95,6 +95,12 @@ export class TransactionHistory implements EventHistory {
     const hash = parseHash(isObject(event) ? event.hash : event);
     return hash === null || addRecent(this.#hashes, hash);
   }
+}
+
+/** Orders the logs of a block. Some chains count `logIndex` within each transaction. */
+function positionOf({ transactionIndex, logIndex }: JsonObject): bigint | null {
+  const index = parseBlockNumber(logIndex);
+  return index === null ? null : ((parseBlockNumber(transactionIndex) ?? 0n) << 64n) + index;
 }
 
 /** Returns false if the key is there already. */

@@ -36,6 +36,7 @@ export class EthereumBackend {
   constructor() {
     this.#server = createServer(async (request, response) => {
       const json = JSON.parse((await text(request)) || '{}');
+      if (json.method === 'eth_tooLarge') return void response.writeHead(413).end('too large');
       response.end(JSON.stringify(Array.isArray(json) ? json.map((call) => this.#answer(call)) : this.#answer(json)));
     });
     this.#sockets = new WebSocketServer({ server: this.#server, handleProtocols: (offered) => [...offered].at(-1)! });
