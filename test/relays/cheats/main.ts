@@ -31,6 +31,8 @@ const GENESIS = {
     ...{ claim_window_close_offset: '8', proof_window_close_offset: '8' },
     // Else one false claim in so many is paid, for the fines of the others.
     proof_request_probability_ppm: '1000000',
+    // The scripted servicers do not mine, and their large claims would lower the target.
+    target_num_relays: '1000000000',
     ...{ app_unstaking_blocks: '50', servicer_unstaking_blocks: '50' },
   },
 };
