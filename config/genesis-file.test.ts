@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { genesisJson } from '../actors/pocket/chain/state/genesis.ts';
-import { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
+import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
+import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from './genesis-file.ts';
 

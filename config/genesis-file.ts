@@ -1,5 +1,5 @@
-import type { Genesis } from '../actors/pocket/chain/state/genesis.ts';
-import { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
+import type { Genesis } from '../actors/pocket/chain/genesis/genesis.ts';
+import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/files/file.ts';
 import { parseJson } from '../runtime/files/text.ts';

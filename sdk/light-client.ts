@@ -18,8 +18,8 @@ export {
   validatorSetHash,
 } from '../actors/pocket/chain/consensus/validators.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
-export { type Genesis, genesisValidators } from '../actors/pocket/chain/state/genesis.ts';
-export { parseGenesis } from '../actors/pocket/chain/state/parse-genesis.ts';
+export { type Genesis, genesisValidators } from '../actors/pocket/chain/genesis/genesis.ts';
+export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { parseStateProof } from '../actors/pocket/chain/state/parse-state-proof.ts';
 export {
   type Proven,

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
+import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
-import type { Genesis } from '../../actors/pocket/chain/state/genesis.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';

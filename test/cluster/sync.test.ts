@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { sumMetric } from '../../cli/commands/localnet/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import postgres from 'postgres';
 import * as z from 'zod';
-import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { TransactionSource } from '../../cli/load/transactions.ts';

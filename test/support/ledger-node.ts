@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { parseGenesis } from '../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';

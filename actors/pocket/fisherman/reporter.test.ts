@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { RealLedger } from '../../../test/support/real-ledger.ts';
-import { parseGenesis } from '../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';

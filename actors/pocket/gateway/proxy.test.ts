@@ -147,7 +147,10 @@ describe('tries', () => {
     await fetch(`${url}/broadcast_tx_sync?tx=0x01`);
     assert.equal(three.received.length, 2);
     assert.match((await post(url, callOf('eth_call'))).json.result, /^\/rpc\?\*+$/);
-    assert.equal(three.received.find(({ backend }) => backend === 3)!.request.headers.authorization, `Basic ${btoa('user:secret')}`);
+    assert.equal(
+      three.received.find(({ backend }) => backend === 3)!.request.headers.authorization,
+      `Basic ${btoa('user:secret')}`,
+    );
     assert.equal((await post(`${root}/v1/x001`, callOf('eth_sendRawTransaction'))).status, 200, 'without a session');
   });
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Genesis } from '../chain/state/genesis.ts';
+import type { Genesis } from '../chain/genesis/genesis.ts';
 import { findAddressProblem } from './core/address.ts';
 
 const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';

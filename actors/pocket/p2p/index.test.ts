@@ -10,7 +10,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
-import { parseGenesis } from '../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';
 import type { P2pProtocol } from './protocol.ts';

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
+import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
-import type { Genesis } from '../chain/state/genesis.ts';
 
 /** Section `database` of the node's configuration. */
 export const databaseConfigSchema = z.strictObject({

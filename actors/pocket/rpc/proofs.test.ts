@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { parseGenesis } from '../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { parseStateProof } from '../chain/state/parse-state-proof.ts';
 import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/state-proof.ts';
 import { stateProofJsonSchema } from '../chain/state/state-proof-schema.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
-import type { Genesis } from '../chain/state/genesis.ts';
 
 /** Section `utility` of the node's configuration. */
 export const utilityConfigSchema = z.strictObject({

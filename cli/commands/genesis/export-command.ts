@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { exportGenesis } from '../../../actors/pocket/chain/state/export-genesis.ts';
+import { exportGenesis } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { parseHeightArgument, type TargetFlags, withHeight, withNode } from '../../client/resolve-node.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { type Genesis, genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
+import { type Genesis, genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { storedUpgradeV2 } from '../../../actors/pocket/chain/governance/activation.ts';
 import { RELAYS_FROM, UPGRADE_V2 } from '../../../actors/pocket/chain/governance/protocol-state.ts';
-import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
 import { genesisValidator } from './genesis.ts';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
-import { genesisJson } from '../../../actors/pocket/chain/state/genesis.ts';
 import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';

@@ -1,5 +1,5 @@
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';

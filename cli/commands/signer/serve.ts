@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { genesisValidators } from '../../../actors/pocket/chain/state/genesis.ts';
+import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { RemoteServer } from '../../../actors/pocket/signer/io/remote-server.ts';
 import { signerMetrics } from '../../../actors/pocket/signer/metrics.ts';

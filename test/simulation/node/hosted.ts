@@ -6,7 +6,7 @@ import {
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { type ConsensusStart, consensusConfigSchema } from '../../../actors/pocket/consensus/config.ts';
 import consensus from '../../../actors/pocket/consensus/index.ts';
 import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { parseGenesis } from '../../../actors/pocket/chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { latestHeight } from '../../../cli/client/block-hashes.ts';
 import type { NodeClient } from '../../../cli/client/node-client.ts';
 import type { LocalnetLayout } from '../../../cli/commands/localnet/files.ts';

@@ -3,7 +3,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/blocks/sync.ts';
 import { decodeQc, encodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { Genesis } from '../../../actors/pocket/chain/state/genesis.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { p2pConfigSchema } from '../../../actors/pocket/p2p/config.ts';
 import { Network } from '../../../actors/pocket/p2p/io/network.ts';
 import { testSigner, testTip } from '../../../actors/pocket/p2p/testing/network.ts';

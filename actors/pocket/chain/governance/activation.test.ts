@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { genesisText, testKey } from '../../utility/testing/fixtures.ts';
-import { genesisJson } from '../state/genesis.ts';
+import { genesisJson } from '../genesis/genesis.ts';
+import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '../state/params.ts';
-import { parseGenesis } from '../state/parse-genesis.ts';
 import { decodeService, defaultService, encodeService } from '../state/service.ts';
 import { activatedAt, paramsAt, scheduleOf } from './activation.ts';
 import { protocolVersion } from './protocol-state.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../encoding/hex.ts';
+import { genesisJson } from '../genesis/genesis.ts';
+import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { countComputeUnits, lowestPrice } from '../relays/price.ts';
 import { buildReport } from '../relays/report-proof.ts';
 import { testGenesis, testValidators } from '../testing/fixtures.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../transactions/message-codecs.ts';
 import type { Message } from '../transactions/messages.ts';
-import { genesisJson } from './genesis.ts';
-import { parseGenesis } from './parse-genesis.ts';
 import { POOL_DAO } from './pools.ts';
 import { addToCards, cardScore, payFactor, type ReportCards } from './report-cards.ts';
 

@@ -14,7 +14,7 @@ import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encodi
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { TrieProofSchema } from '../gen/proof_pb.ts';
-import { type Genesis, genesisValidators } from './genesis.ts';
+import { type Genesis, genesisValidators } from '../genesis/genesis.ts';
 import { stateHashOf } from './state-root.ts';
 import { decodeStateValue, OPTIONAL_TREES, type ProvableTree, type StateValue, trieKeyOf } from './state-values.ts';
 

@@ -5,7 +5,7 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';

@@ -11,7 +11,7 @@ import { seededRandom } from '../../../../runtime/random.ts';
 import { stranger } from '../../../../test/support/faults/stranger.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { decodeVerdict, encodeHello, type Hello, P2P_VERSION, type Verdict } from '../core/handshake.ts';
 import { encodeList } from '../core/list.ts';

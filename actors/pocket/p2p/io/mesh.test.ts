@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
-import { genesisValidators } from '../../chain/state/genesis.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { genesisValidators } from '../../chain/genesis/genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { LENGTH_BYTES } from '../core/list.ts';
 import {
   addressOfValidator,

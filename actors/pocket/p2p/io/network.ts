@@ -8,7 +8,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { type Genesis, genesisValidators } from '../../chain/state/genesis.ts';
+import { type Genesis, genesisValidators } from '../../chain/genesis/genesis.ts';
 import { MAX_TRANSACTION_BYTES } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type SlowLine, slowLine } from '../../../../test/support/faults/slow-line.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
 

@@ -1,8 +1,8 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
+import { type Genesis, genesisJson, genesisValidators } from '../../chain/genesis/genesis.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { type Genesis, genesisJson, genesisValidators } from '../../chain/state/genesis.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import { accountEntries, actorEntries, paramEntries, valueEntries } from './entries.ts';
 import { StateTries } from './tries.ts';

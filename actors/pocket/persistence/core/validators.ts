@@ -6,8 +6,8 @@ import {
   validatorSetHash,
 } from '../../chain/consensus/validators.ts';
 import { compareBytes, toHex } from '../../chain/encoding/hex.ts';
+import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import { type Genesis, maxValidators } from '../../chain/state/genesis.ts';
 import type { ChangeSet } from '../protocol.ts';
 
 /** The network's rules for selecting the active validator set. */

@@ -22,9 +22,9 @@ import {
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { UpgradeV2 } from '../../chain/governance/activation.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import { decodeTransaction, replayKey, signTransaction } from '../../chain/transactions/transaction.ts';
 import type { PersistenceStart } from '../config.ts';

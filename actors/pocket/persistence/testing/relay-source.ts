@@ -1,5 +1,5 @@
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { genesisRecords } from '../core/genesis.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';

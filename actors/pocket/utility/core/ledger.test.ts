@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { genesisText, NETWORK, send, testKey } from '../testing/fixtures.ts';
 import { applyBlock, type LedgerBlock, selectTransactions } from './ledger.ts';

@@ -3,6 +3,7 @@ import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { minAmount } from '../../chain/encoding/amounts.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
@@ -16,7 +17,6 @@ import {
   ACTOR_TYPE_NAMES,
   ACTOR_VALIDATOR,
 } from '../../chain/state/actor.ts';
-import { type Genesis, maxValidators } from '../../chain/state/genesis.ts';
 import {
   POOL_APP_STAKE,
   POOL_FISHERMAN_STAKE,

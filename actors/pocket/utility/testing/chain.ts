@@ -7,11 +7,11 @@ import {
   STEP_COMMIT,
 } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { paramsAfter, type Schedule } from '../../chain/governance/activation.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';

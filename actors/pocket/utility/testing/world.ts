@@ -8,9 +8,9 @@ import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { hexHashes, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { parseGenesis } from '../../chain/state/parse-genesis.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { consensusProtocol } from '../../consensus/protocol.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';

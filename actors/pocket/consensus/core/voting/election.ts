@@ -10,7 +10,7 @@ import {
 } from '../../../chain/consensus/sortition.ts';
 import { leaderOf, type Validator, type ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { LeaderElection } from '../../../chain/state/genesis.ts';
+import type { LeaderElection } from '../../../chain/genesis/genesis.ts';
 import { ask, canRequest, drop, report, type State } from '../state.ts';
 
 /**

@@ -7,7 +7,7 @@ import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, fromHex } from '../../../chain/encoding/hex.ts';
 import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../../chain/encoding/sizes.ts';
-import type { Genesis } from '../../../chain/state/genesis.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { encodeHello, type HelloResult, P2P_VERSION, type Verdict, validateHello } from '../../core/handshake.ts';
 import type { Violation } from '../../core/score.ts';
 import { isLarge } from '../../core/send-queue.ts';

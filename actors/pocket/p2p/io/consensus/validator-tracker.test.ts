@@ -7,7 +7,7 @@ import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';
 import type { Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import {
   addressOfValidator,

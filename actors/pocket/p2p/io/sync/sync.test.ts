@@ -18,7 +18,7 @@ import {
   type SyncRequest,
   type SyncResponse,
 } from '../../../chain/blocks/sync.ts';
-import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_HELLO, FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';

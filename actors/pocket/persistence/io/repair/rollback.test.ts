@@ -7,8 +7,8 @@ import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../../chain/blocks/beacon.ts';
 import { decodeHeader, encodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
 import {
   address,
   advance,

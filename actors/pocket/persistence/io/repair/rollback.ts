@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { isQuorumOf } from '../../../chain/consensus/validators.ts';
-import type { Genesis } from '../../../chain/state/genesis.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';

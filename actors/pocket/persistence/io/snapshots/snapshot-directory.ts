@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import type { Genesis } from '../../../chain/state/genesis.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,

@@ -27,10 +27,10 @@ import {
   validatorSetHash,
 } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import { genesisValidators } from '../../../chain/state/genesis.ts';
-import { parseGenesis } from '../../../chain/state/parse-genesis.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import {
   decodeSnapshotChunk,

@@ -1,4 +1,5 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -7,7 +8,6 @@ import {
   ACTOR_VALIDATOR,
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
-import type { Genesis } from '../../../chain/state/genesis.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type { Message, MessageDoubleSign, MessageStake } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';

@@ -9,12 +9,12 @@ import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
-import type { Account } from './account.ts';
-import type { Actor } from './actor.ts';
-import { actorOptionsJson } from './actor-options.ts';
-import { pricesJson } from './record-json.ts';
-import type { ReportCards } from './report-cards.ts';
-import type { Service } from './service.ts';
+import type { Account } from '../state/account.ts';
+import type { Actor } from '../state/actor.ts';
+import { actorOptionsJson } from '../state/actor-options.ts';
+import { pricesJson } from '../state/record-json.ts';
+import type { ReportCards } from '../state/report-cards.ts';
+import type { Service } from '../state/service.ts';
 
 /** Bytes reserved for a header: a fixed part, and a part of the QC for each validator. */
 export const HEADER_BYTES = 2_048;

@@ -8,7 +8,7 @@ import {
   protocolVersion,
 } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
-import { type Account, amountsByAddress } from './account.ts';
+import { type Account, amountsByAddress } from '../state/account.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -17,20 +17,20 @@ import {
   ACTOR_VALIDATOR,
   type Actor,
   NO_HEIGHT,
-} from './actor.ts';
-import type { Claim } from './claim.ts';
-import { type Genesis, genesisJson } from './genesis.ts';
-import { addedByRelays, isOwnerParam } from './params.ts';
-import { parseGenesis } from './parse-genesis.ts';
+} from '../state/actor.ts';
+import type { Claim } from '../state/claim.ts';
+import { addedByRelays, isOwnerParam } from '../state/params.ts';
 import {
   POOL_APP_STAKE,
   POOL_FISHERMAN_STAKE,
   POOL_GATEWAY_STAKE,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
-} from './pools.ts';
-import type { ReportCards } from './report-cards.ts';
-import type { Service } from './service.ts';
+} from '../state/pools.ts';
+import type { ReportCards } from '../state/report-cards.ts';
+import type { Service } from '../state/service.ts';
+import { type Genesis, genesisJson } from './genesis.ts';
+import { parseGenesis } from './parse-genesis.ts';
 
 /** The part of a state that a new chain can start from. */
 export interface ExportedState {

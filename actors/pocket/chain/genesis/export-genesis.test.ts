@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
-import type { Account } from './account.ts';
+import type { Account } from '../state/account.ts';
+import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from '../state/pools.ts';
+import { defaultService } from '../state/service.ts';
 import { exportGenesis } from './export-genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
-import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from './pools.ts';
-import { defaultService } from './service.ts';
 
 const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
   TestKey,

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
+import { POOL_DAO, POOL_VALIDATOR_STAKE, POOLS } from '../state/pools.ts';
 import { testValidators } from '../testing/fixtures.ts';
 import { genesisJson, genesisValidators } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
-import { POOL_DAO, POOL_VALIDATOR_STAKE, POOLS } from './pools.ts';
 
 interface FileActor {
   [key: string]: unknown;

@@ -6,13 +6,13 @@ import { findOversizedTerms } from '../governance/conditions.ts';
 import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import { relayRules } from '../relays/relay-rules.ts';
-import type { Account } from './account.ts';
-import { type Actor, isActive } from './actor.ts';
-import { actorOptionsJson } from './actor-options.ts';
+import type { Account } from '../state/account.ts';
+import { type Actor, isActive } from '../state/actor.ts';
+import { actorOptionsJson } from '../state/actor-options.ts';
+import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from '../state/params.ts';
+import { ALL_POOLS, POOLS, RELAY_POOLS } from '../state/pools.ts';
 import { type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
-import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
-import { ALL_POOLS, POOLS, RELAY_POOLS } from './pools.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;

@@ -2,13 +2,13 @@ import * as z from 'zod';
 import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { findPricesProblem } from '../relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../relays/relay.ts';
-import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from './actor-options.ts';
+import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
+import { isPoolAddress } from '../state/pools.ts';
+import { parsePricesJson } from '../state/record-json.ts';
+import { MAX_REPORT_SAMPLES } from '../state/report.ts';
+import { CARD_REPORTS, MAX_CARDS, type ReportCards } from '../state/report-cards.ts';
+import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX, type Service } from '../state/service.ts';
 import { address, amount, whole } from './genesis-fields.ts';
-import { isPoolAddress } from './pools.ts';
-import { parsePricesJson } from './record-json.ts';
-import { MAX_REPORT_SAMPLES } from './report.ts';
-import { CARD_REPORTS, MAX_CARDS, type ReportCards } from './report-cards.ts';
-import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX, type Service } from './service.ts';
 
 /** The parts of a genesis file that exist from protocol version 2. Each message says how to fix the entry. */
 

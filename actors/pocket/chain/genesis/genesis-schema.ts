@@ -8,7 +8,6 @@ import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText } from '../encoding/text.ts';
 import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../governance/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
-import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -17,12 +16,13 @@ import {
   ACTOR_VALIDATOR,
   type Actor,
   NO_HEIGHT,
-} from './actor.ts';
-import { actorOptions } from './actor-options.ts';
+} from '../state/actor.ts';
+import { actorOptions } from '../state/actor-options.ts';
+import { isOwnerParam, RELAY_PARAMS, V2_PARAMS } from '../state/params.ts';
+import { ALL_POOLS } from '../state/pools.ts';
+import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { ADDRESS, AMOUNT, address, amount, whole } from './genesis-fields.ts';
 import { delegations, geoZone, reportCards, revenueShares, services } from './genesis-records.ts';
-import { isOwnerParam, RELAY_PARAMS, V2_PARAMS } from './params.ts';
-import { ALL_POOLS } from './pools.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
 
