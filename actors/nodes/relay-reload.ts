@@ -6,7 +6,15 @@ import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 
 /** The keys that a running relay role applies. */
 const RELOADABLE = {
-  gateway: ['applications', 'services', 'cors_origins', 'timeout_ms', 'try_timeout_ms', 'max_batch_calls'],
+  gateway: [
+    'applications',
+    'services',
+    'cors_origins',
+    'timeout_ms',
+    'try_timeout_ms',
+    'max_batch_calls',
+    'max_compute_units',
+  ],
   servicer: ['services'],
   fisherman: ['gateways', 'services', 'samples_per_session', 'timeout_ms'],
 } as const satisfies { [Role in 'gateway' | 'servicer' | 'fisherman']: readonly (keyof NodeConfig[Role])[] };
