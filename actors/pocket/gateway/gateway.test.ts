@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { RequestListener } from 'node:http';
 import { after, before, test } from 'node:test';
+import { until } from '../../../test/support/command.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 
@@ -107,4 +108,25 @@ test('no request fails when the session changes or a servicer stops', async () =
   }
   await servicers[0]!.stop();
   for (let id = 0; id < 5; id++) await ask(id);
+});
+
+test("an application that has spent a servicer's allowance uses the others, and the servicer keeps its score", async (t) => {
+  const poor = await RelayWorld.start();
+  t.after(() => poor.stop());
+  // A quarter of it pays each of two servicers for one unit of 42 uPOKT.
+  poor.node.stake = String(4 * 2 * 42);
+  const first = await poor.servicer(1, await poor.backend(backend(1)));
+  await poor.servicer(2, await poor.backend(backend(2)));
+  const root = await poor.gateway({ services: { '0021': { preferred_servicers: [toHex(first.key.address)] } } });
+  const outcomes: string[] = [];
+  for (let i = 0; i < 3; i++) {
+    const response = await fetch(`${root}/v1/0021`, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' });
+    outcomes.push(await response.text());
+  }
+  assert.match(outcomes.join(), /"result":1.*"result":2.*RELAY_ALLOWANCE_SPENT/);
+  const report = await until('the report', async () => {
+    const { services } = JSON.parse(await (await fetch(`${root}/v1/ready`)).text());
+    return services['0021'].cause === 'NO_USABLE_SERVICER' && services['0021'];
+  });
+  assert.doesNotMatch(JSON.stringify(report), /failing/);
 });

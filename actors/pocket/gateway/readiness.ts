@@ -75,8 +75,8 @@ export class Readiness {
     const { settings, clock } = this.#parts;
     const { seats, cause: sessionCause } = await this.#findSeats(service, application);
     const nowMs = clock.monotonicMs();
-    const cause =
-      sessionCause || (seats.every(({ reputation }) => reputation.isDown(nowMs)) ? 'NO_USABLE_SERVICER' : '');
+    const isUnusable = ({ isSpent, reputation }: Seat): boolean => isSpent || reputation.isDown(nowMs);
+    const cause = sessionCause || (seats.every(isUnusable) ? 'NO_USABLE_SERVICER' : '');
     const hasFallback = settings.service(service).fallback_url !== '';
     const servicers = seats.map(({ address, reputation }) => {
       const { score, lastFailure, isArchival = null } = reputation;

@@ -40,6 +40,8 @@ export interface Seat extends Candidate {
   /** The servicer's address and its output address, 40 hex digits each. */
   readonly address: string;
   readonly owner: string;
+  /** True if the application has used up this servicer's allowance in this session. Other applications can still use the servicer. */
+  isSpent: boolean;
 }
 
 export interface PickOptions extends Partial<Pick<SelectionOptions, 'slowAboveMs' | 'isArchival' | 'trials'>> {
@@ -67,7 +69,8 @@ export class RoutePicker {
     const { clock, random } = this.#parts;
     const seats = await this.seats(application, service, options);
     const candidates = exclude === undefined ? seats : seats.filter((seat) => !exclude(seat));
-    return selectServicer(candidates, {
+    const unspent = candidates.filter(({ isSpent }) => !isSpent);
+    return selectServicer(unspent.length > 0 ? unspent : candidates, {
       nowMs: clock.monotonicMs(),
       chance: random.fraction(),
       slowAboveMs,
@@ -88,8 +91,9 @@ export class RoutePicker {
     return seats;
   }
 
-  reportSuccess({ reputation }: Seat): void {
-    reputation.recordSuccess(this.#parts.clock.monotonicMs());
+  reportSuccess(seat: Seat): void {
+    seat.isSpent = false;
+    seat.reputation.recordSuccess(this.#parts.clock.monotonicMs());
   }
 
   /**
@@ -101,7 +105,11 @@ export class RoutePicker {
     const { session, service } = seat.route;
     if (reason !== 'RELAY_CANCELLED') metrics.failures.inc({ reason });
     if (SESSION_CODES.has(reason) && (await sessions.hasEnded(session, service))) return;
-    if (blame(seat.reputation, clock.monotonicMs(), reason, circumstances)) this.#warn(seat, reason);
+    if (reason === 'RELAY_ALLOWANCE_SPENT') {
+      seat.isSpent = true;
+      seat.reputation.lastFailure = reason;
+    } else if (!blame(seat.reputation, clock.monotonicMs(), reason, circumstances)) return;
+    this.#warn(seat, reason);
   }
 
   #warn({ route, address }: Seat, reason: string): void {
@@ -151,7 +159,7 @@ export class RoutePicker {
       const reputation = this.#scoreboard.get(service, address);
       // A reload may have turned the check off.
       reputation.isBehind &&= settings.sync_check;
-      return { route: { session, service, servicer, signer }, address, owner, preference, reputation };
+      return { route: { session, service, servicer, signer }, address, owner, preference, reputation, isSpent: false };
     });
   }
 

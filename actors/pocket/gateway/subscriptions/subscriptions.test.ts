@@ -149,17 +149,22 @@ test('other protocols pass through unchanged, with their subprotocol and close c
 });
 
 test('subscriptions leave a backend that the sync check finds behind', async (t) => {
-  const address = `${await world.gateway({ services: { '0021': { sync_check: true } } })}/v1/0021`;
+  const address = `${await world.gateway({ services: { '0021': { sync_check: true, check_interval_ms: 100 } } })}/v1/0021`;
   const socket = new WebSocket(address);
   await once(socket, 'open');
   socket.send('{"id":1,"method":"eth_subscribe","params":["newHeads"]}');
   await once(socket, 'message');
   const [stuck, other] = await findActive(1);
   t.after(() => stuck.advanceTo(other.head));
-  const event = once(socket, 'message');
+  const events: unknown[] = [];
+  socket.on('message', (data) => events.push(JSON.parse(String(data)).params.result));
   other.advanceTo(stuck.head + 10);
-  await fetch(address, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' });
-  assert.deepEqual(JSON.parse(String((await event)[0])).params.result, headerAt(stuck.head + 1));
+  // Only traffic triggers the check.
+  await until('an event', async () => {
+    await (await fetch(address, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' })).text();
+    return events.length > 0;
+  });
+  assert.deepEqual(events[0], headerAt(stuck.head + 1));
   socket.terminate();
   await until('the backends to be released', () => backends.every((one) => one.subscriptionCount === 0));
 });
