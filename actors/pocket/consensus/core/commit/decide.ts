@@ -60,8 +60,8 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], validators
   const { height, stateHash, timestamp_ms } = header;
   const { qc, bytes: commitQc } = certified;
   const voters = [...s.validators.list];
-  const beacon = header.beacon && beaconOf(header);
-  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators, beacon });
+  const beacon = header.beacon && { beacon: beaconOf(header) };
+  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators, ...beacon });
 }
 
 export function onCommitFailed(s: State, code: string) {
