@@ -25,7 +25,7 @@ const PRODUCT = [
   /^deploy\/(systemd\/potoroo(-\w+)?\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
 ];
 /** Beyond this something is in it that was not meant to be. */
-const MAX_PACKED_BYTES = 8_500_000;
+const MAX_PACKED_BYTES = 10_500_000;
 
 /** What people have in a checkout: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
@@ -25,7 +26,7 @@ describe('the web page in a browser', { skip }, () => {
     chmodSync(directory, 0o755);
     browser = await launchBrowser();
     // Four is the smallest network whose quorum omits a validator.
-    network = LocalNetwork.quick(join(directory, 'net'));
+    network = LocalNetwork.quick(join(directory, 'net'), '--no-fisherman');
     await network.reaches(3);
     accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
     await order('account', 'send', accounts[0]!, accounts[1]!, '123456789012', '--wait', '--dir', network.directory);
@@ -81,7 +82,9 @@ describe('the web page in a browser', { skip }, () => {
     }));
     const counted = [0, 0, 0, 0];
     const first = Math.max(1, height - 59);
-    for (let block = first; block < height; block++) {
+    const tallies = [];
+    await network.reaches(height + 1, [1]);
+    for (let block = first; block <= height; block++) {
       const response = await fetch(`${network.node(1).rpc_url}/v1/query/validators`, {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
@@ -89,12 +92,11 @@ describe('the web page in a browser', { skip }, () => {
       });
       const { validators } = (await response.json()) as { validators: { missed_blocks: number }[] };
       for (const [i, { missed_blocks }] of validators.entries()) if (missed_blocks > 0) counted[i]!++;
+      const due = block + 1 - first;
+      tallies.push(counted.map((missed) => ({ missed, signed: `${(((due - missed) / due) * 100).toFixed(0)} %` })));
     }
-    const due = height - first;
-    assert.deepEqual(
-      rows,
-      counted.map((missed) => ({ missed, signed: `${(((due - missed) / due) * 100).toFixed(0)} %` })),
-    );
+    // The signers of the page's latest block are final only if the next block was committed while the node answered.
+    assert.deepEqual(rows, isDeepStrictEqual(rows, tallies.at(-1)) ? tallies.at(-1) : tallies.at(-2));
   });
 
   /** Changes the configuration of a node, and reloads it. */
