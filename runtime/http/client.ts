@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { type Dispatcher, Pool } from 'undici';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
+import type { CancelSignal } from './cancellation.ts';
 import { type AddressGuard, createGuardedConnector } from './guarded-connector.ts';
 
 export interface HttpCall {
@@ -14,7 +15,7 @@ export interface HttpCall {
   readonly body: Uint8Array | null;
   /** Covers the whole exchange, including the wait for a connection. */
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: CancelSignal | undefined;
   /** Replaces the client's limit for this response. */
   readonly maxBytes?: number;
   /** If it returns true, the call resolves at once with a `stream`, to which neither the timeout nor the size limit applies. */
@@ -102,6 +103,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   /** undici provides it just before it writes the request to an open connection. */
   #controller: Dispatcher.DispatchController | undefined;
   #isOver = false;
+  readonly #onAbort = (): void => this.#fail(aborted(this.#controller !== undefined));
 
   constructor(
     call: HttpCall,
@@ -114,12 +116,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#resolve = resolve;
     this.#reject = reject;
     this.#timer = setTimeout(() => this.#timeOut(), call.timeoutMs);
-    call.signal?.addEventListener('abort', this);
-  }
-
-  /** Receives the abort event. */
-  handleEvent(): void {
-    this.#fail(aborted(this.#controller !== undefined));
+    call.signal?.addEventListener('abort', this.#onAbort);
   }
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
@@ -197,7 +194,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.#isOver) return false;
     this.#isOver = true;
     clearTimeout(this.#timer);
-    this.#call.signal?.removeEventListener('abort', this);
+    this.#call.signal?.removeEventListener('abort', this.#onAbort);
     return true;
   }
 }

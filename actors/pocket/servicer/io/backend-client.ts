@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { WebSocket } from 'ws';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { CancelSignal } from '../../../../runtime/http/cancellation.ts';
 import { CONNECT_TIMEOUT_MS, type HttpCall, type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
 import { decodeBody, decodeStream } from '../../../../runtime/http/content-coding.ts';
 import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
@@ -73,7 +74,9 @@ export class BackendClient {
     const timeoutMs = this.#requests.tryTake() ? options.timeoutMs : await this.#waitInQueue(options);
     let result: HttpCallResult | undefined;
     try {
-      result = await this.#http.call({ ...request, ...options, timeoutMs });
+      const { method, path, headers, body } = request;
+      const { signal, maxBytes = this.#config.max_answer_bytes, isStream } = options;
+      result = await this.#http.call({ method, path, headers, body, timeoutMs, signal, maxBytes, isStream });
     } finally {
       if (result?.stream === undefined) this.#requests.release();
     }
@@ -92,7 +95,7 @@ export class BackendClient {
   }
 
   /** Opens a WebSocket and pauses it, so that no message is lost before the caller listens. */
-  async dial({ path, headers }: Pick<HttpRequest, 'path' | 'headers'>, signal?: AbortSignal): Promise<WebSocket> {
+  async dial({ path, headers }: Pick<HttpRequest, 'path' | 'headers'>, signal?: CancelSignal): Promise<WebSocket> {
     const forwarded = this.#forwarded(headers).filter(({ name }) => !HANDSHAKE_HEADER.test(name));
     const url = this.#socketUrl;
     // The HTTP login applies to a ws_url without one only on the same host.
@@ -110,12 +113,17 @@ export class BackendClient {
     this.#streams++;
     socket.on('error', () => undefined);
     socket.once('open', () => socket.pause()).once('close', () => this.#streams--);
+    const abort = (): void => socket.terminate();
+    if (signal?.aborted) abort();
+    signal?.addEventListener('abort', abort);
     try {
-      await once(socket, 'open', signal && { signal });
+      await once(socket, 'open');
       return socket;
     } catch (error) {
       socket.terminate();
       throw signal?.aborted ? new CodedError('HTTP_ABORTED', 'The caller left.') : unreachable(error);
+    } finally {
+      signal?.removeEventListener('abort', abort);
     }
   }
 

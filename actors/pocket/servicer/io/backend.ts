@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { CancelSignal } from '../../../../runtime/http/cancellation.ts';
 import type { HttpCallResult } from '../../../../runtime/http/client.ts';
 import { parseRequest, toRpcRequest } from '../../chain/json-rpc/json-rpc.ts';
 import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
@@ -31,8 +32,8 @@ export interface BackendOutcome {
 }
 
 export interface CallOptions {
-  /** Aborts the backend's request or stream. It is not read for a joined call, so a getter can save its cost. */
-  readonly signal?: AbortSignal | undefined;
+  /** Aborts the backend's request or stream. */
+  readonly signal?: CancelSignal | undefined;
   /** True if server-sent events and NDJSON may be returned as a stream. */
   readonly canStream?: boolean;
 }

@@ -1,3 +1,5 @@
+import type { CancelSignal } from '../../../../runtime/http/cancellation.ts';
+
 /** Limits concurrent requests. The others wait in order of arrival; the caller bounds their number. */
 export class RequestSlots {
   readonly #waiting = new Set<() => void>();
@@ -14,7 +16,7 @@ export class RequestSlots {
   }
 
   /** Waits for a slot after `tryTake` has failed. Resolves with false at the timeout or the signal. */
-  wait(timeoutMs: number, signal: AbortSignal | undefined): Promise<boolean> {
+  wait(timeoutMs: number, signal: CancelSignal | undefined): Promise<boolean> {
     return new Promise((resolve) => {
       const end = (isTaken: boolean): void => {
         this.#waiting.delete(take);

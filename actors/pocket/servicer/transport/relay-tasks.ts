@@ -1,3 +1,4 @@
+import { Cancellation } from '../../../../runtime/http/cancellation.ts';
 import type { FrameChannel } from '../../../../runtime/http/frame-channel.ts';
 import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '../../chain/relays/frames.ts';
 import { ANSWER } from '../../chain/relays/relay.ts';
@@ -17,17 +18,10 @@ class Task implements CallOptions {
   /** The frames that follow the answer. */
   body: LargeAnswer | OutboundStream | undefined;
   socket: BackendSocket | undefined;
-  isCancelled = false;
-  readonly #controller = new AbortController();
-
-  /** Node creates the signal on first use, which takes microseconds. Most relays never need it. */
-  get signal(): AbortSignal {
-    return this.#controller.signal;
-  }
+  readonly signal = new Cancellation();
 
   cancel(): void {
-    this.isCancelled = true;
-    this.#controller.abort();
+    this.signal.abort();
     this.body?.cancel();
   }
 }
@@ -75,12 +69,12 @@ export class RelayTasks {
     const task = this.#tasks.get(id)!;
     const { code, payload } = this.#reserve(task, await this.#execute(id, task, relay));
     try {
-      if (task.isCancelled && code !== ANSWER.SERVED) {
+      if (task.signal.aborted && code !== ANSWER.SERVED) {
         this.#parts.signer.discard(relay);
       } else {
         if (payload.length > PART_BYTES) task.body = new LargeAnswer(id, payload, this.#channel);
         await this.#answers.send({ id, relay, code, payload, form: formOf(task) });
-        if (task.body !== undefined && !task.isCancelled) await task.body.send();
+        if (task.body !== undefined && !task.signal.aborted) await task.body.send();
       }
     } catch (error) {
       this.refuse(id, 1, error);
@@ -129,7 +123,7 @@ export class RelayTasks {
     if (request.method === STREAM_METHOD.TEXT || request.method === STREAM_METHOD.BINARY)
       return withoutPayload(await (this.#target(relay)?.socket?.forward(relay) ?? forbidden(admission)));
     if (admission !== ANSWER.SERVED) return withoutPayload(admission);
-    if (task.isCancelled) return withoutPayload(ANSWER.BACKEND_DOWN);
+    if (task.signal.aborted) return withoutPayload(ANSWER.BACKEND_DOWN);
     if (request.method === STREAM_METHOD.SOCKET) return this.#openSocket(id, task, relay);
     if (request.method === STREAM_METHOD.PAY) {
       // The payment for a stream's last interval can arrive after its end.
