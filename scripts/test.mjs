@@ -5,9 +5,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism, constants, setPriority } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -24,8 +23,6 @@ const CALM = 'test/node';
 /** Cores and formats do no I/O, so their tests can share a process. Starting one takes longer than most of these tests. */
 const PURE = /\/(core|chain)\//;
 const SHARED_PROCESSES = 4;
-/** Like the pure tests, these only compute and wait for nothing. They run at the lowest priority, in the time that the networks leave idle. */
-const COMPUTING = /^(test\/simulation\/(?!report)|wasm\/(hash|trie)\/)/;
 
 /** The slowest file takes five minutes on a busy machine. A file that reaches this limit is hanging. */
 const TIMEOUT_MS = 900_000;
@@ -45,8 +42,7 @@ function testFiles(folder) {
     .sort();
 }
 
-/** @param isBackground if true, the tests get the lowest priority, and their output is printed when they have finished */
-async function run(files, concurrency, isBackground = false) {
+async function run(files, concurrency) {
   if (files.length === 0) return 0;
   const parameters = [
     '--test',
@@ -57,11 +53,7 @@ async function run(files, concurrency, isBackground = false) {
     ...(filters.length > 0 ? ['--enable-source-maps'] : []),
     ...files,
   ];
-  const stdio = ['inherit', isBackground ? 'pipe' : 'inherit', 'inherit'];
-  const child = spawn(process.execPath, parameters, { cwd: root, env, stdio });
-  if (isBackground) setPriority(child.pid, constants.priority.PRIORITY_LOW);
-  const [[code], output] = await Promise.all([once(child, 'exit'), isBackground ? text(child.stdout) : '']);
-  process.stdout.write(output);
+  const [code] = await once(spawn(process.execPath, parameters, { cwd: root, env, stdio: 'inherit' }), 'exit');
   return code ?? 1;
 }
 
@@ -82,14 +74,14 @@ if (files.length === 0) {
   console.error(`no test file matches ${filters.join(' ')}`);
   process.exit(2);
 }
-const pathOf = (file) => relative(join(root, 'dist'), file).replaceAll('\\', '/');
-const folderOf = (file) => dirname(pathOf(file));
+const folderOf = (file) => dirname(relative(join(root, 'dist'), file)).replaceAll('\\', '/');
 const inFolder = (folder) => files.filter((file) => folderOf(file) === folder);
 const isPure = (file) => PURE.test(`${folderOf(file)}/`);
-const isComputing = (file) => COMPUTING.test(pathOf(file));
-const others = files.filter((file) => ![BUSY, CALM].includes(folderOf(file)) && !isPure(file) && !isComputing(file));
-// Two more than the core count, because many tests wait for a process to start or a peer to time out.
-const codes = [await run(others, availableParallelism() + 2)];
-const background = run([...shared(files.filter(isPure)), ...files.filter(isComputing)], availableParallelism(), true);
-codes.push(await run(inFolder(BUSY), 1), await run(inFolder(CALM), 3), await background);
-process.exitCode = codes.find((code) => code !== 0) ?? 0;
+const others = files.filter((file) => ![BUSY, CALM].includes(folderOf(file)) && !isPure(file));
+const codes = [
+  // Two more than the core count, because many tests wait for a process to start or a peer to time out.
+  await run([...shared(files.filter(isPure)), ...others], availableParallelism() + 2),
+  await run(inFolder(BUSY), 1),
+  await run(inFolder(CALM), 3),
+];
+process.exit(codes.find((code) => code !== 0) ?? 0);
