@@ -12,7 +12,6 @@ import {
 import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
-import { toErrorResponse } from './core/error-response.ts';
 import { rebaseLinks } from './core/links.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
@@ -20,6 +19,7 @@ import { compressResponse, Decompressor } from './io/compression.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Readiness } from './readiness.ts';
 import type { RelayCall, Relayer } from './relayer.ts';
+import { reportError } from './report-error.ts';
 
 /** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
 const MAX_UNADMITTED_BYTES = 2 ** 20;
@@ -92,11 +92,8 @@ export class RequestHandler implements Handler {
   }
 
   refuse(error: unknown, incoming: IncomingMessage, rpc?: RpcBody): ServerReply {
-    const { metrics, log } = this.#parts;
-    const { status, code, text } = toErrorResponse(error, rpc);
-    if (status === 500) log.error({ err: error }, 'request failed with an internal error');
-    metrics.requests.inc({ service: '', status: String(status) });
-    metrics.errors.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
+    const { status, text } = reportError(this.#parts, 'request', error, rpc);
+    this.#parts.metrics.requests.inc({ service: '', status: String(status) });
     return this.#reply(incoming, status, [...JSON_TYPE, ...(ERROR_HEADERS[status] ?? [])], text);
   }
 

@@ -19,6 +19,10 @@ export function parseBlockNumber(value: unknown): bigint | null {
   return typeof value === 'string' && /^(?:0x[0-9a-f]{1,16}|[0-9]{1,20})$/i.test(value) ? BigInt(value) : null;
 }
 
+export function min(a: bigint, b: bigint): bigint {
+  return a < b ? a : b;
+}
+
 export function formatBlockNumber(number: bigint): string {
   return `0x${number.toString(16)}`;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { hasCode } from '../../../../runtime/errors.ts';
-import { formatBlockNumber, parseBlockNumber } from '../core/block-number.ts';
+import { formatBlockNumber, min, parseBlockNumber } from '../core/block-number.ts';
 import { gatewayError } from '../errors.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 
@@ -154,10 +154,6 @@ async function fetchBlock(rpc: Rpc, number: bigint | 'latest'): Promise<Block> {
   const { data } = blockSchema.safeParse(await rpc.call('eth_getBlockByNumber', [tag, false]));
   if (data !== undefined && (number === 'latest' || data.number === number)) return data;
   throw gatewayError('GATEWAY_NO_ANSWER', `A backend did not return block ${tag}.`);
-}
-
-function min(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
 }
 
 function max(a: bigint, b: bigint): bigint {

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { isObject, type JsonObject } from '../../chain/json-rpc/json-text.ts';
-import { formatBlockNumber, parseBlockNumber } from '../core/block-number.ts';
+import { formatBlockNumber, min, parseBlockNumber } from '../core/block-number.ts';
 import { headerOf } from './core/ethereum.ts';
 import type { RpcSocket } from './rpc-socket.ts';
 
@@ -58,10 +58,6 @@ export async function* fetchLogs(backend: Backend, filter: unknown, range: Block
       span = (to - from + 1n) / 2n;
     }
   }
-}
-
-function min(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
 }
 
 function faulty(method: string): CodedError {

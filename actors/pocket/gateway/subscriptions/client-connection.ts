@@ -9,9 +9,9 @@ import {
 } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText } from '../../chain/json-rpc/json-text.ts';
 import type { ClientHead } from '../core/client-request.ts';
-import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';
 import { gatewayError } from '../errors.ts';
+import { reportError } from '../report-error.ts';
 import type { SocketMessage } from '../transport/types.ts';
 import type { BackendDialer, PaidSocket } from './backend-dialer.ts';
 import type { ClientSocket } from './client-socket.ts';
@@ -190,11 +190,7 @@ export class ClientConnection {
   }
 
   #errorText(error: unknown, rpc: RpcBody): string {
-    const { metrics, log } = this.#parts;
-    const { status, code, text } = toErrorResponse(error, rpc);
-    if (status === 500) log.error({ err: error }, 'WebSocket message failed with an internal error');
-    metrics.errors.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
-    return text;
+    return reportError(this.#parts, 'WebSocket message', error, rpc).text;
   }
 
   #close(closeCode: number, error: unknown): void {

@@ -6,8 +6,8 @@ import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/http/upgrad
 import { parseRequest } from '../../chain/json-rpc/json-rpc.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { isOriginAllowed } from '../core/cors.ts';
-import { toErrorResponse } from '../core/error-response.ts';
 import { gatewayError } from '../errors.ts';
+import { reportError } from '../report-error.ts';
 import { BackendDialer } from './backend-dialer.ts';
 import { type AcceptedClient, ClientConnection } from './client-connection.ts';
 import { ClientSocket } from './client-socket.ts';
@@ -94,10 +94,7 @@ export class ClientSocketServer {
   }
 
   #refuse(socket: Socket, error: unknown): void {
-    const { metrics, log } = this.#parts;
-    const { status, code, text } = toErrorResponse(error);
-    if (status === 500) log.error({ err: error }, 'WebSocket handshake failed with an internal error');
-    metrics.errors.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
+    const { status, text } = reportError(this.#parts, 'WebSocket handshake', error);
     const lines = [
       `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}`,
       'connection: close',

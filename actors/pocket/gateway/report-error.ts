@@ -1,0 +1,21 @@
+import type { Logger } from 'pino';
+import type { RpcBody } from '../chain/json-rpc/json-rpc.ts';
+import { type ErrorResponse, toErrorResponse } from './core/error-response.ts';
+import type { GatewayMetrics } from './metrics.ts';
+
+/**
+ * Counts an error that a client is about to receive, logs it if it is a bug, and returns the response.
+ * @param subject what failed, for the log
+ */
+export function reportError(
+  { metrics, log }: { readonly metrics: GatewayMetrics; readonly log: Logger },
+  subject: string,
+  error: unknown,
+  rpc?: RpcBody,
+): ErrorResponse {
+  const response = toErrorResponse(error, rpc);
+  const isInternal = response.status === 500;
+  if (isInternal) log.error({ err: error }, `${subject} failed with an internal error`);
+  metrics.errors.inc({ code: isInternal ? 'INTERNAL_ERROR' : response.code });
+  return response;
+}
