@@ -1,6 +1,6 @@
 import type { CodedError } from '../../../../runtime/errors.ts';
-import { blob, embedded, head, join, record, uint } from '../../chain/cbor-writer.ts';
-import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
+import { blob, embedded, head, record, text, uint } from '../../chain/cbor-writer.ts';
+import type { Certificate, Proposal, Vote } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
 import { LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
 import type { DelegationRule } from '../../ledger/core/delegation.ts';
@@ -8,8 +8,7 @@ import type { PendingState } from '../../ledger/core/pending-state.ts';
 import type { ProposalRule, VoteRule } from '../../ledger/core/updates.ts';
 import { utxoKey } from '../../ledger/core/utxo.ts';
 import type { Item } from './mempool-item.ts';
-
-const TEXT = new TextEncoder();
+import { encodeVersion } from './update-state.ts';
 
 /** The context of a rejection. */
 interface Circumstances {
@@ -148,15 +147,6 @@ function encodeWitness({ type, key, signature }: Witness): Uint8Array {
 
 function encodeMagic(magic: number | undefined): Uint8Array {
   return magic === undefined ? record(uint(0)) : record(uint(1), uint(magic));
-}
-
-function encodeVersion(version: Version): Uint8Array {
-  return record(...version.map(uint));
-}
-
-function text(value: string): Uint8Array {
-  const bytes = TEXT.encode(value);
-  return join(head(3, bytes.length), bytes);
 }
 
 /** Encodes a hash given in hex. */

@@ -51,7 +51,7 @@ export function encodeUpdateState(updates: UpdateState, epoch: bigint): Uint8Arr
   );
 }
 
-function encodeVersion(version: Version): Uint8Array {
+export function encodeVersion(version: Version): Uint8Array {
   return record(...version.map(uint));
 }
 
