@@ -3,8 +3,9 @@ import { type TestContext, test } from 'node:test';
 import { createCertificate } from '../../test/support/certificate.ts';
 import { until } from '../../test/support/command.ts';
 import { recordLog } from '../../test/support/recorded-log.ts';
+import { findFreePort } from '../testing/free-port.ts';
 import { SharedRateLimiter } from './rate-limiter.ts';
-import { findFreePort, NO_VALKEY, ValkeyServer } from './testing/server.ts';
+import { NO_VALKEY, ValkeyServer } from './testing/server.ts';
 import { parseValkeyUrl } from './url.ts';
 import { Valkey } from './valkey.ts';
 

@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { until } from '../../../../test/support/command.ts';
 import { advance, startActor, type TestServer, testServer } from '../testing/harness.ts';
-import { findFreePort, queryValue } from '../testing/replica.ts';
+import { queryValue } from '../testing/replica.ts';
 
 const PGBOUNCER = ['/usr/sbin/pgbouncer', '/usr/bin/pgbouncer'].find(existsSync);
 

@@ -1,19 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { startEmbedded } from '../io/server/embedded.ts';
 import { connect, silent, type TestServer, testServer } from './harness.ts';
-
-export async function findFreePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), 'close');
-  return port;
-}
 
 /** A primary and a streaming standby on 127.0.0.1. */
 export interface ReplicaPair {
