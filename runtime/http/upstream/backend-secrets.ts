@@ -3,7 +3,7 @@ import { BackendUrl, unescapeBytes } from './backend-url.ts';
 const CREDENTIAL_NAME = /key|token|secret|auth|pass|sig|cred|cookie|session|jwt/i;
 /** Provider keys are long and mix letters with digits, unlike `ethereum-mainnet` or `application/json`. */
 const KEY_LIKE = /^(?=.*[0-9])(?=.*[a-z])[\w.~+=%-]{16,}$/i;
-/** A shorter credential, such as `test`, may occur in a correct result by chance. */
+/** A shorter credential, such as `test`, may also occur in a correct result. */
 const MIN_DISTINCT_LENGTH = 8;
 const LOOPBACK = /^(?:localhost|127\.[0-9.]+|\[::1\])$/;
 

@@ -70,7 +70,7 @@ export class ServedSession {
     this.prices = terms.prices;
     this.#target = terms.target;
     const cap = claimCap(terms.stake, terms.services, terms.servicers.length);
-    // By chance, fewer relays may count than expected. Serving more than the cap pays for makes up for that.
+    // Counting is random, so fewer relays may count than expected. Serving more than the cap pays for makes up for that.
     const marginPpm = terms.target === null ? 0 : Math.round(volumeAccuracy * MILLION);
     const limit = (cap * BigInt(MILLION + marginPpm)) / BigInt(MILLION);
     this.allowance = findMostUnits((total) => priceOfUnits(total, rules) <= limit);

@@ -113,11 +113,11 @@ test('unauthenticated connections are limited in number and in time', async (t) 
   await assert.rejects(connect('other'), /400/);
   const honest = await connect();
   await honest.relay(1, '/1');
-  const strangers = await Promise.all(Array.from({ length: 256 }, () => connect()));
+  const unauthenticated = await Promise.all(Array.from({ length: 256 }, () => connect()));
   await assert.rejects(connect(), /503/);
-  for (const { peer } of strangers.slice(1)) peer.socket.terminate();
-  for (let i = 0; i < 16; i++) await Promise.all([honest.wait(1), strangers[0]!.wait(1)]);
-  await strangers[0]!.peer.closed;
+  for (const { peer } of unauthenticated.slice(1)) peer.socket.terminate();
+  for (let i = 0; i < 16; i++) await Promise.all([honest.wait(1), unauthenticated[0]!.wait(1)]);
+  await unauthenticated[0]!.peer.closed;
   assert.equal(await honest.relay(2, '/1'), ANSWER.SERVED);
 });
 

@@ -178,7 +178,7 @@ test('only listed fishermen can stake and are seated', () => {
   }
 });
 
-test("a stranger cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
+test("another account cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
   const chain = new ServiceChain({ fisherman_allow_list: OWNER.hex });
   const stake = (actorType: number, { address: signer }: TestKey): Message => ({
     ...{ type: 'utility.MessageStake', actorType, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' },
