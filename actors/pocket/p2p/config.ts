@@ -56,6 +56,12 @@ export const p2pConfigSchema = z.strictObject({
     .max(10_000)
     .default(32)
     .describe('Maximum number of non-validator peers, capped at half of max_connections. Further ones are refused'),
+  tree: z
+    .enum(['auto', 'always', 'off'])
+    .default('auto')
+    .describe(
+      "When this validator, as the leader, broadcasts through a RainTree. auto: with at least 9 other validators, if direct sending would take 3 MB or more. It forwards other leaders' broadcasts in every mode",
+    ),
   certificate_ttl_ms: z
     .int()
     .min(60_000)

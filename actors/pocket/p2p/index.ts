@@ -40,6 +40,9 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
     return {
       tell: {
         broadcast: ({ message }) => network.broadcast(message),
+        broadcastByReference: ({ message }) => network.broadcast(message),
+        verified: () => undefined,
+        view: () => undefined,
         send: ({ to, message }) => network.send(to, message),
         relay: ({ author, from, message }) => network.relay(author, from, message),
         gossip: ({ transactions }) => network.gossip(transactions),
@@ -48,6 +51,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       },
       ask: {
         peers: () => network.peers(),
+        broadcasts: () => ({ self: network.peers().self.address, mode: config.tree, broadcasts: [] }),
         request: async ({ to, request, patienceMs }) => ({
           response: await network.request(to, request, patienceMs),
         }),

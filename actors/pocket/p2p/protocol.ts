@@ -11,6 +11,43 @@ export interface PeerInfo {
   addresses: string[];
 }
 
+/** When a leader broadcasts through a tree: for large messages to many validators, for all messages, or never. */
+export type TreeMode = 'auto' | 'always' | 'off';
+
+/** How a node got a message: it is the author, its parent sent it, or it was repaired by a neighbour or the author. */
+export type BodySource = 'self' | 'parent' | 'neighbour' | 'author';
+
+/** One node's part in a tree broadcast. Addresses are hex. */
+export interface BroadcastRecord {
+  /** SHA-256 of the message, hex. */
+  id: string;
+  author: string;
+  /** This node's height when the broadcast began. Only the author's is certain to be the message's height. */
+  height: bigint;
+  /** Bytes of the message. */
+  size: number;
+  /** When this node sent or received the announcement, in milliseconds since the epoch. */
+  announcedAtMs: number;
+  /** Null for the author. */
+  parent: string | null;
+  children: string[];
+  neighbours: string[];
+  /** Null until the message has arrived. */
+  source: BodySource | null;
+  /** The validator that delivered the first copy. Null for the author, and until the message has arrived. */
+  from: string | null;
+  /** Time from the announcement to the first copy. Null until the message has arrived. */
+  elapsedMs: number | null;
+  copiesReceived: number;
+  /** Copies sent to members of the tree. */
+  copiesSent: number;
+  /** Repair requests that this node made. */
+  requests: number;
+}
+
+/** A shorter certificate is always sent in full: a reference would save less than a packet. */
+export const MIN_REFERENCED_BYTES = 1_024;
+
 /**
  * The p2p actor. It never retries: consensus resends the messages of its round, utility gossips journaled transactions again
  * after a restart, and the caller retries a failed request with another peer.
@@ -19,6 +56,22 @@ export const p2pProtocol = defineProtocol('p2p', {
   tell: {
     /** Sends a consensus message (canonical bytes) to all other validators. */
     broadcast: message<{ message: Uint8Array }>('consensus', ['message']),
+    /**
+     * Like `broadcast`, for a NEWROUND. `certificate` is the part of the message that peers have probably verified already.
+     * They get its hash instead, and request it if they have not.
+     */
+    broadcastByReference: message<{ message: Uint8Array; certificate: Uint8Array | null }>('consensus', [
+      'message',
+      'certificate',
+    ]),
+    /** Reports a verified certificate (canonical bytes) of at least MIN_REFERENCED_BYTES, which peers may refer to. */
+    verified: message<{ certificate: Uint8Array }>('consensus', ['certificate']),
+    /** Reports the current view, and who leads it and the next height. Only their messages travel through trees. */
+    view: message<{ height: bigint; round: number; leaders: readonly Uint8Array[] }>('consensus', [
+      'height',
+      'round',
+      'leaders',
+    ]),
     /** Sends a consensus message to the validators with these 20-byte addresses. */
     send: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
     /** Forwards a verified message to the peers that are not connected to its author, except `from`. */
@@ -47,6 +100,13 @@ export const p2pProtocol = defineProtocol('p2p', {
       ['response'],
     ),
     peers: question<object, { self: PeerInfo; peers: PeerInfo[] }>('bulk', 5_000, [], ['self', 'peers']),
+    /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
+    broadcasts: question<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>(
+      'bulk',
+      5_000,
+      [],
+      ['self', 'mode', 'broadcasts'],
+    ),
   },
   emit: {
     /** An undecoded consensus message. `from` is the validator that delivered it, which may have forwarded it for another. */

@@ -191,6 +191,9 @@ export class HostedValidator {
         return {
           tell: {
             broadcast: heard,
+            broadcastByReference: heard,
+            verified: () => undefined,
+            view: () => undefined,
             send: heard,
             gossip: () => undefined,
             relay: () => undefined,

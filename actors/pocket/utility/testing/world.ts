@@ -299,6 +299,9 @@ export class World {
         return {
           tell: {
             broadcast: () => undefined,
+            broadcastByReference: () => undefined,
+            verified: () => undefined,
+            view: () => undefined,
             send: () => undefined,
             accuse: () => undefined,
             relay: () => undefined,
@@ -309,6 +312,7 @@ export class World {
           },
           ask: {
             request: () => ({ response: new Uint8Array() }),
+            broadcasts: () => ({ self: '', mode: 'off' as const, broadcasts: [] }),
             peers: () => {
               throw new CodedError('UNUSED', 'not modelled');
             },

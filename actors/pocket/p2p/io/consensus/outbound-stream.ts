@@ -43,7 +43,7 @@ export class OutboundStream {
   #wants: readonly Uint8Array[] | undefined;
   #opening = false;
   #flushing = false;
-  #passesOn = false;
+  #protocol = '';
   #failures = 0;
   #cancelRetry: () => void = () => undefined;
 
@@ -58,6 +58,11 @@ export class OutboundStream {
   /** True while the peer has accepted our hello. */
   get accepted(): boolean {
     return this.#accepted;
+  }
+
+  /** The negotiated protocol version, such as 1.1.0. Empty until the stream is open. */
+  get version(): string {
+    return this.#protocol.slice(this.#protocol.lastIndexOf('/') + 1);
   }
 
   get queued(): number {
@@ -121,7 +126,7 @@ export class OutboundStream {
         return;
       }
       this.#stream = framed;
-      this.#passesOn = stream.protocol === CONSENSUS_PROTOCOL;
+      this.#protocol = stream.protocol;
       framed.write(encodeFrame(FRAME_HELLO, hello));
     } catch {
       this.#retry();
@@ -159,11 +164,11 @@ export class OutboundStream {
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
       const list = this.#wants;
       this.#wants = undefined;
-      if (this.#passesOn) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
+      if (this.#protocol === CONSENSUS_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
     }
     while (this.#accepted && stream.writable) {
       const before = this.#outbox.size;
-      const frame = this.#outbox.nextFrame(this.#passesOn);
+      const frame = this.#outbox.nextFrame(this.#protocol === CONSENSUS_PROTOCOL);
       if (frame.length === 0) return;
       stream.write(...frame);
       const bytes = frame.reduce((sum, { length }) => sum + length, 0);
