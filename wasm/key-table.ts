@@ -1,0 +1,225 @@
+/** What `find` returns for a key that is not in the table. */
+export const ABSENT = -1;
+
+const FIRST_CAPACITY = 16;
+/** A slot is two words: the key's hash, and its entry number plus one. 0 in the second word marks a free slot. */
+const SLOT_WORDS = 2;
+/** Linear probing slows down sharply above this load. */
+const MAX_LOAD = 0.75;
+
+/**
+ * A hash table of fixed-size byte keys that allocates no object per key. It gives each key an entry number below
+ * `capacity`, and the caller keeps its values in typed arrays at that number (see `fitted`). A key keeps its number
+ * until it is deleted; the number is then reused. Without deletions, entries are numbered 0, 1, 2 in order of insertion.
+ *
+ * Keys are passed as a buffer and an offset. Users choose addresses, so keys are hashed with HalfSipHash-1-3 under a
+ * random seed. The seed affects only speed: entry numbers do not depend on it.
+ */
+export class KeyTable {
+  readonly keyBytes: number;
+  readonly #keyWords: number;
+  readonly #seed: Int32Array;
+  /** The words of the key that is being looked up. */
+  readonly #wanted: Int32Array;
+  /** Keys by entry number, as little-endian words. The first word of a deleted entry links to the next deleted one. */
+  #keys: Int32Array;
+  #slots: Int32Array;
+  #size = 0;
+  /** The number of entries that were ever used. */
+  #used = 0;
+  #firstDeleted = ABSENT;
+
+  /**
+   * @param keyBytes a multiple of 4
+   * @param capacity the number of keys that fit before the table grows
+   * @param seed two words; tests fix it
+   */
+  constructor(keyBytes: number, capacity = FIRST_CAPACITY, seed: Int32Array = randomSeed()) {
+    if (keyBytes <= 0 || keyBytes % 4 !== 0) throw new RangeError(`a key of ${keyBytes} bytes is not whole words`);
+    this.keyBytes = keyBytes;
+    this.#keyWords = keyBytes / 4;
+    this.#seed = seed;
+    this.#wanted = new Int32Array(this.#keyWords);
+    const entries = Math.max(capacity, FIRST_CAPACITY);
+    this.#keys = new Int32Array(entries * this.#keyWords);
+    this.#slots = new Int32Array(SLOT_WORDS * 2 ** Math.ceil(Math.log2(entries / MAX_LOAD)));
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** All entry numbers are below this. It grows in `add`. */
+  get capacity(): number {
+    return this.#keys.length / this.#keyWords;
+  }
+
+  /** The entry of the key at `offset`, or `ABSENT`. */
+  find(bytes: Uint8Array, offset = 0): number {
+    this.#load(bytes, offset);
+    return this.#slots[this.#probe(this.#hash()) + 1]! - 1;
+  }
+
+  /** The entry of the key at `offset`. A new key is copied into the table, which raises `size`. */
+  add(bytes: Uint8Array, offset = 0): number {
+    if (this.#size >= (MAX_LOAD * this.#slots.length) / SLOT_WORDS) this.#growSlots();
+    this.#load(bytes, offset);
+    const hash = this.#hash();
+    const slot = this.#probe(hash);
+    const slots = this.#slots;
+    if (slots[slot + 1] !== 0) return slots[slot + 1]! - 1;
+    const entry = this.#allocate();
+    const words = this.#keyWords;
+    for (let word = 0; word < words; word++) this.#keys[entry * words + word] = this.#wanted[word]!;
+    slots[slot] = hash;
+    slots[slot + 1] = entry + 1;
+    this.#size++;
+    return entry;
+  }
+
+  /** Deletes the key at `offset`. Returns the entry that it had, or `ABSENT`. */
+  delete(bytes: Uint8Array, offset = 0): number {
+    this.#load(bytes, offset);
+    return this.#deleteWanted();
+  }
+
+  /** Deletes the key of an entry that is in use. */
+  deleteEntry(entry: number): void {
+    const words = this.#keyWords;
+    for (let word = 0; word < words; word++) this.#wanted[word] = this.#keys[entry * words + word]!;
+    this.#deleteWanted();
+  }
+
+  /** Writes the key of an entry that is in use to `target` at `offset`. */
+  copyKey(entry: number, target: Uint8Array, offset = 0): void {
+    const words = this.#keyWords;
+    for (let word = 0, at = offset; word < words; word++, at += 4) {
+      const value = this.#keys[entry * words + word]!;
+      target[at] = value;
+      target[at + 1] = value >> 8;
+      target[at + 2] = value >> 16;
+      target[at + 3] = value >> 24;
+    }
+  }
+
+  /** Deletes all keys and keeps the memory. */
+  clear(): void {
+    this.#slots.fill(0);
+    this.#size = 0;
+    this.#used = 0;
+    this.#firstDeleted = ABSENT;
+  }
+
+  #load(bytes: Uint8Array, offset: number): void {
+    const wanted = this.#wanted;
+    for (let word = 0, at = offset; word < wanted.length; word++, at += 4) {
+      wanted[word] = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+    }
+  }
+
+  /** HalfSipHash-1-3 of the wanted key: one round per word, one for the length, and three to finish. */
+  #hash(): number {
+    const wanted = this.#wanted;
+    const words = wanted.length;
+    let v0 = this.#seed[0]!;
+    let v1 = this.#seed[1]!;
+    let v2 = v0 ^ 0x6c796765;
+    let v3 = v1 ^ 0x74656462;
+    for (let round = 0; round < words + 4; round++) {
+      let word = 0;
+      if (round < words) word = wanted[round]!;
+      else if (round === words) word = words << 26;
+      else if (round === words + 1) v2 ^= 0xff;
+      v3 ^= word;
+      v0 = (v0 + v1) | 0;
+      v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;
+      v0 = (v0 << 16) | (v0 >>> 16);
+      v2 = (v2 + v3) | 0;
+      v3 = ((v3 << 8) | (v3 >>> 24)) ^ v2;
+      v0 = (v0 + v3) | 0;
+      v3 = ((v3 << 7) | (v3 >>> 25)) ^ v0;
+      v2 = (v2 + v1) | 0;
+      v1 = ((v1 << 13) | (v1 >>> 19)) ^ v2;
+      v2 = (v2 << 16) | (v2 >>> 16);
+      v0 ^= word;
+    }
+    return v1 ^ v3;
+  }
+
+  /** The slot that holds the wanted key, or the free slot where it belongs. */
+  #probe(hash: number): number {
+    const slots = this.#slots;
+    const mask = slots.length - SLOT_WORDS;
+    let slot = hash & mask;
+    while (slots[slot + 1] !== 0 && !(slots[slot] === hash && this.#isWanted(slots[slot + 1]! - 1))) {
+      slot = (slot + SLOT_WORDS) & mask;
+    }
+    return slot;
+  }
+
+  #isWanted(entry: number): boolean {
+    const wanted = this.#wanted;
+    const start = entry * wanted.length;
+    for (let word = 0; word < wanted.length; word++) if (this.#keys[start + word] !== wanted[word]) return false;
+    return true;
+  }
+
+  /** Later keys of the same run move back into the gap, so that deletions leave no tombstones. */
+  #deleteWanted(): number {
+    const slots = this.#slots;
+    const mask = slots.length - SLOT_WORDS;
+    let gap = this.#probe(this.#hash());
+    const entry = slots[gap + 1]! - 1;
+    if (entry === ABSENT) return ABSENT;
+    for (let slot = (gap + SLOT_WORDS) & mask; slots[slot + 1] !== 0; slot = (slot + SLOT_WORDS) & mask) {
+      const home = slots[slot]! & mask;
+      if (((slot - home) & mask) < ((slot - gap) & mask)) continue;
+      slots[gap] = slots[slot]!;
+      slots[gap + 1] = slots[slot + 1]!;
+      gap = slot;
+    }
+    slots[gap + 1] = 0;
+    this.#keys[entry * this.#keyWords] = this.#firstDeleted;
+    this.#firstDeleted = entry;
+    this.#size--;
+    return entry;
+  }
+
+  #allocate(): number {
+    const deleted = this.#firstDeleted;
+    if (deleted !== ABSENT) {
+      this.#firstDeleted = this.#keys[deleted * this.#keyWords]!;
+      return deleted;
+    }
+    if (this.#used === this.capacity) this.#keys = fitted(this.#keys, 2 * this.#keys.length);
+    return this.#used++;
+  }
+
+  #growSlots(): void {
+    const old = this.#slots;
+    const slots = new Int32Array(2 * old.length);
+    const mask = slots.length - SLOT_WORDS;
+    for (let from = 0; from < old.length; from += SLOT_WORDS) {
+      if (old[from + 1] === 0) continue;
+      let slot = old[from]! & mask;
+      while (slots[slot + 1] !== 0) slot = (slot + SLOT_WORDS) & mask;
+      slots[slot] = old[from]!;
+      slots[slot + 1] = old[from + 1]!;
+    }
+    this.#slots = slots;
+  }
+}
+
+type Column = Uint8Array | Int32Array | Uint32Array | Float64Array | BigUint64Array;
+
+/** The array itself if it has at least `length` elements, or else a copy of that length, filled up with zeros. */
+export function fitted<T extends Column>(array: T, length: number): T {
+  if (array.length >= length) return array;
+  const longer = new (array.constructor as new (length: number) => T)(length);
+  new Uint8Array(longer.buffer).set(new Uint8Array(array.buffer, array.byteOffset, array.byteLength));
+  return longer;
+}
+
+function randomSeed(): Int32Array {
+  return crypto.getRandomValues(new Int32Array(2));
+}
