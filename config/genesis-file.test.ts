@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
-import { readGenesis } from './genesis-file.ts';
+import { readPinnedText } from '../runtime/files/pinned-text.ts';
+import { pinGenesis, readGenesis } from './genesis-file.ts';
 
 test('a genesis file gives the same genesis however it was saved, and errors name the file', (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
@@ -36,4 +37,22 @@ test('a genesis file gives the same genesis however it was saved, and errors nam
   refused('{\n  "chain_id": "x",\n}', 'GENESIS_INVALID', /line 3, column 1 .*comma/);
   refused('{"chain_id": "x"}', 'GENESIS_INVALID', /genesis_time/);
   refused(Buffer.from('{"chain_id": "é"}', 'latin1'), 'GENESIS_UNREADABLE', /line 1, column 15 is not valid UTF-8/);
+});
+
+test('a node keeps neither the accounts nor the text of a large genesis file, and notices if the file changes', (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'genesis.json');
+  const accounts = Array.from({ length: 5_000 }, (_, n) => ({
+    address: n.toString(16).padStart(40, 'a'),
+    amount: '1',
+  }));
+  const text = JSON.stringify({ ...JSON.parse(testGenesis(testValidators(2))), accounts });
+  writeFileSync(file, text);
+  const { genesis, source } = pinGenesis(file);
+  assert.ok(!('accounts' in genesis));
+  assert.equal(source.text, null);
+  assert.equal(readPinnedText(source), text);
+  writeFileSync(file, text.replace('"amount":"1"', '"amount":"2"'));
+  assert.throws(() => readPinnedText(source), { code: 'GENESIS_UNREADABLE', message: /has changed since/ });
 });

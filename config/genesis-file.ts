@@ -1,15 +1,22 @@
-import type { Genesis } from '../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
+import type { FullGenesis, Genesis } from '../actors/pocket/chain/genesis/genesis.ts';
+import { parseGenesis, parseGenesisWithoutAccounts } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
-import { readText } from '../runtime/files/file.ts';
+import { readText, type UserFile } from '../runtime/files/file.ts';
+import { type PinnedText, pinText } from '../runtime/files/pinned-text.ts';
 import { parseJson } from '../runtime/files/text.ts';
 
 /** A genesis file with a million accounts is about 100 MB, or twice that in UTF-16. */
 const GENESIS_BYTES_MAX = 256 * 1024 * 1024;
 
 /** A validated genesis file. */
-export interface GenesisFile {
+interface GenesisFile {
   readonly text: string;
+  readonly genesis: FullGenesis;
+}
+
+/** What a running node keeps of its genesis file. */
+export interface PinnedGenesis {
+  readonly source: PinnedText;
   readonly genesis: Genesis;
 }
 
@@ -23,10 +30,25 @@ export function readGenesis(name: string): GenesisFile {
   return { text, genesis: parseGenesisFile(text, name) };
 }
 
+/**
+ * Like `readGenesis`, but drops the accounts. Those of a large file are checked only when they are written to a new database.
+ * @throws the errors of `readGenesis`
+ */
+export function pinGenesis(name: string): PinnedGenesis {
+  const text = readGenesisText(name);
+  const source = pinText(genesisFile(name), text);
+  if (source.text !== null) parseGenesisFile(text, name);
+  return { source, genesis: parseNamed(parseGenesisWithoutAccounts, text, name) };
+}
+
 /** Like parseGenesis, but errors name the source of the text. */
-export function parseGenesisFile(text: string, name: string): Genesis {
+export function parseGenesisFile(text: string, name: string): FullGenesis {
+  return parseNamed(parseGenesis, text, name);
+}
+
+function parseNamed<T>(parse: (text: string) => T, text: string, name: string): T {
   try {
-    return parseGenesis(text);
+    return parse(text);
   } catch (error) {
     // Reports the line of a syntax error. If the JSON is well formed, one of its entries is invalid.
     parseJson(text, { name, code: 'GENESIS_INVALID' });
@@ -35,9 +57,13 @@ export function parseGenesisFile(text: string, name: string): Genesis {
   }
 }
 
+function genesisFile(name: string): UserFile {
+  return { name, code: 'GENESIS_UNREADABLE', maxBytes: GENESIS_BYTES_MAX };
+}
+
 function readGenesisText(name: string): string {
   try {
-    return readText({ name, code: 'GENESIS_UNREADABLE', maxBytes: GENESIS_BYTES_MAX });
+    return readText(genesisFile(name));
   } catch (error) {
     if (error instanceof CodedError) throw error;
     const message = `the genesis file cannot be read: ${toErrorRecord(error).message}`;

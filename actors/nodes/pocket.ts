@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type GenesisFile, readGenesis } from '../../config/genesis-file.ts';
+import { type PinnedGenesis, pinGenesis } from '../../config/genesis-file.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
@@ -60,7 +60,7 @@ export interface RunningNode {
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, home, log } = options;
   shareKernels();
-  const genesisFile = readGenesis(config.genesis_file);
+  const genesisFile = pinGenesis(config.genesis_file);
   // Checked before the database is started.
   scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
@@ -132,7 +132,7 @@ async function checkKey({ key_file: path, password_file }: NodeConfig['signer'])
 
 /** Inputs to the actors' configuration that do not come from config.json. */
 export interface DerivedConfig {
-  readonly genesisFile: GenesisFile;
+  readonly genesisFile: PinnedGenesis;
   readonly databaseUrl: string;
 }
 
@@ -142,7 +142,7 @@ export interface DerivedConfig {
  */
 export function supervisionGroups(
   { config, home, version }: NodeOptions,
-  { genesisFile: { text, genesis }, databaseUrl }: DerivedConfig,
+  { genesisFile: { source, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
   const schedule = { ...scheduleOf(genesis, config), haltHeight: config.halt_height };
@@ -158,7 +158,7 @@ export function supervisionGroups(
     // The mempool derives from the journal and the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
-      { database, genesis, ...schedule, snapshots: homeLayout(home).snapshots },
+      { database, genesis, genesisSource: source, ...schedule, snapshots: homeLayout(home).snapshots },
       ['utility'],
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
@@ -167,7 +167,9 @@ export function supervisionGroups(
   ];
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);
-  const api = [child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: text, validatorLimit, crashes, home })];
+  const api = [
+    child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: source, validatorLimit, crashes, home }),
+  ];
   const observation = [child<TelemetryConfig>('telemetry', telemetry)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },

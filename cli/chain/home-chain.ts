@@ -8,7 +8,7 @@ import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
+import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
@@ -47,7 +47,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
   const { mayRun = false, mayBeNew = false, ...place } = options;
   const layout = resolveHome(place);
   const { database: config, genesis_file, ...heights } = loadConfig(layout.home);
-  const { genesis } = readGenesis(genesis_file);
+  const { genesis, source } = pinGenesis(genesis_file);
   const relays = relayRulesOf(genesis, scheduleOf(genesis, heights).relaysFrom);
   const { log } = openNodeLog({ level: 'warn', file: '', format: 'text' });
   const release = await lockHome(layout).catch((error: unknown) => {
@@ -72,7 +72,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
         if (!mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
         // A node does the same at every start.
         if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
-        await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, genesis, log));
+        await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log));
         return await work({ layout, genesis, relays, database });
       } finally {
         await database.close();

@@ -8,6 +8,7 @@ import { Database } from '../../actors/pocket/rpc/io/database.ts';
 import { rpcMetrics } from '../../actors/pocket/rpc/metrics.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
+import { keptText } from '../../runtime/testing/kept-text.ts';
 
 /** Generates the document that a node serves at /v1/openapi.json. The API is constructed but never started. */
 export async function openapiReference(built: string): Promise<string> {
@@ -22,7 +23,7 @@ export async function openapiReference(built: string): Promise<string> {
   const { app } = await createApi({
     config,
     version,
-    genesis: '',
+    genesis: keptText(''),
     validatorLimit: 0,
     crashes: '',
     home: '',

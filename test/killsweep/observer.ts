@@ -5,7 +5,7 @@
  */
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
 import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
+import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
@@ -35,7 +35,7 @@ function createNode(home: string, logFile: string): Supervisor {
   const config = loadConfig(home);
   const logOptions = { level: config.log.level, file: logFile };
   const log = createLog('main', logOptions);
-  const derived = { genesisFile: readGenesis(config.genesis_file), databaseUrl: config.database.url };
+  const derived = { genesisFile: pinGenesis(config.genesis_file), databaseUrl: config.database.url };
   return new Supervisor({
     groups: supervisionGroups({ config, home, version: 'observer', log }, derived).map((group) => ({
       ...group,

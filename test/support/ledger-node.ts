@@ -14,6 +14,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
 import { systemRandom } from '../../runtime/random.ts';
+import { keptText } from '../../runtime/testing/kept-text.ts';
 
 const codec = frameCodec([persistenceProtocol]);
 
@@ -55,7 +56,13 @@ export class LedgerNode {
     const database = { ...databaseConfigSchema.parse({ schema, snapshot_interval_blocks: 0 }), url: server.url };
     node.#store = await persistence.start({
       ...context(),
-      config: { database, genesis, relaysFrom: null, snapshots: `${server.home}/${schema}` },
+      config: {
+        database,
+        genesis,
+        genesisSource: keptText(genesisText),
+        relaysFrom: null,
+        snapshots: `${server.home}/${schema}`,
+      },
       emit: (type, body) => {
         if (node.deliversEvents) void node.#ledger.on?.persistence?.[type]?.(overWire(body) as never, envelope());
       },

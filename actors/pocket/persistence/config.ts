@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
+import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
 
@@ -55,6 +56,8 @@ export interface PersistenceStart extends Schedule {
   /** `url` is never empty here: the node fills in the URL of the embedded server after starting it. */
   database: DatabaseConfig;
   genesis: Genesis;
+  /** The genesis file, from which a new database gets its accounts. */
+  genesisSource: PinnedText;
   /** Directory of the snapshots, absolute. */
   snapshots: string;
 }

@@ -41,7 +41,7 @@ export interface Store {
 /** Connects, migrates the schema and loads the chain. */
 export async function openStore(context: Store['context']): Promise<Store> {
   const { config, clock, log } = context;
-  const { genesis, database: settings } = config;
+  const { genesis, genesisSource, database: settings } = config;
   const { url, schema } = settings;
   const metrics = persistenceMetrics(context.metrics);
   const connect = (poolSize: number): Database =>
@@ -56,7 +56,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
     const chain = new LiveChain(
-      await openChain(database, { genesis, relays, schedule: config, proofs, deadlineMs, log }),
+      await openChain(database, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
     );
     const journal = new Journal(database);
     await journal.count(deadlineMs);

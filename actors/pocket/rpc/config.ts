@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
 
 const timeoutMs = (standard: number, meaning: string) =>
   z.int().min(10).max(600_000).default(standard).describe(meaning);
@@ -105,8 +106,8 @@ export interface RpcStart {
   readonly database: { readonly url: string; readonly schema: string };
   /** The software version, served at /v1/version. */
   readonly version: string;
-  /** The text of the genesis file, served at /v1/genesis. */
-  readonly genesis: string;
+  /** The genesis file, served at /v1/genesis. */
+  readonly genesis: PinnedText;
   /** Maximum size of the validator set on this network. */
   readonly validatorLimit: number;
   /** The directory of crash reports, served at /v1/node/crashes. */

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { type Genesis, genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { type FullGenesis, genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -9,7 +9,7 @@ const NO_OWNER =
   'No --owner was given, so nobody governs this network: no parameter can change, and no upgrade can be scheduled.';
 
 /** Writes a new genesis file, and prints its hash followed by `facts`. @throws USAGE if the file exists */
-export function writeGenesisFile(file: string, genesis: Genesis, json: boolean, facts: object = {}): void {
+export function writeGenesisFile(file: string, genesis: FullGenesis, json: boolean, facts: object = {}): void {
   const text = genesisJson(genesis);
   try {
     writeFileSync(file, text, { flag: 'wx' });

@@ -29,7 +29,7 @@ import {
 } from '../state/pools.ts';
 import type { ReportCards } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
-import { type Genesis, genesisJson } from './genesis.ts';
+import { type FullGenesis, type Genesis, genesisJson } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
 
 /** The part of a state that a new chain can start from. */
@@ -63,7 +63,7 @@ export function exportGenesis(
   previous: Genesis,
   state: ExportedState,
   { networkId, owner }: { readonly networkId: string; readonly owner?: string | undefined },
-): Genesis {
+): FullGenesis {
   const [accounts, pools] = [new Map(amountsByAddress(state.accounts)), new Map(amountsByAddress(state.pools))];
   const staying: Actor[] = [];
   for (const actor of refundClaims(state)) {
@@ -76,7 +76,7 @@ export function exportGenesis(
   }
   const ofType = (type: number): Actor[] => staying.filter((actor) => actor.type === type);
   const servicers = new Set(ofType(ACTOR_SERVICER).map(({ address }) => toHex(address)));
-  const draft: Genesis = {
+  const draft: FullGenesis = {
     ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true },
     // These transactions name no network, so all that the old chain committed could be replayed on the new one.
     allowV1Transactions: false,

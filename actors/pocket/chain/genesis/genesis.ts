@@ -23,7 +23,7 @@ export const HEADER_BYTES_PER_VALIDATOR = 120;
 /** How the leader of a round is found. */
 export type LeaderElection = 'round_robin' | 'sortition';
 
-/** What every node of a network agrees on before block 1. */
+/** What every node of a network agrees on before block 1, except for the accounts, of which there can be millions. */
 export interface Genesis {
   /** `chain_id` in the file. */
   networkId: string;
@@ -42,8 +42,6 @@ export interface Genesis {
   leaderElection: LeaderElection;
   /** True where relays are part of the network from its beginning. */
   hasRelays: boolean;
-  /** By ascending address. */
-  accounts: Account[];
   /** Every pool of such a network, in the order of pools.ts. */
   pools: Account[];
   validators: Actor[];
@@ -60,6 +58,12 @@ export interface Genesis {
   params: ReadonlyMap<string, string>;
 }
 
+/** Everything in a genesis file. */
+export interface FullGenesis extends Genesis {
+  /** By ascending address. */
+  accounts: Account[];
+}
+
 /** The largest validator set whose certificate fits into a block of this network. */
 export function maxValidators({ maxBlockBytes }: Pick<Genesis, 'maxBlockBytes'>): number {
   const room = maxBlockBytes - MAX_TRANSACTION_BYTES - HEADER_BYTES;
@@ -72,7 +76,7 @@ export function genesisValidators(genesis: Genesis): ValidatorSet {
 }
 
 /** The canonical genesis file: all defaults written out, a fixed order, and the time in ISO 8601. */
-export function genesisJson(genesis: Genesis): string {
+export function genesisJson(genesis: FullGenesis): string {
   const version = protocolVersion(genesis.params);
   const features = listFeatures(genesis.params).map(({ name }) => name);
   const file = {

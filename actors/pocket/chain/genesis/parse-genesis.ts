@@ -11,18 +11,29 @@ import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
 import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from '../state/params.ts';
 import { ALL_POOLS, POOLS, RELAY_POOLS } from '../state/pools.ts';
-import { type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
+import { type FullGenesis, type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
 
 /** A genesis of a million accounts has about 100 MB. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and the fix. */
-export function parseGenesis(text: string): Genesis {
-  const file = checkFile(parseJson(text));
+export function parseGenesis(text: string): FullGenesis {
+  return toGenesis(checkFile(parseJson(text)));
+}
+
+/** Like `parseGenesis`, but neither checks nor returns the accounts. That takes seconds for a million of them. */
+export function parseGenesisWithoutAccounts(text: string): Genesis {
+  const json = parseJson(text);
+  const hasAccounts = Array.isArray(valueAt(json, ['accounts']));
+  const { accounts: _, ...genesis } = toGenesis(checkFile(hasAccounts ? { ...(json as object), accounts: [] } : json));
+  return genesis;
+}
+
+function toGenesis(file: GenesisFile): FullGenesis {
   const hasRelays = file.relays_from_height !== undefined || file.protocol_version > 1;
   if (file.protocol_version === 1) requireV1State(file);
-  const genesis: Genesis = {
+  const genesis: FullGenesis = {
     networkId: file.chain_id,
     genesisTime_ms: file.genesis_time,
     maxBlockBytes: file.max_block_bytes,
@@ -73,7 +84,7 @@ function checkFile(json: unknown): GenesisFile {
 }
 
 /** The checks that span several entries. */
-function checkWhole(genesis: Genesis): void {
+function checkWhole(genesis: FullGenesis): void {
   for (const name of ['accounts', 'applications', 'validators', 'servicers', 'fishermen', 'gateways'] as const) {
     checkDuplicates(name, genesis[name]);
   }
@@ -110,7 +121,7 @@ function checkRelayParams(params: Params): void {
 }
 
 /** Bounding the supply bounds every balance. Stakes are counted in the pools. */
-function checkSupply(genesis: Genesis): void {
+function checkSupply(genesis: FullGenesis): void {
   const supply = [...genesis.accounts, ...genesis.pools].reduce((sum, { amount }) => sum + amount, 0n);
   if (supply <= MAX_AMOUNT) return;
   throw invalid('(file)', String(supply), `expected amounts and stakes whose sum is at most ${MAX_AMOUNT}`);

@@ -1,7 +1,7 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
-import { type Genesis, genesisJson, genesisValidators } from '../../chain/genesis/genesis.ts';
+import { type FullGenesis, type Genesis, genesisJson, genesisValidators } from '../../chain/genesis/genesis.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import { accountEntries, actorEntries, paramEntries, valueEntries } from './entries.ts';
@@ -26,7 +26,7 @@ export interface GenesisBlock {
  * Block 0 has no proposer, QC or transactions. Its parent hash is the SHA-256 of the canonical genesis file, so every
  * block hash commits to the whole file, including intervals and limits.
  */
-export function genesisBlock(genesis: Genesis): GenesisBlock {
+export function genesisBlock(genesis: FullGenesis): GenesisBlock {
   const json = genesisJson(genesis);
   const tries = genesisTries(genesis);
   const validators = validatorSetHash(genesisValidators(genesis));
@@ -43,7 +43,7 @@ export function genesisBlock(genesis: Genesis): GenesisBlock {
     valSetHash: validators,
     nextValSetHash: validators,
     version: BLOCK_VERSION,
-    parentHash: sha256(new TextEncoder().encode(json)),
+    parentHash: genesisHash(json),
     bodyRoot: bodyRoot([]),
   };
   return { header, hash: blockHash(header), json, tries };
@@ -69,7 +69,12 @@ function encodeRecords<T extends RecordTree>(tree: T, records: readonly RecordTy
   return records.map((record) => ({ tree, key: key(record), value: encode(record) }));
 }
 
-function genesisTries(genesis: Genesis): StateTries {
+/** @param json the canonical genesis file */
+export function genesisHash(json: string): Uint8Array {
+  return sha256(new TextEncoder().encode(json));
+}
+
+function genesisTries(genesis: FullGenesis): StateTries {
   return StateTries.empty().update({
     account: accountEntries(genesis.accounts),
     pool: accountEntries(genesis.pools),

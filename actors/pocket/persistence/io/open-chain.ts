@@ -1,12 +1,14 @@
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { type PinnedText, readPinnedText } from '../../../../runtime/files/pinned-text.ts';
 import { decodeBlock } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import type { Genesis } from '../../chain/genesis/genesis.ts';
+import { type FullGenesis, type Genesis, genesisJson } from '../../chain/genesis/genesis.ts';
+import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ChainState } from '../core/chain-state.ts';
-import { genesisActors, genesisBlock, genesisRecords } from '../core/genesis.ts';
+import { genesisActors, genesisBlock, genesisHash, genesisRecords } from '../core/genesis.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { validatorRules } from '../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
@@ -28,7 +30,7 @@ interface ChainOptions {
  */
 export async function openChain(
   database: Database,
-  options: ChainOptions & { genesis: Genesis; deadlineMs: number; log: Logger },
+  options: ChainOptions & { genesis: Genesis; genesisSource: PinnedText; deadlineMs: number; log: Logger },
 ): Promise<ChainState> {
   const { genesis, deadlineMs, log } = options;
   const loaded = await database.transaction(
@@ -37,7 +39,7 @@ export async function openChain(
       // All reads share one database snapshot, because a commit from before the restart may still be in progress.
       await tx()`set transaction isolation level repeatable read`;
       await tx()`set local statement_timeout = 0`;
-      await requireGenesis(tx, genesis, log);
+      await requireGenesis(tx, options.genesisSource, log);
       return loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
     },
     LONG_ATTEMPT_MS,
@@ -102,24 +104,29 @@ export async function hasGenesis(sql: Sql): Promise<boolean> {
 
 /**
  * Writes genesis if the database holds no chain.
- * @throws GENESIS_MISMATCH
+ * @throws GENESIS_MISMATCH, and the errors of reading the file
  */
-export async function requireGenesis(tx: Transaction, genesis: Genesis, log: Logger): Promise<void> {
-  const block = genesisBlock(genesis);
-  const ours = block.header.parentHash;
+export async function requireGenesis(tx: Transaction, source: PinnedText, log: Logger): Promise<void> {
   const stored = await readGenesisHash(tx);
-  if (stored === null) {
-    log.info({ network: genesis.networkId, accounts: genesis.accounts.length }, 'writing the genesis state');
-    await writeGenesis(tx, block, { ...genesis, actors: genesisActors(genesis), records: genesisRecords(genesis) });
-  } else if (!equalBytes(stored, ours)) {
-    throw new CodedError(
-      'GENESIS_MISMATCH',
-      'The database was created from another genesis file. Use that file, or give this chain its own home or schema.',
-      { database: toHex(stored), file: toHex(ours) },
-    );
-  }
+  // The stored hash is that of the canonical text, so a file in canonical form need not be parsed.
+  if (stored !== null && toHex(stored) === source.sha256) return;
+  const genesis = parseGenesis(readPinnedText(source));
+  if (stored !== null) return requireSameGenesis(stored, genesis);
+  log.info({ network: genesis.networkId, accounts: genesis.accounts.length }, 'writing the genesis state');
+  const block = genesisBlock(genesis);
   // Release these tries, or they would count against the memory limit of the states kept for proofs.
   block.tries.release();
+  await writeGenesis(tx, block, { ...genesis, actors: genesisActors(genesis), records: genesisRecords(genesis) });
+}
+
+function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {
+  const ours = genesisHash(genesisJson(genesis));
+  if (equalBytes(stored, ours)) return;
+  throw new CodedError(
+    'GENESIS_MISMATCH',
+    'The database was created from another genesis file. Use that file, or give this chain its own home or schema.',
+    { database: toHex(stored), file: toHex(ours) },
+  );
 }
 
 /**

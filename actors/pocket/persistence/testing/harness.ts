@@ -8,6 +8,7 @@ import { Registry } from 'prom-client';
 import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
+import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import {
@@ -148,6 +149,7 @@ export async function startActor(
   const ownSnapshots = join(tmpdir(), `potoroo-snapshots-${randomUUID()}`);
   const snapshots = options.snapshots ?? ownSnapshots;
   const metrics = new Registry();
+  const text = options.genesis ?? testGenesis();
   const context: Context<PersistenceProtocol, PersistenceStart> = {
     name: 'persistence',
     incarnation: 1,
@@ -161,7 +163,8 @@ export async function startActor(
         proof_memory_mb: 256,
         snapshot_interval_blocks: options.interval ?? 0,
       },
-      genesis: parseGenesis(options.genesis ?? testGenesis()),
+      genesis: parseGenesis(text),
+      genesisSource: keptText(text),
       relaysFrom: options.relaysFrom ?? null,
       upgradeV2: options.upgradeV2,
       snapshots,

@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
+import type { PinnedText } from '../../../../runtime/files/pinned-text.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
@@ -28,8 +29,7 @@ import { createServer, type ServerParts } from './server.ts';
 
 /** The dependencies of the routes. */
 export interface ApiParts extends ServerParts {
-  /** Text of the genesis file. */
-  readonly genesis: string;
+  readonly genesis: PinnedText;
   /** Maximum size of the validator set. */
   readonly validatorLimit: number;
   /** Directory of crash reports. */

@@ -6,6 +6,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
+import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
@@ -125,7 +126,7 @@ export async function startNode(
       rpc: { ...rpcConfigSchema.parse({ port: 0 }), ...config },
       database: { url: database, schema: 'potoroo' },
       version: '1.2.3',
-      genesis: GENESIS,
+      genesis: keptText(GENESIS),
       validatorLimit: 100,
       crashes,
       home: crashes,

@@ -50,7 +50,7 @@ export class TestChain {
 
   constructor(genesis: string, relays: RelayStore | null = null, schedule?: Schedule) {
     const { accounts, pools, validators, ...rest } = parseGenesis(genesis);
-    this.#genesisRules = ledgerRules({ accounts, pools, validators, ...rest }, schedule);
+    this.#genesisRules = ledgerRules({ pools, validators, ...rest }, schedule);
     this.params = rest.params;
     this.#relays = relays;
     this.view = {

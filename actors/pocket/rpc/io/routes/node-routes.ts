@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { buildCommit } from '../../../../../runtime/build-commit.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
 import type { P2pProtocol, PeerInfo } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import { consensusStateResponse, errorResponse, healthResponse, peersResponse } from '../../core/responses.ts';
@@ -22,8 +22,7 @@ const buildAnswer = z
 interface NodeParts {
   readonly clock: Clock;
   readonly version: string;
-  /** Text of the genesis file. */
-  readonly genesis: string;
+  readonly genesis: PinnedText;
   readonly p2p: Peer<P2pProtocol>;
   readonly state: NodeState;
 }
@@ -114,10 +113,15 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
   );
 }
 
-/** One shared buffer, so slow readers of a large file use no extra memory. */
-function genesisRoute(app: FastifyInstance, genesis: string): void {
-  const bytes = Buffer.from(genesis);
-  const etag = `"${createHash('sha256').update(bytes).digest('hex')}"`;
+function genesisRoute(app: FastifyInstance, genesis: PinnedText): void {
+  const etag = `"${genesis.sha256}"`;
+  // Concurrent readers share one buffer, and it takes no memory once they are done.
+  let shared: WeakRef<Buffer> | undefined;
+  const read = (): Buffer => {
+    const bytes = shared?.deref() ?? Buffer.from(readPinnedText(genesis));
+    shared = new WeakRef(bytes);
+    return bytes;
+  };
   app.get(
     '/v1/genesis',
     {
@@ -129,10 +133,12 @@ function genesisRoute(app: FastifyInstance, genesis: string): void {
         },
       },
     },
-    (_request, reply) =>
-      reply
+    (_request, reply) => {
+      const bytes = read();
+      return reply
         .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
-        .send(bytes),
+        .send(bytes);
+    },
   );
 }
 

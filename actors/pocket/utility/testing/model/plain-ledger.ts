@@ -1,5 +1,5 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
+import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -30,7 +30,7 @@ export class PlainLedger {
   readonly #taken = new Map<string, bigint>();
 
   /** @param genesis with accounts and validators only */
-  constructor({ params, accounts, validators }: Genesis, keys: readonly TestKey[]) {
+  constructor({ params, accounts, validators }: FullGenesis, keys: readonly TestKey[]) {
     this.state = new PlainState(params);
     this.#governance = new PlainGovernance(this.state);
     this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
