@@ -40,7 +40,7 @@ export class RealLedger {
   static async start(url: string, options: StartOptions): Promise<RealLedger> {
     const { genesis, relaysFrom = null, upgradeV2 } = options;
     const persistence = await startActor(url, options);
-    const asks = persistence.ask as unknown as Record<string, (body: unknown) => Promise<unknown>>;
+    const asks = persistence.packed as unknown as Record<string, (body: unknown) => Promise<unknown>>;
     const peer = { tell: () => true, ask: (name: string, body: unknown) => asks[name]!(body), ready: true };
     const context: Context<UtilityProtocol, UtilityStart> = {
       name: 'utility',

@@ -1,7 +1,9 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import type { Body } from '../chain/blocks/body.ts';
 import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { Actor } from '../chain/state/actor.ts';
+import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
 import type { RecordTree } from '../chain/state/records.ts';
 import type { Report, ReportId } from '../chain/state/report.ts';
@@ -9,6 +11,7 @@ import type { ReportCards } from '../chain/state/report-cards.ts';
 import type { Service, ServiceSettings } from '../chain/state/service.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
+import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
 
 export interface AccountRow {
   /** 20 bytes. */
@@ -17,24 +20,7 @@ export interface AccountRow {
   amount: bigint;
 }
 
-/** The result of one transaction, as it is indexed. */
-export interface ReceiptRow {
-  /** SHA3-256 of the transaction's bytes, 32 bytes. */
-  hash: Uint8Array;
-  /** SHA3-256 of the signed bytes (32 bytes). It identifies a replay. */
-  replayKey: Uint8Array;
-  /** The last height at which it can be committed. It leaves the replay window after that. */
-  validUntilHeight: bigint;
-  /** 0, or the code of the failed handler (the fee was kept). */
-  code: number;
-  /** Empty if `code` is 0. */
-  error: string;
-  signer: Uint8Array;
-  /** Empty where the message has no recipient. */
-  recipient: Uint8Array;
-  /** Full protobuf name, e.g. `utility.MessageSend`. */
-  messageType: string;
-}
+export type { ReceiptRow };
 
 /** What a block changes. Only rows that differ from the parent's state. */
 export interface ChangeSet {
@@ -199,25 +185,28 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
     ),
     /**
-     * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. Missing accounts
-     * are omitted.
+     * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. `accounts` holds
+     * concatenated addresses, which may repeat.
      * @throws PARENT_UNKNOWN, DATABASE_DIVERGED
      */
     read: question<
-      { at: Uint8Array | null; accounts: Uint8Array[]; pools: Uint8Array[]; replayKeys: HashList },
+      { at: Uint8Array | null; accounts: Uint8Array; pools: Uint8Array[]; replayKeys: HashList },
       {
         height: bigint;
         timestamp_ms: bigint;
         stateHash: Uint8Array;
-        accounts: AccountRow[];
+        /** One for each requested address; 0 if it has no account. */
+        amounts: AmountList;
+        /** Missing pools are omitted. */
         pools: AccountRow[];
-        replayed: Uint8Array[];
+        /** The positions, in `replayKeys`, of those in the window. */
+        replayed: number[];
       }
     >(
       'consensus',
       10_000,
       ['at', 'accounts', 'pools', 'replayKeys'],
-      ['height', 'timestamp_ms', 'stateHash', 'accounts', 'pools', 'replayed'],
+      ['height', 'timestamp_ms', 'stateHash', 'amounts', 'pools', 'replayed'],
     ),
     /**
      * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that decide that block.
@@ -282,19 +271,21 @@ export const persistenceProtocol = defineProtocol('persistence', {
     >('sync', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
     /**
      * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is empty (this node
-     * proposes), the state hashes are filled in. Otherwise they are verified.
+     * proposes), the state hashes are filled in. Otherwise they are verified. The caller has checked the body root.
      * @throws PARENT_UNKNOWN, STATE_HASH_MISMATCH, SNAPSHOT_RESTORING
      */
     stage: question<
       {
         header: Uint8Array;
-        transactions: Uint8Array[];
-        changes: ChangeSet;
-        receipts: ReceiptRow[];
+        body: Body;
+        receipts: PackedReceipts;
+        /** The accounts whose balances differ from the parent's. */
+        balances: BalanceList;
+        changes: Omit<ChangeSet, 'accounts'>;
         isDecided?: boolean;
       },
       { header: Uint8Array; blockHash: Uint8Array }
-    >('consensus', 10_000, ['header', 'transactions', 'changes', 'receipts', 'isDecided'], ['header', 'blockHash']),
+    >('consensus', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'isDecided'], ['header', 'blockHash']),
     /**
      * Commits a staged block and its staged ancestors in one database transaction, and drops the other branches. Replies with the
      * validators of the next height.
@@ -389,7 +380,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
   emit: {
     /**
      * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys` list the block's
-     * transactions, and `accounts` its balance changes. `validators` is the set of the next height, or null if it is unchanged.
+     * transactions, and `balances` its balance changes. `validators` is the set of the next height, or null if it is unchanged.
      */
     committed: message<{
       height: bigint;
@@ -398,7 +389,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       timestamp_ms: bigint;
       hashes: HashList;
       replayKeys: HashList;
-      accounts: AccountRow[];
+      balances: BalanceList;
       validators: Validator[] | null;
       /** All parameters, or null if the block changed none. */
       params: [string, string][] | null;
@@ -409,15 +400,16 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'timestamp_ms',
       'hashes',
       'replayKeys',
-      'accounts',
+      'balances',
       'validators',
       'params',
     ]),
   },
   records: [
     ['address', 'amount'],
-    ['hash', 'replayKey', 'validUntilHeight', 'code', 'error', 'signer', 'recipient', 'messageType'],
-    ['accounts', 'pools', 'actors', 'removedActors', 'values'],
+    ['hashes', 'replayKeys', 'validUntil', 'parties', 'details'],
+    ['index', 'code', 'error', 'signer', 'recipient', 'messageType'],
+    ['pools', 'actors', 'removedActors', 'values'],
     ['tree', 'key', 'value'],
     ['type', 'address'],
     ['type', 'height'],

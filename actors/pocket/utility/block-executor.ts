@@ -8,10 +8,13 @@ import {
   HASH_BYTES,
   type Header,
 } from '../chain/blocks/block.ts';
+import { encodeBody } from '../chain/blocks/body.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { findHaltReason } from '../chain/governance/halt.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
+import { packBalances } from '../chain/state/balance-list.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
+import { packReceipts } from '../chain/transactions/receipts.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol, type RelayRequest } from '../persistence/protocol.ts';
@@ -38,6 +41,7 @@ import { dueActors } from './core/staking.ts';
 import { type StateView, stateView, touchedKeys } from './core/state-view.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
+import { readState } from './read-state.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
@@ -242,7 +246,7 @@ export class BlockExecutor {
     const withRelays = relaysAt(rules, height) !== null;
     const keys = touchedKeys(transactions, proposer, withRelays);
     const [read, validators, relays] = await Promise.all([
-      persistence.ask('read', { at, ...keys }, { trace }),
+      readState(persistence, { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
       withRelays ? this.#readRelays(at, relayRequest(transactions, rules, height), rules, trace) : null,
     ]);
@@ -252,7 +256,7 @@ export class BlockExecutor {
       ...(relays === null ? [] : relayPayees(relays, height)),
     ];
     const paidOut = { at, accounts: outputs, pools: [], replayKeys: new Uint8Array() };
-    const due = outputs.length > 0 ? await persistence.ask('read', paidOut, { trace }) : { accounts: [] };
+    const due = outputs.length > 0 ? await readState(persistence, paidOut, { trace }) : { accounts: [] };
     const view = stateView({ ...read, accounts: [...read.accounts, ...due.accounts] }, validators, relays);
     return { parent: { ...read, validators: view.validators }, view };
   }
@@ -272,7 +276,13 @@ export class BlockExecutor {
   ) {
     const { changes, receipts } = judged(() => applyBlock(view, ledgerBlock, rules));
     const transactions = ledgerBlock.transactions.map(({ bytes }) => bytes);
-    const block = { header: encodeHeader(header), transactions, changes, receipts, isDecided };
+    const { accounts, ...rest } = changes;
+    const packed = {
+      body: encodeBody(transactions),
+      receipts: packReceipts(receipts),
+      balances: packBalances(accounts),
+    };
+    const block = { header: encodeHeader(header), ...packed, changes: rest, isDecided };
     const staged = await this.#context.peer(persistenceProtocol).ask('stage', block, { trace });
     this.#keeper.staged(staged.blockHash, ledgerBlock.transactions);
     return staged;

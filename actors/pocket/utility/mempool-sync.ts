@@ -6,6 +6,7 @@ import { addressHex } from '../chain/encoding/address.ts';
 import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
+import { unpackBalances } from '../chain/state/balance-list.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import { dropOutdated } from './core/admission.ts';
@@ -80,7 +81,8 @@ export class MempoolSync {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
     const replayKeys = hexHashes(event.replayKeys);
-    this.recent.add(event.height, replayKeys, event.accounts);
+    const accounts = unpackBalances(event.balances);
+    this.recent.add(event.height, replayKeys, accounts);
     // A commit deletes journal rows by hash, which misses a transaction that the block has with another signature.
     const others: Uint8Array[] = [];
     for (const [place, key] of replayKeys.entries()) {
@@ -91,7 +93,7 @@ export class MempoolSync {
     const filled = this.#stagedSlots.get(toHex(event.blockHash));
     if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
-    for (const { address, amount } of event.accounts) this.#dropUnpayable(addressHex(address), amount);
+    for (const { address, amount } of accounts) this.#dropUnpayable(addressHex(address), amount);
     this.#left('unfunded', this.mempool.dropUnfunded());
     this.announce();
     return missed || (filled === undefined && this.mempool.hasSlotted);

@@ -10,6 +10,7 @@ import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
 import { validatorsByAddress } from './core/state-view.ts';
+import { readState } from './read-state.ts';
 
 /**
  * Reads the committed state that these transactions are checked against.
@@ -35,7 +36,7 @@ export async function readTip(
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const [read, { actors }, relays] = await Promise.all([
-    persistence.ask('read', {
+    readState(persistence, {
       at: null,
       accounts: [...payersOf(prepared).values()],
       pools: governs ? [POOL_DAO] : [],

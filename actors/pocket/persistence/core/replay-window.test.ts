@@ -35,7 +35,10 @@ it('after each block, holds exactly the transactions that are still valid at tha
         const expected = all.filter((entry) => isInWindow(entry, height));
         assert.equal(tries.size('transactions'), expected.length);
         const keys = expected.map(({ replayKey }) => replayKey);
-        assert.deepEqual(tries.replayed(joinHashes(all.map(({ replayKey }) => replayKey))), keys);
+        assert.deepEqual(
+          tries.replayed(joinHashes(all.map(({ replayKey }) => replayKey))).map((place) => all[place]!.replayKey),
+          keys,
+        );
       }
       // A rebuild from the rows gives the same trie.
       const height = BigInt(blocks.length);

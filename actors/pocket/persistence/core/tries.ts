@@ -1,5 +1,5 @@
 import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } from '../../../../wasm/trie/trie.ts';
-import { type HashList, hashAt } from '../../chain/encoding/hash-list.ts';
+import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
@@ -120,10 +120,9 @@ export class StateTries {
     return this.#of(name).get(key);
   }
 
-  /** The given replay keys that are in the window. */
-  replayed(keys: HashList): Uint8Array[] {
-    const places = this.#of('transactions').whichOf(keys, HASH_BYTES);
-    return places.map((place) => hashAt(keys, place));
+  /** The positions of the given replay keys that are in the window. */
+  replayed(keys: HashList): number[] {
+    return this.#of('transactions').whichOf(keys, HASH_BYTES);
   }
 
   size(name: TreeName): number {

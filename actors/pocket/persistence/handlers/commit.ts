@@ -4,6 +4,7 @@ import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { findHaltReason } from '../../chain/governance/halt.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type DecidedBlock, writeBlocks } from '../io/write-block.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
@@ -104,7 +105,7 @@ function applyCommitted(
     timestamp_ms: header.timestamp_ms,
     hashes: joinHashes(receipts.map((receipt) => receipt.hash)),
     replayKeys: joinHashes(receipts.map((receipt) => receipt.replayKey)),
-    accounts: changes.accounts,
+    balances: packBalances(changes.accounts),
     validators: block.validators === previous.validators ? null : [...block.validators.active.list],
     params: block.params === previous.params ? null : [...block.params],
   };

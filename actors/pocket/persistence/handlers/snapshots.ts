@@ -20,7 +20,7 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
     buildChainState(await snapshots.restore(deadlineMs), { ...store, schedule: context.config }),
   );
   const { voters, commitQc, ...block } = chain.tip;
-  const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), accounts: [] };
+  const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
   context.emit('committed', { ...block, ...transactions, params: [...chain.state.tip.params] }, trace);
   await journal.count(deadlineMs);
   updateGauges(store);

@@ -1,12 +1,13 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { addressHex } from '../../chain/encoding/address.ts';
+import { ADDRESS_BYTES, addressHex } from '../../chain/encoding/address.ts';
 import { paramsAt } from '../../chain/governance/activation.ts';
 import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { readRelayRules } from '../../chain/relays/relay-rules.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../chain/state/actor.ts';
+import { packAmounts } from '../../chain/state/balance-list.ts';
 import type { BalanceCache } from '../core/balance-cache.ts';
 import { actorTree } from '../core/entries.ts';
 import { getTipId } from '../io/database-monitor.ts';
@@ -65,9 +66,12 @@ export async function readState(store: Store, request: Request<'read'>, envelope
   const done = metrics.readSeconds.startTimer();
   const { state, caches } = chain;
   const view = state.view(request.at);
-  const accounts = new BalanceLookup(request.accounts, view.overlay.account, caches.accounts);
+  const addresses = Array.from({ length: request.accounts.length / ADDRESS_BYTES }, (_, i) =>
+    request.accounts.subarray(i * ADDRESS_BYTES, (i + 1) * ADDRESS_BYTES),
+  );
+  const accounts = new BalanceLookup(addresses, view.overlay.account, caches.accounts);
   const pools = new BalanceLookup(request.pools, view.overlay.pool, caches.pools);
-  metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length - accounts.missing.length);
+  metrics.cacheLookups.inc({ result: 'hit' }, addresses.length - accounts.missing.length);
   metrics.cacheLookups.inc({ result: 'miss' }, accounts.missing.length);
   // Before the first await: a commit releases the tries of the view.
   const replayed = view.tries.replayed(request.replayKeys);
@@ -93,7 +97,9 @@ export async function readState(store: Store, request: Request<'read'>, envelope
   }
   done();
   const { height, timestamp_ms, stateHash } = view.header;
-  return { height, timestamp_ms, stateHash, accounts: accounts.rows, pools: pools.rows, replayed };
+  const found = amountsByAddress(accounts.rows);
+  const amounts = packAmounts(addresses.map((address) => found.get(addressHex(address)) ?? 0n));
+  return { height, timestamp_ms, stateHash, amounts, pools: pools.rows, replayed };
 }
 
 /** Collects the balances that are in memory, and lists the addresses to read from the database. */

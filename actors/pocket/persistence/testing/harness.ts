@@ -32,6 +32,7 @@ import type { PersistenceStart } from '../config.ts';
 import persistence from '../index.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../io/server/embedded.ts';
 import type { ActorKey, ChangeSet, PersistenceProtocol, ReceiptRow, Tip } from '../protocol.ts';
+import { packStage, type ReadRows, type RowsRead, readRows, type StageRows } from './rows.ts';
 
 export const silent = pino({ level: 'silent' });
 
@@ -122,7 +123,12 @@ type Ask<K extends keyof Asks> = (body: Parameters<Asks[K]>[0]) => Promise<Await
 
 /** The actor without its runtime. */
 export interface TestActor {
-  readonly ask: { [K in keyof Asks]: Ask<K> };
+  readonly ask: { [K in Exclude<keyof Asks, 'stage' | 'read'>]: Ask<K> } & {
+    stage(block: StageRows): ReturnType<Ask<'stage'>>;
+    read(request: ReadRows): Promise<RowsRead>;
+  };
+  /** The requests in the form in which they travel between actors. */
+  readonly packed: { [K in keyof Asks]: Ask<K> };
   /** Heights of the events `committed`. */
   readonly committed: bigint[];
   /** The errors with which it asked to be replaced. */
@@ -191,17 +197,22 @@ export async function startActor(
     trace: '',
     deadlineMs: systemClock.monotonicMs() + (options.timeoutMs ?? 10_000),
   });
-  const ask = Object.fromEntries(
+  const packed = Object.fromEntries(
     Object.entries(behaviour.ask).map(([name, handler]) => [
       name,
       async (body: never) => (handler as (body: never, envelope: Envelope) => unknown)(body, envelope()),
     ]),
-  ) as unknown as TestActor['ask'];
+  ) as unknown as TestActor['packed'];
+  const ask: TestActor['ask'] = {
+    ...packed,
+    stage: (block) => packed.stage(packStage(block)),
+    read: (request) => readRows(packed.read, request),
+  };
   const stop = async () => {
     await behaviour.stop();
     rmSync(ownSnapshots, { recursive: true, force: true });
   };
-  return { ask, committed, failures, metrics, stop };
+  return { ask, packed, committed, failures, metrics, stop };
 }
 
 /** What a block on `tip` does, for `stage`: one transaction for each entry of `payments`. */

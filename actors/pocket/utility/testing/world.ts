@@ -6,11 +6,12 @@ import { type HostedActor, SingleThreadHost } from '../../../../runtime/testing/
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { hexHashes, joinHashes } from '../../chain/encoding/hash-list.ts';
+import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
+import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { consensusProtocol } from '../../consensus/protocol.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
@@ -76,11 +77,9 @@ export class Store {
       height: state.height,
       timestamp_ms: state.timestamp_ms,
       stateHash: stateHash(state),
-      accounts: rows(accounts, state.accounts),
+      amounts: packAmounts((toHex(accounts).match(/.{40}/g) ?? []).map((hex) => state.accounts.get(hex) ?? 0n)),
       pools: rows(pools, state.pools),
-      replayed: hexHashes(replayKeys)
-        .filter((key) => state.replayed.has(key))
-        .map(fromHex),
+      replayed: hexHashes(replayKeys).flatMap((key, place) => (state.replayed.has(key) ? [place] : [])),
     };
   }
 
@@ -93,9 +92,9 @@ export class Store {
       height: header.height,
       hash: header.parentHash,
       timestamp_ms: header.timestamp_ms,
-      accounts: put(parent.accounts, question.changes.accounts),
+      accounts: put(parent.accounts, unpackBalances(question.balances)),
       pools: put(parent.pools, question.changes.pools),
-      replayed: new Set([...parent.replayed, ...question.receipts.map(({ replayKey }) => toHex(replayKey))]),
+      replayed: new Set([...parent.replayed, ...hexHashes(question.receipts.replayKeys)]),
       staged: question,
     };
     const computed = stateHash(state);
@@ -112,7 +111,7 @@ export class Store {
 
   commit(hash: Uint8Array): State {
     this.tip = this.#state(hash);
-    for (const { hash: one } of this.tip.staged?.receipts ?? []) this.journal.delete(toHex(one));
+    for (const one of hexHashes(this.tip.staged!.receipts.hashes)) this.journal.delete(one);
     return this.tip;
   }
 
@@ -180,9 +179,9 @@ function persistenceOf(store: Store) {
             blockHash: hash,
             stateHash: stateHash(store.tip),
             timestamp_ms,
-            hashes: joinHashes(staged!.receipts.map((receipt) => receipt.hash)),
-            replayKeys: joinHashes(staged!.receipts.map((receipt) => receipt.replayKey)),
-            accounts: staged!.changes.accounts,
+            hashes: staged!.receipts.hashes,
+            replayKeys: staged!.receipts.replayKeys,
+            balances: staged!.balances,
             validators: null,
             params: null,
           });
