@@ -1,6 +1,7 @@
 import { Registry } from 'prom-client';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
@@ -9,6 +10,7 @@ import { silent, type TestServer } from '../../actors/pocket/persistence/testing
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import { submitResults } from '../../actors/pocket/utility/protocol.ts';
 import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
@@ -83,7 +85,7 @@ export class LedgerNode {
   }
 
   async submit(...transactions: Uint8Array[]): Promise<SubmitResult[]> {
-    return (await this.#ledger.ask.submit({ transactions }, envelope())).results;
+    return submitResults(await this.#ledger.ask.submit({ transactions: joinByteList(transactions) }, envelope()));
   }
 
   /** The number of transactions in the mempool. */

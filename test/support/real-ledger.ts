@@ -3,6 +3,7 @@ import { Registry } from 'prom-client';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
@@ -74,8 +75,8 @@ export class RealLedger {
 
   /** Submits, proposes on the tip, and commits; replies with the block. `absent` do not sign it. */
   async advance(transactions: Uint8Array[] = [], absent: readonly { address: Uint8Array }[] = []): Promise<Uint8Array> {
-    const { results } = await this.#utility.ask.submit({ transactions }, envelope());
-    for (const { code, message } of results) assert.equal(code, 0, message);
+    const { refusals } = await this.#utility.ask.submit({ transactions: joinByteList(transactions) }, envelope());
+    assert.deepEqual(refusals, []);
     const tip = await this.persistence.ask.tip({});
     const { block, blockHash } = await this.#utility.ask.propose(
       {

@@ -10,6 +10,7 @@ import { silent, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';
 import { serve } from '../utility/testing/relays.ts';
 import { APP, FISHERMAN, SERVICERS, STAKE, serviceGenesis } from '../utility/testing/service-network.ts';
+import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { readHistory } from './io/history-file.ts';
 import { SampleStore } from './io/sample-store.ts';
 import { fishermanMetrics } from './metrics.ts';
@@ -25,8 +26,8 @@ test('a report survives a restart at every block, and the history agrees with th
   const pending: Uint8Array[] = [];
   const peers = healthyPeers();
   peers.utility.submit = async (body) => {
-    pending.push(...(body as { transactions: Uint8Array[] }).transactions);
-    return { results: [{ code: 0, message: '', hash: new Uint8Array(32) }] };
+    pending.push(...submitted(body));
+    return submitReply([{ code: 0, message: '', hash: '' }]);
   };
   const node = await startNode(peers, {}, server.url);
   const api = new NodeApi({ url: node.url, address_file: '' });

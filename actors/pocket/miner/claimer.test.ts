@@ -10,6 +10,7 @@ import { NodeApi } from '../node-api/node-api.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';
 import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../utility/testing/fixtures.ts';
+import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { Claimer } from './claimer.ts';
 import type { Earning } from './core/earnings.ts';
 import { ChainApi } from './io/chain-api.ts';
@@ -52,9 +53,7 @@ test('the earnings agree with what the chain paid, and all keys share one reques
   const server = await testServer();
   const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
   const peers = healthyPeers();
-  peers.utility.submit = async (body) => ({
-    results: await ledger.submit(...(body as { transactions: Uint8Array[] }).transactions),
-  });
+  peers.utility.submit = async (body) => submitReply(await ledger.submit(...submitted(body)));
   const node = await startNode(peers, {}, server.url);
   const apis: CountingApi[] = [];
   t.after(async () => {

@@ -10,6 +10,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
+import { joinByteList } from '../chain/encoding/byte-list.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';
@@ -81,7 +82,7 @@ describe('the p2p actor', () => {
 
     await until(async () => {
       await first.behaviour.tell.gossip(
-        { transactions: [Uint8Array.of(3, first.emitted.length, Math.random() * 256)] },
+        { transactions: joinByteList([Uint8Array.of(3, first.emitted.length, Math.random() * 256)]) },
         ENVELOPE,
       );
       return second.events('transactions').length > 0;

@@ -31,7 +31,8 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       },
       {
         consensusMessage: (from, message) => context.emit('consensusMessage', { from, message }),
-        transactions: (transactions, peerId) => context.emit('transactions', { transactions, peerId }),
+        transactions: (transactions, peerId, isForwarded) =>
+          context.emit('transactions', { transactions, peerId, isForwarded }),
         transactionsWanted: () => utility.ready,
         connected: (validators, addresses) => context.emit('connected', { validators, addresses }),
         wanted: (addresses) => context.emit('wanted', { addresses }),

@@ -1,4 +1,5 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import type { ByteList } from '../chain/encoding/byte-list.ts';
 
 export interface PeerInfo {
   peerId: string;
@@ -81,7 +82,7 @@ export const p2pProtocol = defineProtocol('p2p', {
       'message',
     ]),
     /** Gossips admitted transactions (canonical bytes). */
-    gossip: message<{ transactions: Uint8Array[] }>('bulk', ['transactions']),
+    gossip: message<{ transactions: ByteList }>('bulk', ['transactions']),
     /** Penalizes a peer that gossiped transactions which fail the stateless checks. An honest node never forwards those. */
     worthless: message<{ peerId: string }>('bulk', ['peerId']),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
@@ -112,10 +113,14 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** An undecoded consensus message. `from` is the validator that delivered it, which may have forwarded it for another. */
     consensusMessage: message<{ from: Uint8Array; message: Uint8Array }>('consensus', ['from', 'message']),
     /**
-     * Undecoded gossiped transactions. If they came from validators, they are already forwarded and `peerId` is null.
+     * Undecoded gossiped transactions. If they came from a validator, they are already forwarded.
      * Otherwise the listener forwards those that it admits.
      */
-    transactions: message<{ transactions: Uint8Array[]; peerId: string | null }>('bulk', ['transactions', 'peerId']),
+    transactions: message<{ transactions: ByteList; peerId: string; isForwarded: boolean }>('bulk', [
+      'transactions',
+      'peerId',
+      'isForwarded',
+    ]),
     /**
      * Peers with consensus streams in both directions: the number of validators, and up to 1,000 authenticated addresses,
      * including those of non-validators.

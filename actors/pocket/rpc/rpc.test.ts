@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './testing/node.ts';
 
@@ -159,21 +160,21 @@ test('transactions reach the mempool in order, and their results are returned', 
   const peers = healthyPeers();
   const seen: string[] = [];
   peers.utility.submit = async (body) => {
-    const { transactions } = body as { transactions: Uint8Array[] };
+    const transactions = submitted(body);
     seen.push(...transactions.map((one) => Buffer.from(one).toString('hex')));
-    return {
-      results: transactions.map((one, index) => ({ code: index === 1 ? 35 : 0, hash: `${one[0]}`, message: '' })),
-    };
+    return submitReply(
+      transactions.map((one, index) => ({ code: index === 1 ? 35 : 0, hash: `${one[0]}`, message: '' })),
+    );
   };
   const node = await start(peers);
   const single = await node.post(SINGLE, { address: ADDRESS, raw_hex_bytes: 'ABcd' });
-  assert.deepEqual([single.status, single.body], [200, { code: 0, hash: '171', message: '' }]);
+  assert.deepEqual([single.status, single.body], [200, { code: 0, hash: '171'.padStart(64, '0'), message: '' }]);
   const batch = await node.post(BATCH, { raw_hex_bytes: ['01', '02'] });
   assert.deepEqual(
     batch.body.results.map((one: { code: number; hash: string }) => [one.code, one.hash]),
     [
-      [0, '1'],
-      [35, '2'],
+      [0, '1'.padStart(64, '0')],
+      [35, '2'.padStart(64, '0')],
     ],
   );
   assert.deepEqual(seen, ['abcd', '01', '02']);

@@ -27,6 +27,7 @@ import {
   serviceGenesis,
   serviceOf,
 } from '../utility/testing/service-network.ts';
+import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const [SERVICER, , LEAVER] = SERVICERS;
@@ -77,9 +78,9 @@ before(async () => {
   ]);
   // Each submission gets a block of its own.
   const submit = async (body: unknown) => {
-    const { transactions } = body as { transactions: Uint8Array[] };
+    const transactions = submitted(body);
     await ledger.advance(transactions);
-    return { results: transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })) };
+    return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
   };
   const persistence = { ...peers.persistence, ...Object.fromEntries(forwarded) };
   node = await startNode({ ...peers, persistence, utility: { ...peers.utility, submit } }, {}, server.url);

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../runtime/errors.ts';
+import { joinByteList } from '../chain/encoding/byte-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
@@ -37,7 +38,7 @@ export class BatchAdmitter {
   /** Sends transactions to p2p for gossip. */
   gossip(transactions: Uint8Array[]): void {
     if (transactions.length === 0) return;
-    const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions });
+    const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions: joinByteList(transactions) });
     if (sent) this.#metrics.gossipOut.inc(transactions.length);
     else this.#metrics.gossipDropped.inc({ reason: 'out_busy' }, transactions.length);
   }

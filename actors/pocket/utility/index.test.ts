@@ -215,7 +215,7 @@ test('for a transaction signed twice, one copy is kept durably and nothing is le
   const two = signedAgain(one, alice);
   w.emitGossip([one]);
   await w.host.advance(100);
-  const { results } = await w.settle(w.utility.ask('submit', { transactions: [two] }));
+  const results = await w.settle(w.send(two));
   assert.deepEqual([results[0]?.code, results[0]?.hash], [35, hashOf(one)]);
   assert.deepEqual([...w.store.journal.keys()], [hashOf(one)], 'what 35 promises');
   await other.submit(two);
@@ -236,12 +236,12 @@ test('a transaction that leaves the mempool while being journaled also leaves th
     answer = resolve;
   });
   const transactions = [send(alice, carol.address, 1n, 'a', { validUntilHeight: 1n })];
-  const submitted = w.utility.ask('submit', { transactions });
+  const submitted = w.send(...transactions);
   await w.host.advance(100);
   await w.commit(blockHash);
   assert.equal(w.store.journal.size, 1);
   answer();
-  const { results } = await w.settle(submitted);
+  const results = await w.settle(submitted);
   assert.equal(results[0]?.code, 0);
   await w.host.advance(100);
   assert.equal(w.store.journal.size, 0);
@@ -318,9 +318,7 @@ test('a gossiped transaction is not journaled until its sender submits it to thi
 
 test('many clients share a read and a journal write', async () => {
   const w = await world();
-  const asks = Array.from({ length: 40 }, (_, n) =>
-    w.utility.ask('submit', { transactions: [send(alice, carol.address, 1n, `${n}`)] }),
-  );
+  const asks = Array.from({ length: 40 }, (_, n) => w.send(send(alice, carol.address, 1n, `${n}`)));
   const before = w.store.reads;
   await w.settle(Promise.all(asks));
   assert.equal(w.store.journal.size, 40);

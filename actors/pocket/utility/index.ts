@@ -1,5 +1,8 @@
 import { defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { toArrays } from '../../../wasm/slices.ts';
+import { splitByteList } from '../chain/encoding/byte-list.ts';
+import { fromHex } from '../chain/encoding/hex.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { BatchAdmitter } from './batch-admitter.ts';
@@ -35,7 +38,13 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     return {
       tell: {},
       ask: {
-        submit: async ({ transactions }) => ({ results: await intake.submit(transactions) }),
+        submit: async ({ transactions }) => {
+          const results = await intake.submit(toArrays(splitByteList(transactions)));
+          return {
+            hashes: fromHex(results.map(({ hash }) => hash).join('')),
+            refusals: results.flatMap(({ code, message }, index) => (code === 0 ? [] : [{ index, code, message }])),
+          };
+        },
         propose: (terms, { trace }) => blocks.propose(terms, trace),
         execute: ({ block, isDecided = false }, { trace }) => blocks.execute(block, isDecided, trace),
         pending: ({ page, perPage }) => {
@@ -60,7 +69,8 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
           },
         }),
         ...listen(p2pProtocol, {
-          transactions: ({ transactions, peerId }) => intake.gossip(transactions, peerId),
+          transactions: ({ transactions, peerId, isForwarded }) =>
+            intake.gossip(toArrays(splitByteList(transactions)), isForwarded ? null : peerId),
           connected: ({ validators }) => regossip.connected(validators),
         }),
       },

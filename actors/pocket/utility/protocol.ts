@@ -1,5 +1,7 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 import type { BeaconProof } from '../chain/blocks/block.ts';
+import type { ByteList } from '../chain/encoding/byte-list.ts';
+import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
 
 export interface SubmitResult {
   /** 0: accepted. 35: already in the mempool. 95: already committed. Other codes are rejections. */
@@ -8,6 +10,27 @@ export interface SubmitResult {
   hash: string;
   /** Empty if `code` is 0. */
   message: string;
+}
+
+/** A transaction that was not accepted. */
+export interface Refusal extends Omit<SubmitResult, 'hash'> {
+  /** Its position in the request. */
+  index: number;
+}
+
+/** `submitResults` turns it into one SubmitResult per transaction. */
+export interface SubmitReply {
+  /** One for each transaction, as in SubmitResult. */
+  hashes: HashList;
+  /** By ascending index. All other transactions were accepted. */
+  refusals: Refusal[];
+}
+
+/** One result for each submitted transaction, in order. */
+export function submitResults({ hashes, refusals }: SubmitReply): SubmitResult[] {
+  const results = hexHashes(hashes).map((hash) => ({ code: 0, hash, message: '' }));
+  for (const { index, code, message } of refusals) results[index] = { code, hash: results[index]!.hash, message };
+  return results;
 }
 
 export interface PendingTransaction {
@@ -22,12 +45,7 @@ export interface PendingTransaction {
 export const utilityProtocol = defineProtocol('utility', {
   ask: {
     /** Admits canonically encoded transactions in order. Replies once the accepted ones are durable. */
-    submit: question<{ transactions: Uint8Array[] }, { results: SubmitResult[] }>(
-      'bulk',
-      10_000,
-      ['transactions'],
-      ['results'],
-    ),
+    submit: question<{ transactions: ByteList }, SubmitReply>('bulk', 10_000, ['transactions'], ['hashes', 'refusals']),
     /**
      * Builds, executes and stages a block on `parent`, the hash of a committed or staged block. `quorumCertificate` is
      * the parent's canonical commit QC, empty at height 1. Replies with the encoded block. Its transactions stay in the
@@ -77,7 +95,7 @@ export const utilityProtocol = defineProtocol('utility', {
     mempool: message<{ transactions: number; bytes: number }>('consensus', ['transactions', 'bytes']),
   },
   records: [
-    ['code', 'hash', 'message'],
+    ['index', 'code', 'message'],
     ['hash', 'bytes'],
   ],
 });

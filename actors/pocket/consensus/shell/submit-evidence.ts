@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Genesis } from '../../chain/genesis/genesis.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
@@ -9,6 +10,7 @@ import type { Evidence } from '../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { submitResults } from '../../utility/protocol.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 
 export interface EvidenceContext {
@@ -41,9 +43,9 @@ export async function submitEvidence(evidence: Evidence, court: EvidenceContext)
     const maxAgeBlocks = integerParam(new Map(tip.params), 'validator_max_evidence_age_in_blocks');
     const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
     const isWanted = () => court.isWanted(height + maxAgeBlocks);
-    const submit = () => utility.ask('submit', { transactions: [transaction] });
+    const submit = () => utility.ask('submit', { transactions: joinByteList([transaction]) });
     const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);
-    const result = answer?.results[0];
+    const result = answer && submitResults(answer)[0];
     if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'submitted double-sign evidence');
   } catch (error) {
     log.error({ ...facts, error: toErrorRecord(error) }, 'failed to submit double-sign evidence');

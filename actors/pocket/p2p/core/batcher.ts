@@ -1,4 +1,7 @@
-import { encodeList, LENGTH_BYTES, type ListLimits } from './list.ts';
+import { fitted } from '../../../../wasm/key-table.ts';
+import { copyBytes } from '../../../../wasm/slices.ts';
+import type { ByteList } from '../../chain/encoding/byte-list.ts';
+import { LENGTH_BYTES, type ListLimits } from './list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
@@ -18,29 +21,32 @@ export function batchLimits(maxTransactionBytes: number): ListLimits & { readonl
 
 /** Collects transactions into batches. It holds at most one: a full batch is returned immediately. */
 export class Batcher {
-  #waiting: Uint8Array[] = [];
+  #buffer = new Uint8Array(BATCH_BYTES);
+  #transactions = 0;
   #bytes = 0;
   #sinceMs = 0;
 
-  /** Adds a transaction. Returns the previous batch if the transaction did not fit in it. */
-  add(transaction: Uint8Array, nowMs: number): Batch | undefined {
-    const bytes = LENGTH_BYTES + transaction.length;
-    const full = this.#bytes + bytes > BATCH_BYTES ? this.take() : undefined;
-    if (this.#waiting.length === 0) this.#sinceMs = nowMs;
-    this.#waiting.push(transaction);
-    this.#bytes += bytes;
+  /**
+   * Adds the transaction at `list[start..end)`, which includes its length. Returns the previous batch if the
+   * transaction did not fit in it.
+   */
+  add(list: ByteList, start: number, end: number, nowMs: number): Batch | undefined {
+    const full = this.#bytes + end - start > BATCH_BYTES ? this.take() : undefined;
+    if (this.#transactions++ === 0) this.#sinceMs = nowMs;
+    this.#buffer = fitted(this.#buffer, end - start);
+    this.#bytes = copyBytes(list, start, end, this.#buffer, this.#bytes);
     return full;
   }
 
   /** When the current batch is due, or undefined if it is empty. */
   get dueMs(): number | undefined {
-    return this.#waiting.length === 0 ? undefined : this.#sinceMs + BATCH_DELAY_MS;
+    return this.#transactions === 0 ? undefined : this.#sinceMs + BATCH_DELAY_MS;
   }
 
   take(): Batch | undefined {
-    if (this.#waiting.length === 0) return undefined;
-    const batch = { bytes: encodeList(this.#waiting), transactions: this.#waiting.length };
-    this.#waiting = [];
+    if (this.#transactions === 0) return undefined;
+    const batch = { bytes: this.#buffer.slice(0, this.#bytes), transactions: this.#transactions };
+    this.#transactions = 0;
     this.#bytes = 0;
     return batch;
   }

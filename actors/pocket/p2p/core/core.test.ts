@@ -9,7 +9,7 @@ import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { MessageReassembler } from './fragmentation.ts';
 import { FRAME_MESSAGES, FRAME_PART } from './frame-kinds.ts';
 import { decodeHello, decodeVerdict, encodeHello, encodeVerdict, P2P_VERSION } from './handshake.ts';
-import { decodeList, encodeList } from './list.ts';
+import { decodeList, encodeList, LENGTH_BYTES } from './list.ts';
 import { PeerScores } from './score.ts';
 import { FRAME_FILL_BYTES, SendQueue } from './send-queue.ts';
 
@@ -151,13 +151,16 @@ describe('a fragmented block', () => {
 });
 
 describe('the batcher', () => {
+  const add = (batcher: Batcher, bytes: Uint8Array, nowMs: number) =>
+    batcher.add(encodeList([bytes]), 0, LENGTH_BYTES + bytes.length, nowMs);
+
   it('emits every transaction once, in order, in batches that peers accept', () => {
     const limits = batchLimits(16_384);
     const sizes = fc.array(fc.integer({ min: 1, max: 16_384 }), { maxLength: 60 });
     fc.assert(
       fc.property(sizes, (lengths) => {
         const batcher = new Batcher();
-        const batches = lengths.map((length, n) => batcher.add(new Uint8Array(length).fill(n), n));
+        const batches = lengths.map((length, n) => add(batcher, new Uint8Array(length).fill(n), n));
         batches.push(batcher.take());
         const got = batches.flatMap((batch) => {
           if (batch === undefined) return [];
@@ -176,12 +179,12 @@ describe('the batcher', () => {
   it('holds the first transaction no longer than the batch delay', () => {
     const batcher = new Batcher();
     assert.equal(batcher.dueMs, undefined);
-    batcher.add(Uint8Array.of(1), 100);
-    batcher.add(Uint8Array.of(2), 110);
+    add(batcher, Uint8Array.of(1), 100);
+    add(batcher, Uint8Array.of(2), 110);
     assert.equal(batcher.dueMs, 100 + BATCH_DELAY_MS);
     assert.equal(batcher.take()?.transactions, 2);
-    assert.equal(batcher.add(new Uint8Array(BATCH_BYTES), 200), undefined);
-    assert.equal(batcher.add(Uint8Array.of(1), 201)?.transactions, 1);
+    assert.equal(add(batcher, new Uint8Array(BATCH_BYTES), 200), undefined);
+    assert.equal(add(batcher, Uint8Array.of(1), 201)?.transactions, 1);
   });
 });
 

@@ -1,10 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { toArrays } from '../../../../wasm/slices.ts';
+import { joinByteList, LENGTH_BYTES, splitByteList } from '../../chain/encoding/byte-list.ts';
 
 /**
  * A list of byte strings, each prefixed with its 4-byte big-endian length. The encoding is canonical because lengths have a
  * fixed width and empty entries are invalid.
  */
-export const LENGTH_BYTES = 4;
+export { joinByteList as encodeList, LENGTH_BYTES };
 
 export interface ListLimits {
   readonly maxItems: number;
@@ -28,32 +30,32 @@ export function writeList(items: readonly Uint8Array[], target: Uint8Array, offs
   return at;
 }
 
-export function encodeList(items: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(listBytes(items));
-  writeList(items, bytes, 0);
-  return bytes;
-}
-
 /**
  * The entries, as views of `bytes`.
  * @throws LIST_MALFORMED
  */
 export function decodeList(bytes: Uint8Array, limits: ListLimits): Uint8Array[] {
+  checkList(bytes, limits);
+  return toArrays(splitByteList(bytes));
+}
+
+/** Returns the number of entries. @throws LIST_MALFORMED */
+export function checkList(bytes: Uint8Array, limits: ListLimits): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const items: Uint8Array[] = [];
+  let items = 0;
   let at = 0;
   while (at < bytes.length) {
-    if (items.length === limits.maxItems) throw malformed(`more than ${limits.maxItems} entries`);
+    if (items === limits.maxItems) throw malformed(`more than ${limits.maxItems} entries`);
     if (at + LENGTH_BYTES > bytes.length) throw malformed('a truncated length');
     const length = view.getUint32(at);
     at += LENGTH_BYTES;
     if (length === 0) throw malformed('an empty entry');
     if (length > limits.maxItemBytes) throw malformed(`an entry of ${length} bytes`);
     if (at + length > bytes.length) throw malformed('a truncated entry');
-    items.push(bytes.subarray(at, at + length));
+    items++;
     at += length;
   }
-  if (items.length === 0) throw malformed('no entries');
+  if (items === 0) throw malformed('no entries');
   return items;
 }
 

@@ -302,7 +302,7 @@ describe('gossip', () => {
     const heard: Uint8Array[] = [];
     peer.services.pubsub.addEventListener('message', ({ detail }) => heard.push(detail.data));
     const transactions = Array.from({ length: 12 }, () => randomBytes(16_000));
-    victim.network.gossip(transactions);
+    victim.network.gossip(encodeList(transactions));
     await until(() => heard.length >= 3, 'the batches');
     const messageIDs = heard.map((data) => msgIdFn({ data }));
     // Gossipsub asks by itself only where messages were lost.
@@ -311,7 +311,7 @@ describe('gossip', () => {
     internals.sendRpc(victim.network.peerId, { subscriptions: [], messages: [], control });
     await until(() => victim.network.gossipPeers === 1, 'the peer');
     await pause(100);
-    victim.network.gossip([Uint8Array.of(1)]);
+    victim.network.gossip(encodeList([Uint8Array.of(1)]));
     await until(() => heard.at(-1)?.length === 5, 'the next batch');
   });
 
@@ -331,7 +331,7 @@ describe('gossip', () => {
     await peer.services.pubsub.publish(topic, encodeList([transaction]));
     await until(async () => (await rate()) > before, 'the refusal');
     assert.ok(!isHeard());
-    honest.network.gossip([transaction]);
+    honest.network.gossip(encodeList([transaction]));
     await until(isHeard, 'the transaction');
   });
 });

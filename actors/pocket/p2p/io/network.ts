@@ -1,3 +1,4 @@
+import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
@@ -56,7 +57,7 @@ export interface NetworkOptions {
 export interface NetworkEvents {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
   /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
-  transactions(transactions: Uint8Array[], peerId: string | null): void;
+  transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
   /** False while utility cannot accept transactions. */
   transactionsWanted(): boolean;
   /** @param addresses of all peers with a proven address, 20 bytes each */
@@ -193,7 +194,7 @@ export class Network {
     this.#offences.count(peerId, 'gossip_worthless');
   }
 
-  gossip(transactions: readonly Uint8Array[]): void {
+  gossip(transactions: ByteList): void {
     this.#gossip.send(transactions);
   }
 
@@ -318,7 +319,7 @@ export class Network {
       { topic, maxTransactionBytes: MAX_TRANSACTION_BYTES, maxPeers: MAX_REMEMBERED, clock, metrics },
       {
         ready: () => this.#events.transactionsWanted(),
-        transactions: (transactions, peerId) => this.#events.transactions(transactions, peerId),
+        transactions: (...batch) => this.#events.transactions(...batch),
         isValidator: (peerId) => this.#sessions.get(peerId)?.isValidator ?? false,
         offence: (peerId, what, error) => this.#offences.count(peerId, what, error),
         hears: (peerId, other) => this.#consensus.areConnected(peerId, other),

@@ -5,6 +5,7 @@ import { type SlowLine, slowLine } from '../../../../test/support/faults/slow-li
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import { encodeList } from '../core/list.ts';
 import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */
@@ -33,7 +34,7 @@ it('on a slow link, votes and transactions arrive while a block is in transit, a
   await until(() => line.carried() - before > 50_000, 'the beginning of the block');
   const votes = [Uint8Array.of(2), Uint8Array.of(3)];
   for (const vote of votes) first.network.broadcast(vote);
-  first.network.gossip([Uint8Array.of(4)]);
+  first.network.gossip(encodeList([Uint8Array.of(4)]));
   await until(() => second.received.length >= 2 && second.batches.length === 1, 'votes and transactions');
   assert.deepEqual(
     second.received.map(({ message }) => message),

@@ -1,3 +1,5 @@
+import { toArrays } from '../../../../wasm/slices.ts';
+import { splitByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { createServer } from 'node:net';
 import { generateKeyPair } from '@libp2p/crypto/keys';
@@ -161,7 +163,8 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     },
     {
       consensusMessage: (from, message) => received.push({ from: toHex(from), message: Uint8Array.from(message) }),
-      transactions: (transactions, peerId) => batches.push({ transactions, peerId }),
+      transactions: (list, peerId, isForwarded) =>
+        batches.push({ transactions: toArrays(splitByteList(list)), peerId: isForwarded ? null : peerId }),
       transactionsWanted: options.wanted ?? (() => true),
       connected: (validators, addresses) => {
         connected.push(validators);

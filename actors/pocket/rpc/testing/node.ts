@@ -11,6 +11,7 @@ import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { submitReply, submitted } from '../../utility/testing/submit.ts';
 import { type RpcConfig, type RpcStart, rpcConfigSchema } from '../config.ts';
 import definition from '../index.ts';
 import type { RpcProtocol } from '../protocol.ts';
@@ -64,13 +65,8 @@ export function healthyPeers(): Peers {
   return {
     utility: {
       ready: true,
-      submit: async (body) => ({
-        results: (body as { transactions: Uint8Array[] }).transactions.map((_, index) => ({
-          code: 0,
-          hash: String(index).padStart(64, '0'),
-          message: '',
-        })),
-      }),
+      submit: async (body) =>
+        submitReply(submitted(body).map((_, index) => ({ code: 0, hash: String(index), message: '' }))),
       pending: async () => ({ transactions: [], total: 0 }),
       load: async () => ({ transactions: 3, bytes: 700 }),
     },

@@ -6,6 +6,7 @@ import { type HostedActor, SingleThreadHost } from '../../../../runtime/testing/
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
@@ -18,7 +19,8 @@ import { p2pProtocol } from '../../p2p/protocol.ts';
 import { type AccountRow, persistenceProtocol } from '../../persistence/protocol.ts';
 import { utilityConfigSchema } from '../config.ts';
 import utility from '../index.ts';
-import { type UtilityProtocol, utilityProtocol } from '../protocol.ts';
+import { type SubmitResult, submitResults, type UtilityProtocol, utilityProtocol } from '../protocol.ts';
+import { submitted } from './submit.ts';
 
 type Asks = (typeof persistenceProtocol)['ask'];
 type Stage = RequestOf<Asks['stage']>;
@@ -249,8 +251,12 @@ export class World {
   }
 
   async submit(...transactions: Uint8Array[]): Promise<number[]> {
-    const { results } = await this.settle(this.utility.ask('submit', { transactions }));
-    return results.map(({ code }) => code);
+    return (await this.settle(this.send(...transactions))).map(({ code }) => code);
+  }
+
+  /** Submits without letting time pass. */
+  async send(...transactions: Uint8Array[]): Promise<SubmitResult[]> {
+    return submitResults(await this.utility.ask('submit', { transactions: joinByteList(transactions) }));
   }
 
   propose(proposer: Uint8Array, rest: object = {}) {
@@ -293,7 +299,11 @@ export class World {
       listens: [],
       start: (context) => {
         this.emitGossip = (transactions, peerId) =>
-          context.emit('transactions', { transactions, peerId: peerId ?? null });
+          context.emit('transactions', {
+            transactions: joinByteList(transactions),
+            peerId: peerId ?? 'validator',
+            isForwarded: peerId === undefined,
+          });
         this.emitConnected = (validators) => context.emit('connected', { validators, addresses: [] });
         return {
           tell: {
@@ -305,8 +315,8 @@ export class World {
             accuse: () => undefined,
             relay: () => undefined,
             worthless: ({ peerId }) => void this.worthless.push(peerId),
-            gossip: ({ transactions }) => {
-              this.gossiped.push(...transactions.map((bytes) => toHex(transactionHash(bytes))));
+            gossip: (request) => {
+              this.gossiped.push(...submitted(request).map((bytes) => toHex(transactionHash(bytes))));
             },
           },
           ask: {

@@ -1,9 +1,10 @@
+import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { type Batch, Batcher, batchLimits } from '../../core/batcher.ts';
-import { decodeList } from '../../core/list.ts';
+import { checkList } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -19,8 +20,8 @@ const STRANGE_RATE = { perSecond: 100, burst: 200 };
 /** Concurrent publishes. Gossipsub copies each batch for every peer. */
 const MAX_PUBLISHING = 64;
 /**
- * Transactions from validators are collected for up to this long, because validating a few costs about as much as validating
- * a hundred. A fifth of the usual block interval.
+ * Transactions from validators are collected for up to this long, because waking utility costs more than queueing a
+ * hundred. A fifth of the usual block interval.
  */
 const GATHER_MS = 100;
 /** This many are delivered immediately. */
@@ -35,8 +36,8 @@ export function gossipTopic(networkId: string): string {
 export interface GossipEvents {
   /** False while utility cannot take more. */
   ready(): boolean;
-  /** @param peerId the sender, whose transactions are forwarded only if admitted; null if they are already forwarded */
-  transactions(transactions: Uint8Array[], peerId: string | null): void;
+  /** @param isForwarded false if the transactions may be forwarded only after they are admitted */
+  transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
   /** Whether a peer is an authenticated validator. */
   isValidator(peerId: string): boolean;
   offence(peerId: string, offence: Violation, error?: unknown): void;
@@ -61,7 +62,7 @@ export class Gossip {
   readonly #waiting: Batch[] = [];
   #cancelWait: (() => void) | undefined;
   /** Transactions from validators that have not been delivered yet. */
-  readonly #gathered: Uint8Array[] = [];
+  readonly #gathered: (Batch & { peerId: string })[] = [];
   #cancelGather: (() => void) | undefined;
 
   constructor(
@@ -115,13 +116,16 @@ export class Gossip {
   }
 
   /** Gossips transactions in batches. An oversized transaction is a bug in the caller and is dropped. */
-  send(transactions: readonly Uint8Array[]): void {
-    for (const transaction of transactions) {
-      if (transaction.length === 0 || transaction.length > this.#limits.maxItemBytes) {
+  send(transactions: ByteList): void {
+    const { starts, ends } = splitByteList(transactions);
+    const nowMs = this.#clock.monotonicMs();
+    for (let index = 0; index < starts.length; index++) {
+      const length = ends[index]! - starts[index]!;
+      if (length === 0 || length > this.#limits.maxItemBytes) {
         this.#metrics.dropped.inc({ what: 'gossip_out_size' });
         continue;
       }
-      this.#publish(this.#batcher.add(transaction, this.#clock.monotonicMs()));
+      this.#publish(this.#batcher.add(transactions, starts[index]! - LENGTH_BYTES, ends[index]!, nowMs));
     }
     const { dueMs } = this.#batcher;
     if (dueMs === undefined || this.#cancelFlush !== undefined) return;
@@ -166,35 +170,34 @@ export class Gossip {
    * transactions are forwarded only after utility admits them, which stops a flood here.
    */
   #take(peerId: string, data: Uint8Array): TopicValidatorResult {
-    let transactions: Uint8Array[];
+    let transactions: number;
     try {
-      transactions = decodeList(data, this.#limits);
+      transactions = checkList(data, this.#limits);
     } catch (error) {
       this.#events.offence(peerId, 'gossip_malformed', error);
       return TopicValidatorResult.Reject;
     }
-    this.#metrics.moved('gossip', 'in', 0, transactions.length);
+    this.#metrics.moved('gossip', 'in', 0, transactions);
     const isPassedOn = this.#events.isValidator(peerId);
-    if (isPassedOn) this.#gather(transactions);
-    else this.#handOver(transactions, peerId);
+    if (isPassedOn) this.#gather({ bytes: data, transactions }, peerId);
+    else this.#handOver({ bytes: data, transactions }, peerId, false);
     return isPassedOn ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 
-  #gather(transactions: readonly Uint8Array[]): void {
-    this.#gathered.push(...transactions);
-    if (this.#gathered.length >= GATHERED) this.#endGathering();
+  #gather(batch: Batch, peerId: string): void {
+    this.#gathered.push({ ...batch, peerId });
+    if (this.#gathered.reduce((sum, { transactions }) => sum + transactions, 0) >= GATHERED) this.#endGathering();
     else this.#cancelGather ??= this.#clock.after(GATHER_MS, () => this.#endGathering());
   }
 
   #endGathering(): void {
     this.#cancelGather?.();
     this.#cancelGather = undefined;
-    this.#handOver(this.#gathered.splice(0), null);
+    for (const batch of this.#gathered.splice(0)) this.#handOver(batch, batch.peerId, true);
   }
 
-  /** @param peerId the sender, or null if they are already forwarded */
-  #handOver(transactions: Uint8Array[], peerId: string | null): void {
-    if (this.#events.ready()) this.#events.transactions(transactions, peerId);
-    else this.#metrics.dropped.inc({ what: 'gossip_in' }, transactions.length);
+  #handOver({ bytes, transactions }: Batch, peerId: string, isForwarded: boolean): void {
+    if (this.#events.ready()) this.#events.transactions(bytes, peerId, isForwarded);
+    else this.#metrics.dropped.inc({ what: 'gossip_in' }, transactions);
   }
 }

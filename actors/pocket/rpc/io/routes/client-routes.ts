@@ -4,8 +4,10 @@ import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Tracer } from '../../../../../runtime/tracing/span.ts';
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { transactionTrace } from '../../../chain/transactions/trace.ts';
 import type { SubmitResult, UtilityProtocol } from '../../../utility/protocol.ts';
+import { submitResults } from '../../../utility/protocol.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { broadcastBatchRequest, broadcastRequest } from '../../core/requests.ts';
 import { errorResponse, submitBatchResponse, submitResponse } from '../../core/responses.ts';
@@ -33,7 +35,7 @@ export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): 
       // A restarting actor is also not ready. The client handles both the same way.
       if (!parts.utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
       const sinceNs = parts.clock.monotonicNs();
-      const { results } = await parts.utility.ask('submit', { transactions });
+      const results = submitResults(await parts.utility.ask('submit', { transactions: joinByteList(transactions) }));
       for (const { hash, code } of results) {
         parts.metrics.submitted.inc({ code: String(code) });
         const work = { name: 'submitted', sinceNs, isRoot: true, about: { code } };
