@@ -15,6 +15,7 @@ import { readKeyInfo } from '../pocket/keys/keystore.ts';
 import type { P2pStart } from '../pocket/p2p/config.ts';
 import type { PersistenceStart } from '../pocket/persistence/config.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../pocket/persistence/io/server/embedded.ts';
+import { findDataDirectory } from '../pocket/persistence/io/server/location.ts';
 import type { RpcStart } from '../pocket/rpc/config.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
@@ -147,6 +148,7 @@ export function supervisionGroups(
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
   const schedule = { ...scheduleOf(genesis, config), haltHeight: config.halt_height };
   const database = { ...config.database, url: databaseUrl };
+  const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, folder, start, dependents);
   const chain = [
@@ -158,7 +160,7 @@ export function supervisionGroups(
     // The mempool derives from the journal and the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
-      { database, genesis, genesisSource: source, ...schedule, snapshots: homeLayout(home).snapshots },
+      { database, genesis, genesisSource: source, ...schedule, snapshots: homeLayout(home).snapshots, dataDirectory },
       ['utility'],
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),

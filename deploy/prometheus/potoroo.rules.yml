@@ -133,6 +133,25 @@ groups:
           summary: "{{ $labels.instance }} takes more than 1 s to commit a block"
           page: docs/operate/deploy.md
 
+      - alert: PotorooDiskFillingUp
+        # The trend alone would fire on a nearly empty disk after every burst of writes.
+        expr: >-
+          potoroo_persistence_disk_free_bytes < 0.4 * potoroo_persistence_disk_size_bytes
+          and predict_linear(potoroo_persistence_disk_free_bytes[6h], 3 * 86400) < 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.volume }} volume of {{ $labels.instance }} will be full within three days"
+          page: docs/operate/troubleshooting.md#the-disk-is-filling-up
+
+      - alert: PotorooDiskAlmostFull
+        expr: potoroo_persistence_disk_free_bytes < 0.05 * potoroo_persistence_disk_size_bytes
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The {{ $labels.volume }} volume of {{ $labels.instance }} has less than 5% free"
+          page: docs/operate/troubleshooting.md#the-disk-is-filling-up
+
       - alert: PotorooSubscribersCutOff
         expr: sum by (instance) (increase(potoroo_rpc_subscribers_ended_total{code="SUBSCRIBER_TOO_SLOW"}[10m])) > 20
         labels: { severity: warning }

@@ -122,6 +122,32 @@ tests:
           - { labels: '{alertname="PotorooProposalsFromTheFuture"}', value: 1 }
           - { labels: '{alertname="PotorooSubscribersCutOff"}', value: 1 }
 
+  - name: disks that fill up or are almost full
+    interval: 1m
+    input_series:
+      - series: potoroo_persistence_disk_free_bytes{instance="steady", volume="database"}
+        values: 300x90
+      - series: potoroo_persistence_disk_size_bytes{instance="steady", volume="database"}
+        values: 1000x90
+      - series: potoroo_persistence_disk_free_bytes{instance="filling", volume="database"}
+        values: 390-1x90
+      - series: potoroo_persistence_disk_size_bytes{instance="filling", volume="database"}
+        values: 1000x90
+      - series: potoroo_persistence_disk_free_bytes{instance="roomy", volume="database"}
+        values: 990-1x90
+      - series: potoroo_persistence_disk_size_bytes{instance="roomy", volume="database"}
+        values: 1000x90
+      - series: potoroo_persistence_disk_free_bytes{instance="full", volume="database"}
+        values: 40x90
+      - series: potoroo_persistence_disk_size_bytes{instance="full", volume="database"}
+        values: 1000x90
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - { labels: '{alertname="PotorooDiskFillingUp", instance="filling"}', value: 1 }
+          - { labels: '{alertname="PotorooDiskAlmostFull", instance="full"}', value: 1 }
+
   - name: validators that miss blocks, are paused or are unstaking
     interval: 1m
     input_series:

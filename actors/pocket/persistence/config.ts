@@ -4,6 +4,9 @@ import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
 
+/** More than a century of blocks. */
+export const MAX_KEEP_BLOCKS = 10_000_000_000;
+
 /** Section `database` of the node's configuration. */
 export const databaseConfigSchema = z.strictObject({
   url: z
@@ -39,6 +42,15 @@ export const databaseConfigSchema = z.strictObject({
     .max(65_536)
     .default(256)
     .describe('Memory limit for the states kept for proofs. At the limit, the oldest heights are pruned'),
+  retention: z
+    .union([z.literal('archive'), z.int().min(1).max(MAX_KEEP_BLOCKS)], {
+      error: `"archive", or a number of blocks from 1 to ${MAX_KEEP_BLOCKS}`,
+    })
+    .default('archive')
+    .describe(
+      'History to keep: `archive` for all of it, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
+        'for good while the node runs',
+    ),
   snapshot_interval_blocks: z
     .int()
     .min(0)
@@ -60,4 +72,6 @@ export interface PersistenceStart extends Schedule {
   genesisSource: PinnedText;
   /** Directory of the snapshots, absolute. */
   snapshots: string;
+  /** The data directory of the embedded server. Absent with an external one. */
+  dataDirectory?: string | undefined;
 }

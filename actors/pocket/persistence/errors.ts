@@ -22,7 +22,9 @@ export const PERSISTENCE_ERRORS = {
   CHAIN_MISSING: 'The database holds no chain. The node was never started, or its database was deleted.',
   ROLLBACK_BEYOND_GENESIS: 'The chain has fewer blocks than the rollback would remove.',
   ROLLBACK_BEFORE_STATE:
-    'The node started from a snapshot and has no earlier state. Remove fewer blocks, or delete the database and sync again.',
+    'The node was pruned or started from a snapshot, and has no earlier state. Remove fewer blocks, or delete the database and sync again.',
+  HEIGHT_PRUNED: 'This node has pruned the height. Request a later one, or use an archive node.',
+  PRUNE_BUSY: 'Another process is pruning this database. Try again when it has finished.',
   SNAPSHOT_MISSING: 'The directory contains no snapshot.',
   SNAPSHOT_HEIGHT: 'A snapshot needs the state at its height and the next block, and the node lacks one of them.',
   SNAPSHOT_NOT_NEEDED: 'The snapshot would not skip any block. Fetch blocks instead.',

@@ -24,6 +24,11 @@ export interface PersistenceMetrics {
   readonly snapshotSeconds: Gauge;
   readonly snapshotFailures: Counter;
   readonly restoreSeconds: Gauge;
+  readonly databaseBytes: Gauge;
+  readonly diskFreeBytes: Gauge<'volume'>;
+  readonly diskBytes: Gauge<'volume'>;
+  readonly earliestHeight: Gauge;
+  readonly pruneFailures: Counter;
 }
 
 export function persistenceMetrics(registry: Registry): PersistenceMetrics {
@@ -86,5 +91,23 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
       'Failed attempts to create a snapshot; see the log. This affects only peers that are far behind',
     ),
     restoreSeconds: gauge('restore_seconds', 'Time taken by the last snapshot restore; 0 if none'),
+    databaseBytes: gauge('database_bytes', "Size of the chain's tables and indexes, without the write-ahead log"),
+    diskFreeBytes: new Gauge({
+      name: 'potoroo_persistence_disk_free_bytes',
+      help: 'Free disk space by volume: home, or database (embedded server only)',
+      labelNames: ['volume'],
+      registers,
+    }),
+    diskBytes: new Gauge({
+      name: 'potoroo_persistence_disk_size_bytes',
+      help: 'Total disk space by volume: home, or database (embedded server only)',
+      labelNames: ['volume'],
+      registers,
+    }),
+    earliestHeight: gauge(
+      'earliest_height',
+      'Height of the first stored block. Above 0 after pruning or a snapshot restore',
+    ),
+    pruneFailures: counter('prune_failures', 'Failed attempts to apply database.retention; see the log'),
   };
 }

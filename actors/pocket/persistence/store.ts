@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
@@ -10,6 +11,7 @@ import { DatabaseMonitor } from './io/database-monitor.ts';
 import { Journal } from './io/journal.ts';
 import { migrate } from './io/migrate.ts';
 import { openChain } from './io/open-chain.ts';
+import { DiskGauges } from './io/pruning/disk-gauges.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { LiveChain } from './live-chain.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
@@ -32,6 +34,7 @@ export interface Store {
   readonly monitor: DatabaseMonitor;
   readonly journal: Journal;
   readonly snapshots: Snapshots;
+  readonly disk: DiskGauges;
   readonly rules: ValidatorRules;
   readonly relays: RelayRules | null;
   readonly proofs: ProofLimits;
@@ -76,8 +79,11 @@ export async function openStore(context: Store['context']): Promise<Store> {
       reload: (reason) => context.fail(reason),
     });
     await monitor.start();
+    const volumes = { home: dirname(config.snapshots), database: config.dataDirectory };
+    const disk = new DiskGauges({ database, clock, metrics, volumes });
+    void disk.start();
     const rules = validatorRules(genesis);
-    const store = { context, chain, database, monitor, journal, snapshots, rules, relays, proofs, metrics };
+    const store = { context, chain, database, monitor, journal, snapshots, disk, rules, relays, proofs, metrics };
     updateGauges(store);
     return store;
   } catch (error) {
@@ -86,7 +92,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
   }
 }
 
-export async function closeStore({ monitor, snapshots, database }: Store): Promise<void> {
+export async function closeStore({ monitor, snapshots, disk, database }: Store): Promise<void> {
+  disk.stop();
   monitor.stop();
   await snapshots.stop();
   await database.close();

@@ -7,6 +7,7 @@ export const RPC_ERRORS = {
   REQUEST_TIMEOUT: 'The request was not received in time (408).',
   ROUTE_NOT_FOUND: 'No such path or method (404). See /v1/openapi.json.',
   BLOCK_NOT_FOUND: 'No block is committed at this height yet, or this node started from a later snapshot (404).',
+  HEIGHT_PRUNED: 'This node has pruned the height (410). The message names the first height that it has.',
   PROOF_PRUNED:
     'The state at this height is no longer kept for proofs (410). The message names the oldest available height.',
   TX_NOT_FOUND: 'No committed transaction has this hash (404).',
@@ -55,6 +56,7 @@ const STATUS: Readonly<Record<RpcErrorCode, number>> = {
   REQUEST_TIMEOUT: 408,
   ROUTE_NOT_FOUND: 404,
   BLOCK_NOT_FOUND: 404,
+  HEIGHT_PRUNED: 410,
   PROOF_PRUNED: 410,
   TX_NOT_FOUND: 404,
   ACTOR_NOT_FOUND: 404,

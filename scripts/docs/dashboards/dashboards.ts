@@ -179,6 +179,20 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           '{{instance}} {{tree}}',
         ]),
       ],
+      Disk: [
+        panel('Database size', 'bytes', 'Tables and indexes. Levels off with database.retention.', [
+          gauge('potoroo_persistence_database_bytes'),
+          '{{instance}}',
+        ]),
+        panel('Free disk space', 'bytes', 'Of the home, and of the embedded database.', [
+          gauge('potoroo_persistence_disk_free_bytes'),
+          '{{instance}} {{volume}}',
+        ]),
+        panel('First stored block', 'none', 'Rises as the node prunes. 0 on an archive node.', [
+          gauge('potoroo_persistence_earliest_height'),
+          '{{instance}}',
+        ]),
+      ],
       Queries: [
         panel('API query duration, p99', 's', 'By query, including the wait for a connection.', [
           p99('potoroo_rpc_query_duration_seconds', 'query'),

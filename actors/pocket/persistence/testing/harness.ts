@@ -146,6 +146,7 @@ export async function startActor(
     proofHeights?: number;
     snapshots?: string;
     interval?: number;
+    retention?: number;
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
   } = {},
@@ -167,6 +168,7 @@ export async function startActor(
         pool_size: 3,
         proof_heights: options.proofHeights ?? 100,
         proof_memory_mb: 256,
+        retention: options.retention ?? 'archive',
         snapshot_interval_blocks: options.interval ?? 0,
       },
       genesis: parseGenesis(text),

@@ -69,6 +69,11 @@ function isInside(place: ServerLocation): boolean {
   return place.data.startsWith(`${place.home}/`);
 }
 
+/** The data directory of a home's embedded server, if it has one. */
+export function findDataDirectory(home: string): string | undefined {
+  return readPlace(recordOf(home))?.data;
+}
+
 function recordOf(home: string): string {
   return join(home, 'database', 'place.json');
 }
