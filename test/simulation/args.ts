@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
@@ -14,6 +15,10 @@ export interface SimulationArgs {
   readonly rules: BrokenRulesName | null;
   /** How long faults go on, in ms of virtual time; null: drawn from the seed. */
   readonly faultsMs: number | null;
+  /** Null: drawn from the seed. */
+  readonly election: LeaderElection | null;
+  /** All validators broadcast every NEWROUND. */
+  readonly broadcast: boolean;
   /** Threads. */
   readonly jobs: number;
   readonly json: boolean;
@@ -22,8 +27,9 @@ export interface SimulationArgs {
 /** The command line is wrong. The message says how. */
 export class UsageError extends Error {}
 
-/** A letter names a node, and keys may wait beside the first validators. */
-const MOST_NODES = 22;
+/** One byte names a key in the model ledger, and keys may wait beside the first validators. */
+const MOST_NODES = 200;
+const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
 const MOST_TIME_MS = 600_000;
 const MOST_JOBS = 256;
 /** A broken rule set has to be caught within so many. */
@@ -47,6 +53,8 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     faults: values.faults === undefined ? usualFaults(rules) : faultsNamed(values.faults),
     rules,
     faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MOST_TIME_MS])[0],
+    election: values.election === undefined ? null : electionNamed(values.election),
+    broadcast: values.broadcast,
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MOST_JOBS])[0],
     json: values.json,
   };
@@ -72,6 +80,8 @@ function parsed(args: readonly string[]) {
         faults: { type: 'string' },
         rules: { type: 'string' },
         time: { type: 'string' },
+        election: { type: 'string' },
+        broadcast: { type: 'boolean', default: false },
         jobs: { type: 'string' },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
@@ -109,6 +119,12 @@ function faultsNamed(text: string): Fault[] {
   return (Object.keys(FAULTS) as Fault[]).filter((fault) => chosen.has(fault));
 }
 
+function electionNamed(name: string): LeaderElection {
+  const found = ELECTIONS.find((one) => one === name);
+  if (!found) throw new UsageError(`--election takes ${ELECTIONS.join(' or ')}, not "${name}"`);
+  return found;
+}
+
 function rulesNamed(name: string): BrokenRulesName {
   const found = RULES.find((one) => one === name);
   if (!found) throw new UsageError(`--rules does not know "${name}"; it knows ${RULES.join(', ')}`);
@@ -117,17 +133,18 @@ function rulesNamed(name: string): BrokenRulesName {
 
 /** What a seed means under an order. */
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
-  const { nodes, faults, rules } = order;
+  const { nodes, faults, rules, election, broadcast } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
   const faultsMs = order.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
-  return { seed, nodes, faults, rules, real, ...(faultsMs !== undefined && { faultsMs }) };
+  return { seed, nodes, faults, rules, real, election, broadcast, ...(faultsMs !== undefined && { faultsMs }) };
 }
 
 /** The command that runs it again. */
-export function commandOf({ seed, nodes, faults, rules, faultsMs }: Drawn): string {
+export function commandOf({ seed, nodes, faults, rules, faultsMs, election, broadcast }: Drawn): string {
   const all = faults.join() === ALL_FAULTS.join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
-  return `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}${rules ? ` --rules ${rules}` : ''}`;
+  const others = `${election ? ` --election ${election}` : ''}${broadcast ? ' --broadcast' : ''}`;
+  return `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}${others}${rules ? ` --rules ${rules}` : ''}`;
 }
 
 export function help(): string {
@@ -140,15 +157,18 @@ safety at every step and liveness at the end. A seed gives the same run on every
   npm run sim -- [options]
 
   --seed S, --seeds A..B   seeds to run (default: 1; with --rules: 1..500)
-  --nodes N, --nodes A..B  number of validators; the seed picks from a range (default: 4; with --rules: 4..10)
+  --nodes N, --nodes A..B  number of validators, up to ${MOST_NODES}; the seed picks from a range (default: 4; with --rules: 4..10)
   --faults LIST            comma-separated faults to inject (default: all; with --rules: those that expose the bug)
                            groups: none, ${Object.keys(FAULT_GROUPS)
                              .filter((name) => name !== 'all' && name !== 'none')
                              .join(', ')}
   --time MS                how long faults are injected, in virtual time (default: chosen by the seed)
   --rules NAME             run with a known bug in the rules; exits with 0 if one of the seeds catches it
+  --election NAME          round_robin or sortition (default: chosen by the seed)
+  --broadcast              all validators broadcast every NEWROUND, as releases before 0.4 do
   --jobs N                 number of threads (default: one per core)
-  --json                   print one line with seeds, steps, blocks_committed, faults, violations, seconds and caught;
+  --json                   print one line with seeds, steps, blocks_committed, bytes_per_node_and_block,
+                           messages_per_node_and_block, faults, violations, seconds and caught;
                            caught is null, or with --rules an object with rules, seed and invariant
 
 Exit codes: 0 no violation, 1 a violation (prints the shortest history and the command that reproduces it),
@@ -165,6 +185,7 @@ Examples:
   npm run sim -- --seeds 1..10000 --nodes 4..10
   npm run sim -- --seeds 1..500 --nodes 7 --faults partition,one-way,twins
   npm run -s sim -- --seeds 1..200 --json
+  npm run sim -- --nodes 100 --faults none --election round_robin --time 20000
   npm run sim -- --rules vote-before-persist
 `;
 }

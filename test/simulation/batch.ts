@@ -2,6 +2,7 @@ import { type SimulationArgs, scenarioOf } from './args.ts';
 import { addCounts, type FaultCounts } from './faults/faults.ts';
 import type { Invariant } from './invariants.ts';
 import { FailedRun, simulate } from './scenario.ts';
+import { addTraffic, noTraffic, type Traffic } from './world/traffic.ts';
 
 /** A seed whose run violated an invariant. */
 export interface Failure {
@@ -16,11 +17,12 @@ export interface Tally {
   steps: number;
   blocks: number;
   readonly faults: FaultCounts;
+  readonly traffic: Traffic;
   readonly failures: Failure[];
 }
 
 export function emptyTally(): Tally {
-  return { seeds: 0, steps: 0, blocks: 0, faults: {}, failures: [] };
+  return { seeds: 0, steps: 0, blocks: 0, faults: {}, traffic: noTraffic(), failures: [] };
 }
 
 export function addTally(to: Tally, one: Tally) {
@@ -28,6 +30,7 @@ export function addTally(to: Tally, one: Tally) {
   to.steps += one.steps;
   to.blocks += one.blocks;
   addCounts(to.faults, one.faults);
+  addTraffic(to.traffic, one.traffic);
   to.failures.push(...one.failures);
 }
 
@@ -36,10 +39,11 @@ export function runSeed(order: SimulationArgs, seed: number): Tally {
   const tally = emptyTally();
   tally.seeds = 1;
   try {
-    const { steps, height, faults } = simulate(scenarioOf(order, seed));
+    const { steps, height, faults, traffic } = simulate(scenarioOf(order, seed));
     tally.steps = steps;
     tally.blocks = height;
     addCounts(tally.faults, faults);
+    addTraffic(tally.traffic, traffic);
   } catch (error) {
     if (!(error instanceof FailedRun)) throw error;
     tally.steps = error.steps;

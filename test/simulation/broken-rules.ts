@@ -60,7 +60,7 @@ export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
           0n,
         );
         if (3n * power <= 2n * validators.totalPower || !signaturesFit(qc, validators, networkId, keys.verify))
-          throw new Error('invalid certificate');
+          throw new CodedError('QC_TOO_FEW_SIGNERS', 'invalid certificate');
       },
     }),
     signer: countingSigner,

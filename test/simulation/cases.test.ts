@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  decodeQc,
   MESSAGE_PROPOSE,
   STEP_COMMIT,
   STEP_DECIDE,
@@ -8,7 +9,8 @@ import {
   STEP_PRECOMMIT,
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
+import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { CoreEvent, Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
@@ -122,6 +124,74 @@ test('blocks are committed at the interval, in round 0, and nothing is refused o
       assert.ok(time - times[index]! >= 1_000, 'empty blocks keep the longer interval');
     });
   }
+});
+
+/** The node that leads round 0 of a height. */
+function leaderAt(world: World, at: bigint): SimulatedNode {
+  const { address } = leaderOf(world.keys.validators, at, 0);
+  return world.nodes.find(({ options }) => equalBytes(options.address, address))!;
+}
+
+function intervalsMs(node: SimulatedNode): number[] {
+  const times = node.disk.committed.map(({ block }) => Number(block.header.timestamp_ms));
+  return times.slice(1).map((time, index) => time - times[index]!);
+}
+
+function assertNoDelay(world: World, blocks: number) {
+  reach(world, blocks);
+  assert.deepEqual(
+    world.nodes.flatMap((node) => facts(node, 'timeout')),
+    [],
+  );
+  const intervals = intervalsMs(world.nodes[0]!);
+  assert.ok(Math.max(...intervals) < 1_100, `${intervals}`);
+}
+
+test('a node of 50 sends at most 35 KB and 11 messages per block, and all votes are in the headers', () => {
+  const world = network(50);
+  reach(world, 4);
+  const { bytes, messages } = world.sent;
+  assert.ok(bytes / 50 / 4 <= 35_000 && messages / 50 / 4 <= 11, `${bytes} bytes in ${messages} messages`);
+  const { quorumCertificate } = world.nodes[0]!.disk.committed[3]!.block.header;
+  assert.ok(decodeQc(quorumCertificate).signatures.length >= 48);
+});
+
+test('no block is delayed if every DECIDE is lost', () => {
+  const world = network(7);
+  world.network.filter = (_from, _to, { step }) => step !== STEP_DECIDE;
+  assertNoDelay(world, 9);
+});
+
+test('a leader that commits before it can sign DECIDE announces the decision with its NEWROUND', () => {
+  const world = network(7);
+  const leader = leaderAt(world, 2n);
+  leaderAt(world, 3n).crash();
+  world.intercept = (_node, effect) =>
+    !(effect.kind === 'ask' && effect.ask.kind === 'sign' && effect.ask.request.step === STEP_DECIDE);
+  assert.ok(world.run(60_000, () => height(leader) === 2));
+  assert.ok(world.run(200, () => world.nodes.every((node) => !node.up || height(node) === 2)));
+});
+
+test('no block is delayed in a ring, where most NEWROUND messages are forwarded to the leader', () => {
+  const world = network(6);
+  const { nodes } = world;
+  world.mesh.connect(
+    nodes,
+    nodes.map((node, at) => [node, nodes[(at + 1) % nodes.length]!] as const),
+  );
+  assertNoDelay(world, 8);
+});
+
+test('an offline leader costs one timeout, although replicas do not hear of each other at first', () => {
+  const world = network(7);
+  const dead = leaderAt(world, 3n);
+  dead.crash();
+  const other = leaderAt(world, 4n);
+  assert.ok(world.run(60_000, () => height(other) === 3));
+  const { emptyBlockIntervalMs, timeoutMs } = world.settings;
+  const tookMs = intervalsMs(other)[1]!;
+  // The block of round 1 waits for no interval of its own.
+  assert.ok(tookMs < emptyBlockIntervalMs + timeoutMs + 200, `${tookMs} ms`);
 });
 
 test('a transaction shortens the wait for the next block', () => {

@@ -12,6 +12,7 @@ const one: Tally = {
   steps: 20,
   blocks: 1,
   faults: {},
+  traffic: { messages: 30, bytes: 12_000, nodeBlocks: 4 },
   failures: [{ seed: 7, invariant: 'lock', message: 'voted against its lock' }],
 };
 

@@ -3,6 +3,7 @@ import type { Failure, Tally } from './batch.ts';
 import type { BrokenRulesName } from './broken-rules.ts';
 import type { Invariant } from './invariants.ts';
 import type { FailedRun } from './scenario.ts';
+import { perNodeAndBlock } from './world/traffic.ts';
 
 /** Events at the end of a history that are worth reading. */
 const EVENTS = 40;
@@ -17,10 +18,13 @@ export function isSafetyViolation(failure: Failure): boolean {
 export function formatJson(tally: Tally, seconds: number, rules: BrokenRulesName | null): string {
   const caught = rules === null ? undefined : tally.failures.find(isSafetyViolation);
   const { seeds, steps, blocks, faults, failures } = tally;
+  const { messages, bytes } = perNodeAndBlock(tally.traffic);
   return JSON.stringify({
     seeds,
     steps,
     blocks_committed: blocks,
+    bytes_per_node_and_block: bytes,
+    messages_per_node_and_block: messages,
     faults,
     violations: failures.length,
     seconds: Math.round(seconds * 1_000) / 1_000,
@@ -31,8 +35,10 @@ export function formatJson(tally: Tally, seconds: number, rules: BrokenRulesName
 export function formatSummary(tally: Tally, seconds: number): string {
   const { seeds, steps, blocks, failures } = tally;
   const faults = Object.entries(tally.faults).map(([fault, count]) => `${fault} ${count}`);
+  const { messages, bytes } = perNodeAndBlock(tally.traffic);
   return [
     `${counted(seeds, 'seed')}, ${counted(steps, 'step')}, ${counted(blocks, 'block')}, ${counted(failures.length, 'violation')} in ${seconds.toFixed(1)} s`,
+    `sent per node and block: ${bytes} bytes in ${counted(messages, 'message')}`,
     `faults: ${faults.join(', ') || 'none'}`,
   ].join('\n');
 }

@@ -1,4 +1,5 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
+import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
@@ -8,6 +9,7 @@ import { type Membership, modelKeys, realKeys } from './node/keys.ts';
 import { populate } from './world/population.ts';
 import { RandomSource } from './world/random-source.ts';
 import type { WorldSettings } from './world/settings.ts';
+import type { Traffic } from './world/traffic.ts';
 import { World } from './world/world.ts';
 
 /** Blocks that every node must still commit once the faults are over. */
@@ -29,6 +31,10 @@ export interface Scenario {
   readonly faultsMs?: number;
   /** Signatures by Ed25519. */
   readonly real?: boolean;
+  /** Drawn from the seed unless given. */
+  readonly election?: LeaderElection | null;
+  /** All validators broadcast every NEWROUND. */
+  readonly broadcast?: boolean;
 }
 
 export interface Outcome {
@@ -41,6 +47,7 @@ export interface Outcome {
   readonly faults: FaultCounts;
   /** Virtual time from the end of the faults until all had committed three more blocks. */
   readonly recoveryMs: number;
+  readonly traffic: Traffic;
   /** Digest of all that happened. */
   readonly digest: string;
 }
@@ -85,13 +92,13 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   const drawn = draw(scenario);
   const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
-  const settings = drawSettings(own);
+  const settings = { ...drawSettings(own), ...(drawn.election && { election: drawn.election }) };
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
   const world = new World(keys, seededRandom(BigInt(seed)), settings);
   const beganMs = world.nowMs;
   try {
-    const { coalition, counts } = populate(world, seed, faults, broken);
+    const { coalition, counts } = populate(world, seed, faults, broken, drawn.broadcast);
     const starts = RandomSource.of(seed, 'starts');
     for (const node of world.nodes) world.after(starts.between(0, 300), () => node.start());
     const misfortune = new FaultInjector(world, seed, faults, faultsMs, coalition);
@@ -109,6 +116,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
       steps: world.steps,
       faults: counts,
       recoveryMs: world.nowMs - calmMs,
+      traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.judge.height },
       digest: world.trace.digest(),
     };
   } catch (error) {
@@ -133,11 +141,11 @@ function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
 }
 
 function draw(scenario: Scenario): Drawn {
-  const { seed, faults = ALL_FAULTS, rules = null, real = false } = scenario;
+  const { seed, faults = ALL_FAULTS, rules = null, real = false, broadcast = false, election = null } = scenario;
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
   const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
-  return { seed, nodes, faults, rules, faultsMs, real };
+  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election };
 }
 
 /** Quick rounds, so that much happens in a short time. */

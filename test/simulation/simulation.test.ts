@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
 import { NETWORK_ID, signaturesFit } from './node/keys.ts';
@@ -73,7 +74,8 @@ test('with a quorum of only half of the validators, the network forks', () => {
       isQuorum: (validators, ballots) => half([...ballots].length, validators.list.length),
       verifyQc(qc, validators) {
         const enough = half(qc.signatures.length, validators.list.length);
-        if (!enough || !signaturesFit(qc, validators, NETWORK_ID, keys.verify)) throw new Error('invalid');
+        if (!enough || !signaturesFit(qc, validators, NETWORK_ID, keys.verify))
+          throw new CodedError('QC_TOO_FEW_SIGNERS', 'invalid');
       },
     }),
     signer: safeSigner,

@@ -16,6 +16,7 @@ export const FAULTS = {
   'slow-disk': 'fsync is slow',
   trouble: 'actors respond with unexpected errors',
   validators: 'validators join and leave',
+  mixed: 'some validators broadcast every NEWROUND, as releases before 0.4 do',
   lie: 'byzantine: reports and builds on stale certificates, serves wrong ones, claims false heights and invents their blocks',
   equivocate: 'byzantine: proposes two blocks, votes for everything',
   forge: 'byzantine: sends forged certificates',
@@ -37,7 +38,7 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   none: [],
   network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way'],
   clocks: ['skew', 'drift'],
-  chain: ['validators'],
+  chain: ['validators', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'trouble'],
   byzantine: BYZANTINE,
 };

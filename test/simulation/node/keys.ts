@@ -209,6 +209,7 @@ export class Door {
   readonly #keys: Keys;
   /** Verdicts by message: all receivers get the same object. */
   readonly #known = new WeakMap<ConsensusMessage, boolean>();
+  readonly #sizes = new WeakMap<ConsensusMessage, number>();
 
   constructor(keys: Keys) {
     this.#keys = keys;
@@ -219,22 +220,27 @@ export class Door {
     return validators.byAddress(hexOf(message.address)) !== undefined && this.#isSigned(message);
   }
 
+  /** The length of its encoding. Messages travel as objects here, and one without an encoding (0) could not travel. */
+  sizeOf(message: ConsensusMessage): number {
+    const size = this.#sizes.get(message) ?? encodedSize(message);
+    this.#sizes.set(message, size);
+    return size;
+  }
+
   #isSigned(message: ConsensusMessage): boolean {
     const earlier = this.#known.get(message);
     if (earlier !== undefined) return earlier;
     const authentic =
-      hasForm(message) && this.#keys.verify(message.address, consensusSignBytes(message), message.signature);
+      this.sizeOf(message) > 0 && this.#keys.verify(message.address, consensusSignBytes(message), message.signature);
     this.#known.set(message, authentic);
     return authentic;
   }
 }
 
-/** Messages travel as objects here; what has no encoding could not travel at all. */
-function hasForm(message: ConsensusMessage): boolean {
+function encodedSize(message: ConsensusMessage): number {
   try {
-    encodeConsensusMessage(message);
-    return true;
+    return encodeConsensusMessage(message).length;
   } catch {
-    return false;
+    return 0;
   }
 }

@@ -4,6 +4,7 @@ import {
   consensusSignBytes,
   MESSAGE_VOTE,
   type SignedView,
+  STEP_NEWROUND,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
@@ -39,6 +40,8 @@ export interface NodeOptions {
   /** How much faster its clock runs: 0.01 is a hundredth. */
   readonly drift?: number;
   readonly manual: boolean;
+  /** Sends every NEWROUND to all validators, as releases before 0.4 do. */
+  readonly broadcastsNewRound?: boolean;
   /** Opens what its lives leave to each other; without, each begins anew. */
   readonly journal?: () => Journal;
 }
@@ -250,7 +253,9 @@ export class SimulatedNode {
         this.#serve(effect.id, effect.ask);
         return;
       case 'send':
-        this.#say(effect.to.map((to) => ({ to, message: effect.message })));
+        if (this.options.broadcastsNewRound && effect.message.step === STEP_NEWROUND) {
+          this.#do({ kind: 'broadcast', message: effect.message });
+        } else this.#say(effect.to.map((to) => ({ to, message: effect.message })));
         return;
       case 'broadcast': {
         const others = world.keys.all.filter(({ address }) => !equalBytes(address, this.options.address));

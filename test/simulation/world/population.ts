@@ -23,12 +23,16 @@ export interface Population {
   readonly counts: FaultCounts;
 }
 
-/** The nodes of a seed: at most a third of the keys, less one, are byzantine. */
+/**
+ * The nodes of a seed: at most a third of the keys, less one, are byzantine.
+ * @param broadcast all of them broadcast every NEWROUND
+ */
 export function populate(
   world: World,
   seed: number,
   faults: ReadonlySet<Fault>,
   broken: BrokenRules | null,
+  broadcast: boolean,
 ): Population {
   const { keys } = world;
   const list = keys.all;
@@ -37,6 +41,8 @@ export function populate(
   const clocks = RandomSource.of(seed, 'clocks');
   const honest = rulesWith(keys, broken?.rules(keys) ?? {});
   const roles = byzantineRoles(seed, keys, faults);
+  const releases = RandomSource.of(seed, 'mixed');
+  const olderShare = faults.has('mixed') ? releases.pick([0, 0, 0.3, 0.7]) : 0;
   list.forEach(({ address }, index) => {
     // Drawn whether used or not: another fault less must not set other clocks.
     const skewMs = clocks.between(-SKEW_MS, SKEW_MS);
@@ -45,6 +51,8 @@ export function populate(
     const drifts = faults.has('drift');
     if (skewed) addOne(counts, 'skew');
     if (drifts) addOne(counts, 'drift');
+    const isOlder = releases.happens(olderShare);
+    if (isOlder) addOne(counts, 'mixed');
     const role = roles.get(index);
     const common: Omit<NodeOptions, 'rules' | 'signer'> = {
       address,
@@ -52,6 +60,7 @@ export function populate(
       skewMs: skewed ? skewMs : 0,
       drift: drifts ? drift : 0,
       manual: false,
+      broadcastsNewRound: broadcast || isOlder,
     };
     if (role === undefined || role === 'twins') {
       const signer = broken?.signer(honest) ?? 'safe';

@@ -33,6 +33,8 @@ export class World implements NodeEnvironment {
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that cores took. */
   steps = 0;
+  /** Consensus messages that were sent, counted once for each receiver. */
+  readonly sent = { messages: 0, bytes: 0 };
   /** How likely one of two nodes with one key does not hear what is sent to the key: each gets about half. */
   twinDeafness = 0.4;
   /** Decides whether an effect happens; a test may crash nodes in it. */
@@ -70,10 +72,10 @@ export class World implements NodeEnvironment {
     return this.nodes.filter(({ options }) => !options.liar);
   }
 
-  /** Before the first message is sent. Nodes are named by letters in the order of addresses; a twin has a stroke. */
+  /** Before the first message is sent. Nodes are named a to z, then n27 and up, by address. A twin has a stroke. */
   add(options: NodeOptions): SimulatedNode {
     const place = this.keys.all.findIndex(({ address }) => equalBytes(address, options.address));
-    const letter = String.fromCharCode('a'.charCodeAt(0) + place);
+    const letter = 'abcdefghijklmnopqrstuvwxyz'[place] ?? `n${place + 1}`;
     const twins = this.nodes.filter((node) => equalBytes(node.options.address, options.address));
     const node = new SimulatedNode(this, options, this.nodes.length, letter + "'".repeat(twins.length));
     this.nodes.push(node);
@@ -123,6 +125,8 @@ export class World implements NodeEnvironment {
   }
 
   #carry(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage) {
+    this.sent.messages++;
+    this.sent.bytes += this.#door.sizeOf(message);
     this.network.carry(from, to, message, () => to.receive(message, from.options.address));
   }
 

@@ -198,6 +198,8 @@ export interface State {
   readonly accused: Map<string, bigint>;
   /** This validator's DECIDE for the previous height, kept for validators that missed it. */
   lastDecide: ConsensusMessage | null;
+  /** True if this validator decided the previous height as its leader, but committed before it had sent DECIDE. */
+  owesDecide: boolean;
   mempool: number;
   manual: boolean;
   readonly relay: ForwardingState;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CodedError } from '../../../../runtime/errors.ts';
 import type { Block } from '../../chain/blocks/block.ts';
 import {
   decodeQc,
@@ -393,4 +394,17 @@ test('responses that match no pending request are ignored', () => {
   node.input({ kind: 'timer', timer: 'view', token: 9_999 });
   assert.equal(node.sent.length, before);
   assert.ok(node.reasons().includes('late_answer'));
+});
+
+test('a failure of this node during verification is thrown, and counts against no peer', () => {
+  for (const fault of [new RangeError('out of memory'), new CodedError('KERNEL_TRAP', 'unreachable')]) {
+    const node = new Harness(replica!);
+    const { hash } = block();
+    const verifyQc = () => {
+      throw fault;
+    };
+    Object.assign(node.state, { rules: { ...node.state.rules, verifyQc } });
+    assert.throws(() => node.take(certified(STEP_PRECOMMIT, hash)), fault);
+    assert.deepEqual([node.accused, node.reasons(), node.state.view.round], [[], [], 0]);
+  }
 });

@@ -122,6 +122,7 @@ export function initialState(start: Start, nowMs: number): State {
     statements: new Map(),
     accused: new Map(),
     lastDecide: null,
+    owesDecide: false,
     mempool,
     manual,
     relay: newForwardingState(),

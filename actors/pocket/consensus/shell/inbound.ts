@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeConsensusMessage, verifyConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import { isRedundant } from '../core/messages/forwarding.ts';
 import type { ReceivedMessage } from '../core/messages/forwarding-state.ts';
 import { isStale } from '../core/messages/inbox.ts';
@@ -26,7 +26,7 @@ export function validateMessage(state: State | null, from: Uint8Array, bytes: Ui
     verifyConsensusMessage(message, votersAt(state, message.height));
     return { kind: 'valid', message };
   } catch (error) {
-    if (!(error instanceof CodedError)) throw error;
+    if (!isInvalidData(error)) throw error;
     return { kind: 'invalid', reason: error.code };
   }
 }

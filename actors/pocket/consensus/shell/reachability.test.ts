@@ -32,3 +32,11 @@ test('a new validator reports others as unreachable only after a grace period', 
   assert.equal(hasQuorumAt(10_000), true);
   assert.equal(hasQuorumAt(10_001), false);
 });
+
+test('a validator without a connection is reachable while it signs the blocks, and a connected one until it disconnects', () => {
+  const { earshot, hasQuorumAt } = withTwoPeers();
+  earshot.onDecided([1, 2, 3, 4].map(member));
+  assert.equal(hasQuorumAt(5_000), true);
+  earshot.connected = [member(2).address];
+  assert.equal(hasQuorumAt(5_000), false);
+});

@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { isQuorumOf, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 
-/** A live validator sends at least one message per height, and two per second while the height is undecided. */
+/** A live validator votes at every height, and broadcasts twice per second while the block is overdue. */
 const SILENT_HEIGHTS = 3n;
 const SILENT_NS = 10_000_000_000n;
 
@@ -26,6 +26,15 @@ export class Reachability {
   /** Records a verified message that another peer forwarded. */
   onForwardedMessage(author: Uint8Array): void {
     this.#heardNs.set(toHex(author), this.#clock.monotonicNs());
+  }
+
+  /**
+   * Records the signers of a block that was just decided. Their messages go to the leader, so this is the only sign of
+   * life of those that are not connected to this node.
+   */
+  onDecided(signers: readonly { readonly address: Uint8Array }[]): void {
+    const connected = new Set(this.connected.map(toHex));
+    for (const { address } of signers) if (!connected.has(toHex(address))) this.onForwardedMessage(address);
   }
 
   /**

@@ -86,6 +86,9 @@ export class Shell {
     const { state } = this.#driver;
     if (!state) return;
     if (!state.isValidator) this.#reachability.markFullNode();
+    if (input.kind === 'committed' && state.decided && !state.catchup) {
+      this.#reachability.onDecided(state.decided.qc.signatures);
+    }
     this.#effects.run(this.#driver.apply(input));
   }
 

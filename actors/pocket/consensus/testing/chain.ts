@@ -1,3 +1,4 @@
+import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, bodyRoot, encodeBlock, encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../chain/blocks/sync.ts';
@@ -51,7 +52,8 @@ export function verifyModelQc(qc: QuorumCertificate, set: ValidatorSet): void {
     ({ address, signature }) =>
       set.byAddress(toHex(address)) !== undefined && equalBytes(signature, signatureOf(address, qc.blockHash)),
   );
-  if (!good || signers.size !== qc.signatures.length || !isQuorumOf(set, qc.signatures)) throw new Error('no quorum');
+  if (!good || signers.size !== qc.signatures.length || !isQuorumOf(set, qc.signatures))
+    throw new CodedError('QC_TOO_FEW_SIGNERS', 'no quorum');
 }
 
 /** A commit QC for a block. With `forged`, the signatures are invalid. */

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeSyncRequest, decodeSyncResponse, type SyncResponse } from '../../chain/blocks/sync.ts';
+import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 
 /** First byte of a reply. */
 const ANSWER_OK = 0;
@@ -49,6 +50,7 @@ function decoded(response: Uint8Array): SyncResponse {
   try {
     return decodeSyncResponse(response);
   } catch (error) {
-    throw new CodedError('PEER_PROTOCOL', (error as Error).message, {}, { cause: error });
+    if (!isInvalidData(error)) throw error;
+    throw new CodedError('PEER_PROTOCOL', error.message, {}, { cause: error });
   }
 }

@@ -1,6 +1,7 @@
 import { blockHash, decodeBlock } from '../../../chain/blocks/block.ts';
 import type { Validator } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import type { CoreRequest } from '../effect.ts';
 import {
   ask,
@@ -21,23 +22,14 @@ export function addBlock(s: State, bytes: Uint8Array, hash: Uint8Array, executed
   const earlier = getKnownBlock(s, hash);
   // Compare the bytes: a false body under a known hash would otherwise be accepted and forwarded as genuine.
   if (earlier) return equalBytes(earlier.bytes, bytes) ? earlier : null;
-  try {
-    const block = decodeBlock(bytes);
-    if (!equalBytes(blockHash(block.header), hash)) return null;
-    return remember(s, { hash, bytes, block, executed });
-  } catch {
-    return null;
-  }
+  const block = nullIfInvalid(() => decodeBlock(bytes));
+  return block && equalBytes(blockHash(block.header), hash) ? remember(s, { hash, bytes, block, executed }) : null;
 }
 
 /** Stores a block that this node's ledger built. Returns null if it is malformed. */
 export function addOwnBlock(s: State, bytes: Uint8Array): KnownBlock | null {
-  try {
-    const block = decodeBlock(bytes);
-    return remember(s, { hash: blockHash(block.header), bytes, block, executed: true });
-  } catch {
-    return null;
-  }
+  const block = nullIfInvalid(() => decodeBlock(bytes));
+  return block && remember(s, { hash: blockHash(block.header), bytes, block, executed: true });
 }
 
 function remember(s: State, found: KnownBlock): KnownBlock {

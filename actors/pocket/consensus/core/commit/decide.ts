@@ -5,6 +5,7 @@ import type { Tip } from '../../../persistence/protocol.ts';
 import type { DecidedBlock } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, report, type State } from '../state.ts';
+import { isCommitVote } from '../voting/late-votes.ts';
 import { adaptTimeout, enterHeight } from '../voting/pacemaker.ts';
 import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
 import { executedAfter, isBatchGrowing, resetExecutedAhead } from './execute-ahead.ts';
@@ -14,7 +15,9 @@ export function decide(s: State, certified: VerifiedQc) {
   if (s.decided) return contradict(s, s.decided, certified.qc.blockHash);
   s.decided = certified;
   if (certified.qc.round === s.view.round) adaptTimeout(s);
-  cancelRequests(s, 'sign', 'propose');
+  // A COMMIT vote is still sent after the decision, so its request stays open.
+  if (!(s.draft && isCommitVote(s.draft))) cancelRequests(s, 'sign');
+  cancelRequests(s, 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
   s.view.step = STEP_DECIDE;

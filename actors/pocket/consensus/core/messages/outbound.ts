@@ -3,7 +3,6 @@ import {
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
   STEP_DECIDE,
-  STEP_NEWROUND,
   STEP_PREPARE,
 } from '../../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
@@ -11,6 +10,7 @@ import { otherValidators } from '../commit/blocks.ts';
 import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
 import { isCommitVote, sendCommitVote } from '../voting/late-votes.ts';
 import { nextProposal } from '../voting/leader.ts';
+import { isForLeaderOnly, newRoundToRepeat } from '../voting/new-round.ts';
 import { proposalDueMs } from '../voting/pacemaker.ts';
 import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from '../voting/replica.ts';
 import { dispatchMessage } from './inbox.ts';
@@ -35,7 +35,7 @@ function nextUnsignedMessage(s: State): UnsignedMessage | null {
   return isAnnouncing ? (nextProposal(s) ?? nextLateVote(s)) : null;
 }
 
-/** Sends the signed message (a vote to the leader, anything else to all validators) and applies it locally. */
+/** Sends the signed message to the leader or to all validators, and applies it locally. */
 export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
@@ -43,7 +43,7 @@ export function onSigned(s: State, signature: Uint8Array) {
   s.view.said.set(positionOf(message), message);
   s.view.place = positionOf(message);
   const { leader, leads } = s.view;
-  if (message.type === MESSAGE_PROPOSE) emit(s, { kind: 'broadcast', message });
+  if (message.type === MESSAGE_PROPOSE && !isForLeaderOnly(s, message.step)) emit(s, { kind: 'broadcast', message });
   else if (!leads) emit(s, { kind: 'send', to: [leader.address], message });
   if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
   if (isCommitVote(message)) sendCommitVote(s, message);
@@ -72,8 +72,8 @@ export function onSignFailed(s: State, code: string) {
 export function resendMessages(s: State) {
   const { view } = s;
   if (!s.isValidator || !view.started || s.catchup || isQuietExpected(s)) return;
-  const newRound = view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
-  if (newRound && !s.decided) emit(s, { kind: 'broadcast', message: newRound });
+  const newRound = newRoundToRepeat(s);
+  if (newRound) emit(s, { kind: 'broadcast', message: newRound });
   if (view.leads) repeatProposal(s);
   else repeatVote(s);
 }

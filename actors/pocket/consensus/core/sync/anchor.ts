@@ -3,6 +3,7 @@ import { verifyHeader } from '../../../chain/blocks/light-client.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { emit, type State } from '../state.ts';
 import { penalizePeer } from './peers.ts';
 import type { Anchor, SyncPeer } from './state.ts';
@@ -29,7 +30,7 @@ export function nextProbe({ trusted, changed }: Anchor, goal: bigint): bigint {
 
 /** Verifies a probed header and advances the anchor. A peer that sends a provably false header is penalized. */
 export function verifyProbe(s: State, anchor: Anchor, probe: bigint, shown: SyncedHeader, peer: SyncPeer) {
-  const header = headerOf(shown.header);
+  const header = nullIfInvalid(() => decodeHeader(shown.header));
   if (!header || header.height !== probe) return penalizePeer(s, peer, 'header_malformed');
   const { trusted, validators } = anchor;
   if (!equalBytes(header.valSetHash, trusted.header.nextValSetHash)) {
@@ -52,30 +53,13 @@ export function verifyProbe(s: State, anchor: Anchor, probe: bigint, shown: Sync
   }
 }
 
-function headerOf(bytes: Uint8Array): Header | null {
-  try {
-    return decodeHeader(bytes);
-  } catch {
-    return null;
-  }
-}
-
 function isProven(s: State, { trusted, validators }: Anchor, header: Header, commitQc: Uint8Array): boolean {
-  try {
-    verifyHeader(trusted, header, commitQc, validators, s.rules.verifyQc);
-    return true;
-  } catch {
-    return false;
-  }
+  return nullIfInvalid(() => verifyHeader(trusted, header, commitQc, validators, s.rules.verifyQc)) !== null;
 }
 
 /** The validator set of the height after the header: unchanged, or the one sent with it. Null if that is invalid. */
 function nextSet(header: Header, shown: Uint8Array, same: ValidatorSet): ValidatorSet | null {
   if (equalBytes(header.nextValSetHash, header.valSetHash)) return same;
-  try {
-    const set = decodeValidatorSet(shown);
-    return equalBytes(validatorSetHash(set), header.nextValSetHash) ? set : null;
-  } catch {
-    return null;
-  }
+  const set = nullIfInvalid(() => decodeValidatorSet(shown));
+  return set && equalBytes(validatorSetHash(set), header.nextValSetHash) ? set : null;
 }

@@ -13,8 +13,8 @@ const MAX_REQUESTS = 6;
 const MAX_METADATA_REQUESTS = 4;
 /** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
 const POLL_MS = 1_000;
-/** The poll interval of a voting validator, which learns of blocks through consensus. */
-const POLL_IN_ROUNDS_MS = 10_000;
+/** The poll interval of a voting validator, which learns of blocks through consensus. Each poll opens a stream. */
+const POLL_IN_ROUNDS_MS = 60_000;
 /** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
 const POLL_PAUSE_MS = 100;
 /** The timeout for a peer whose speed is unknown. */

@@ -2,10 +2,11 @@ import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/state/snapshot.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
-import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from '../state.ts';
+import { ask, cancelRequests, canRequest, findPendingRequest, getKnownBlock, report, type State } from '../state.ts';
 import { enterHeight } from '../voting/pacemaker.ts';
 import { anchorAtTip, nextProbe, verifyProbe } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
@@ -88,7 +89,9 @@ function begin(s: State): SnapshotSync | null {
 function worthwhile(s: State): bigint | null {
   const { snapshotThresholdBlocks } = s.settings;
   const { height: tip } = s.tip;
-  if (s.decided || s.nowMs < s.sync.noSnapshotUntilMs) return null;
+  // A decided block that is still missing may be pruned everywhere, so only one that is at hand goes first.
+  const isCommitting = s.decided && getKnownBlock(s, s.decided.qc.blockHash);
+  if (isCommitting || s.nowMs < s.sync.noSnapshotUntilMs) return null;
   const best = bestOffer(s);
   if (!best) return null;
   const { height } = best;
@@ -175,13 +178,11 @@ export function onManifest(s: State, { peer }: PendingRequest, bytes: Uint8Array
 
 /** Decodes a manifest and verifies its certificate, which becomes the tip's commit QC and is served to peers. */
 function manifestOf(s: State, bytes: Uint8Array): SnapshotManifest | null {
-  try {
+  return nullIfInvalid(() => {
     const manifest = decodeSnapshotManifest(bytes);
     s.rules.verifyQc(s.rules.decodeQc(manifest.commitQc), manifest.voters, s.settings.networkId);
     return manifest;
-  } catch {
-    return null;
-  }
+  });
 }
 
 function open(s: State, { chosen }: SnapshotSync) {

@@ -27,9 +27,9 @@ const SAMPLE_MS = 1_000;
 const FOLLOWER_LAG = 3n;
 /** Sync counts as progressing if a block arrived within this time. */
 const MOVING_MS = 5_000;
-/** The outcome of a failed request, by error code. Any other code counts as `stalled`. */
+/** The outcome of a failed request, by error code. Any other failure is this node's, and counts as `unreachable`. */
 const OUTCOMES: Readonly<Record<string, Exclude<FetchOutcome, 'ok' | 'lie'>>> = {
-  PEER_UNREACHABLE: 'unreachable',
+  PEER_PROTOCOL: 'stalled',
   DEADLINE_EXCEEDED: 'stalled',
 };
 
@@ -92,7 +92,7 @@ function restoreAnswered(s: State, input: Extract<Input, { id: number }>) {
 
 function requestFailed(s: State, flight: PendingRequest, code: string) {
   const { peer, ask } = flight;
-  const outcome = OUTCOMES[code] ?? 'stalled';
+  const outcome = OUTCOMES[code] ?? 'unreachable';
   if (ask.kind === 'fetchBlocks') report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome });
   backOffPeer(s, peer, outcome);
   // A stall lowers the peer's estimated rate.

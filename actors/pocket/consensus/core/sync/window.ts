@@ -4,6 +4,7 @@ import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
 import { decodeQc, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
 import { validatorSetHash } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { getKnownBlock, report, type State } from '../state.ts';
 import {
@@ -167,6 +168,7 @@ function headerOf(block: Uint8Array): Header | string {
   try {
     return decodeBlock(block).header;
   } catch (error) {
+    if (!isInvalidData(error)) throw error;
     // Unknown fields make a block non-canonical before its version is read.
     const mayBeNewer = hasCode(error, 'BLOCK_VERSION_UNSUPPORTED') || hasCode(error, 'BLOCK_NOT_CANONICAL');
     return mayBeNewer ? NEWER_VERSION : 'block_malformed';
@@ -184,7 +186,8 @@ function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint
     if (!equalBytes(header.valSetHash, currentSetHash(s))) return null;
     s.rules.verifyQc(qc, s.validators, s.settings.networkId);
     return { qc, bytes: commitQc };
-  } catch {
+  } catch (error) {
+    if (!isInvalidData(error)) throw error;
     return 'qc_invalid';
   }
 }

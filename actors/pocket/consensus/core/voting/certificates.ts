@@ -1,8 +1,8 @@
-import { hasCode } from '../../../../../runtime/errors.ts';
 import { encodeQc, type QuorumCertificate, STEP_COMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import { decodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import type { ReceivedMessage } from '../messages/forwarding-state.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { emit, type State } from '../state.ts';
@@ -29,8 +29,9 @@ export function verifyCertificate(s: State, bytes: Uint8Array, shownBy: Uint8Arr
     s.rules.verifyQc(qc, votersAt(s, qc.height), s.settings.networkId);
     return qc.height > s.height ? { qc, bytes } : remember(s, key, { qc, bytes });
   } catch (error) {
+    if (!isInvalidData(error)) throw error;
     // A known validator's signature is invalid. That is a forgery, whichever set decides that height.
-    if (shownBy && hasCode(error, 'QC_SIGNATURE_INVALID')) blameForger(s, shownBy);
+    if (shownBy && error.code === 'QC_SIGNATURE_INVALID') blameForger(s, shownBy);
     return null;
   }
 }
@@ -62,7 +63,8 @@ export function isRoundJustified(s: State, { height, round, timeout, address, vi
     if (isDue) s.due = { height, round, bytes: timeout };
     return isDue;
   } catch (error) {
-    if (hasCode(error, 'TIMEOUT_SIGNATURE_INVALID')) blameForger(s, via ?? address);
+    if (!isInvalidData(error)) throw error;
+    if (error.code === 'TIMEOUT_SIGNATURE_INVALID') blameForger(s, via ?? address);
     return false;
   }
 }

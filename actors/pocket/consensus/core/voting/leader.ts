@@ -19,7 +19,7 @@ import { buildFullCommitQc, isCommitVote } from './late-votes.ts';
 import { proposalDueMs } from './pacemaker.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 
-/** Records a NEWROUND. Every validator broadcasts one, and the leader needs a quorum of them. */
+/** Records a NEWROUND. The leader needs a quorum of them. */
 export function receiveNewRound(s: State, message: ConsensusMessage) {
   const justify = verifyJustifyQc(s, message);
   const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;

@@ -1,5 +1,5 @@
-import { MESSAGE_PROPOSE, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
-import { isAboveFaultThreshold, nextValidatorSet } from '../../../chain/consensus/validators.ts';
+import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
+import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { ViewCause } from '../effect.ts';
@@ -16,6 +16,7 @@ import {
 import { firstLeader } from './election.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes } from './late-votes.ts';
+import { isLeaderOnlyView } from './new-round.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -76,6 +77,7 @@ export function enterView(s: State, round: number, cause: ViewCause) {
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
   s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
+  s.owesDecide = s.lastDecide === null && s.view.lead.certificates.has(STEP_COMMIT);
   s.tip = tip;
   s.height = tip.height + 1n;
   s.voters = nextValidatorSet(s.validators, tip.voters);
@@ -151,11 +153,28 @@ function roundOfOthers(s: State): number | null {
 export function maybeStartViewTimer(s: State) {
   const { view } = s;
   if (view.timed) return;
-  const here = s.validators.list.filter(({ address }) => (s.rounds.get(toHex(address)) ?? -1) >= view.round);
-  const quorum = s.rules.isQuorum(s.validators, here);
-  if (!quorum && view.proposals.size === 0 && ![...view.said.values()].includes(null)) return;
+  if (view.proposals.size === 0 && ![...view.said.values()].includes(null) && !hasQuorumEntered(s)) return;
   view.timed = true;
-  setTimer(s, 'view', viewTimeoutMs(s));
+  setTimer(s, 'view', viewTimeoutMs(s) - waitedForSilentLeaderMs(s));
+}
+
+function hasQuorumEntered(s: State): boolean {
+  const here: Validator[] = [];
+  for (const [sender, round] of s.rounds) {
+    const validator = round >= s.view.round && s.validators.byAddress(sender);
+    if (validator) here.push(validator);
+  }
+  return s.rules.isQuorum(s.validators, here);
+}
+
+/**
+ * Without a leader, replicas learn of the quorum in round 0 only from repeated NEWROUND messages. That wait counts
+ * towards the round, up to half of it, so an offline leader costs one timeout and not more.
+ */
+function waitedForSilentLeaderMs(s: State): number {
+  if (!isLeaderOnlyView(s) || s.rounds.has(toHex(s.view.leader.address))) return 0;
+  const overdueMs = s.nowMs - proposalTimeMs(s, s.settings.emptyBlockIntervalMs);
+  return Math.round(Math.min(Math.max(0, overdueMs), 2 * s.settings.resendMs, roundTimeMs(s) / 2));
 }
 
 /** The remaining wait for the block interval, plus the duration of the round. */
