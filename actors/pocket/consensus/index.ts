@@ -30,7 +30,7 @@ export default defineActor<typeof consensusProtocol, ConsensusStart>({
         }),
       },
       ready: () => shell.start(),
-      rebound: () => shell.input({ kind: 'rebound' }),
+      rebound: () => shell.onRebound(),
       stop: () => shell.stop(),
     };
   },

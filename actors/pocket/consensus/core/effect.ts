@@ -99,6 +99,8 @@ export type Effect =
   | { kind: 'broadcast'; message: ConsensusMessage }
   /** Forwards another validator's message to the peers that cannot reach it, except to `from`. */
   | { kind: 'relay'; message: ConsensusMessage; from: Uint8Array }
+  /** A verified certificate that a NEWROUND can carry. Peers may refer to it instead of sending it again. */
+  | { kind: 'verified'; certificate: Uint8Array }
   /** A peer served provably false data, and p2p may ban it. */
   | { kind: 'accuse'; address: Uint8Array; reason: string }
   /** Replaces any timer with the same name. */

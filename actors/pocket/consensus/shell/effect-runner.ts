@@ -7,6 +7,7 @@ import { isRequestPending } from '../core/step.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Driver } from './driver.ts';
 import type { EventPublisher } from './events.ts';
+import type { Outbox } from './outbox.ts';
 import type { Reporter } from './reporter.ts';
 import { heightTraceId, type Peers, retryWhileWanted, sendRequest, toFailureInput } from './requests.ts';
 import type { SignerUpdates } from './signer-updates.ts';
@@ -27,6 +28,7 @@ interface Dependencies {
   readonly reporter: Reporter;
   readonly events: EventPublisher;
   readonly signerUpdates: SignerUpdates;
+  readonly outbox: Outbox;
   /** Feeds a response or an expired timer back into the core. */
   input(input: Input): void;
 }
@@ -50,21 +52,18 @@ export class EffectRunner {
   }
 
   #perform(effect: Effect) {
-    const { context, peers, driver, reporter, events, signerUpdates } = this.#deps;
+    const { context, peers, driver, reporter, events, signerUpdates, outbox } = this.#deps;
     const { p2p } = peers;
-    const { metrics } = reporter;
     switch (effect.kind) {
       case 'ask':
         this.#request(effect.id, effect.ask).catch((error) => context.fail(error));
         return;
       case 'send':
-        metrics.sent.inc({ how: 'send' });
-        if (!p2p.tell('send', { to: effect.to, message: encodeConsensusMessage(effect.message) })) metrics.unsent.inc();
-        return;
+        return outbox.send(driver.requireState(), effect.to, effect.message);
       case 'broadcast':
-        metrics.sent.inc({ how: 'broadcast' });
-        if (!p2p.tell('broadcast', { message: encodeConsensusMessage(effect.message) })) metrics.unsent.inc();
-        return;
+        return outbox.broadcast(driver.requireState(), effect.message);
+      case 'verified':
+        return outbox.shareCertificate(effect.certificate);
       case 'relay':
         p2p.tell('relay', {
           author: effect.message.address,

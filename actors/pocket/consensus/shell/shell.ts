@@ -14,6 +14,7 @@ import { EffectRunner } from './effect-runner.ts';
 import { EventPublisher } from './events.ts';
 import { HealthMonitor } from './health.ts';
 import { validateMessage } from './inbound.ts';
+import { Outbox } from './outbox.ts';
 import { Reachability } from './reachability.ts';
 import { Reporter } from './reporter.ts';
 import { type Peers, retryWhileWanted } from './requests.ts';
@@ -30,6 +31,7 @@ export class Shell {
   readonly #health: HealthMonitor;
   readonly #reachability: Reachability;
   readonly #signerUpdates: SignerUpdates;
+  readonly #outbox: Outbox;
   /** The last reported mempool size, kept for a core that starts later. */
   #mempoolSize: number | null = null;
   /** The validators whose messages peers have asked this node to forward. */
@@ -48,6 +50,7 @@ export class Shell {
     const driver = new Driver(context, reporter);
     const events = new EventPublisher(context, driver);
     const signerUpdates = new SignerUpdates({ ...peers, clock, log, isWanted: () => !driver.isStopped });
+    const outbox = new Outbox(peers.p2p, metrics);
     const input = (input: Input) => this.input(input);
     this.events = events;
     this.#context = context;
@@ -55,7 +58,8 @@ export class Shell {
     this.#reporter = reporter;
     this.#driver = driver;
     this.#signerUpdates = signerUpdates;
-    this.#effects = new EffectRunner({ context, peers, driver, reporter, events, signerUpdates, input });
+    this.#outbox = outbox;
+    this.#effects = new EffectRunner({ context, peers, driver, reporter, events, signerUpdates, outbox, input });
     this.#reachability = new Reachability(clock, config.genesis.emptyBlockInterval_ms);
     this.#health = new HealthMonitor(context, reporter, this.#reachability);
   }
@@ -99,6 +103,7 @@ export class Shell {
       const { message } = verdict;
       if (message.via) this.#reachability.onForwardedMessage(message.address);
       this.input({ kind: 'message', message });
+      if (this.#driver.state) this.#outbox.announceView(this.#driver.state);
       return;
     }
     const { reason } = verdict;
@@ -107,6 +112,12 @@ export class Shell {
     // An honest peer verifies a message before forwarding it, so a bad signature is the sender's fault.
     if (reason === 'CONSENSUS_SIGNATURE_INVALID') this.#effects.run([{ kind: 'accuse', address: from, reason }]);
     this.#context.log.debug({ from: toHex(from), code: reason }, 'consensus message rejected');
+  }
+
+  /** Another actor has restarted. */
+  onRebound(): void {
+    this.#outbox.reset();
+    this.input({ kind: 'rebound' });
   }
 
   onMempoolChanged(transactions: number): void {

@@ -1,4 +1,10 @@
-import { encodeQc, type QuorumCertificate, STEP_COMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
+import {
+  encodeQc,
+  type QuorumCertificate,
+  STEP_COMMIT,
+  STEP_PRECOMMIT,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
 import { decodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
@@ -77,6 +83,7 @@ export function buildCertificate(s: State, qc: QuorumCertificate): VerifiedQc {
 
 function remember(s: State, key: string, certified: VerifiedQc): VerifiedQc {
   s.verified.set(key, certified);
+  if (certified.qc.step !== STEP_PRECOMMIT) emit(s, { kind: 'verified', certificate: certified.bytes });
   const oldest = s.verified.keys().next();
   if (s.verified.size > MAX_VERIFIED && !oldest.done) s.verified.delete(oldest.value);
   return certified;
